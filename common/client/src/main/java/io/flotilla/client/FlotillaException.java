@@ -2,7 +2,6 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import java.util.Objects;
 import java.util.Optional;
@@ -150,12 +149,6 @@ public final class FlotillaException extends RuntimeException {
     FlotillaException failure = new FlotillaException(code, message);
     failure.key = key.orElse(ByteString.EMPTY);
     return failure;
-  }
-
-  /** A key as a message shows it. */
-  @Internal
-  public static String quoted(ByteString key) {
-    return "'" + Printable.of(key.toStringUtf8()) + "'";
   }
 
   /**

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.request.Requests;
 
 /**
@@ -43,7 +44,7 @@ public record VersionedValue(ByteString value, long version, boolean isCollectio
   /** The failure of a caller that asks for the value of the collection {@code key}. */
   @Internal
   public static FlotillaException noValue(ByteString key) {
-    return Requests.invalid(CollectionRows.NO_VALUE + ": " + FlotillaException.quoted(key));
+    return Requests.invalid(CollectionRows.NO_VALUE + ": " + KeyText.quoted(key));
   }
 
   /** The value, or the internal encoding of a collection. */

@@ -1,13 +1,13 @@
 package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.v1.Grant;
@@ -191,9 +191,7 @@ public final class Login implements Access, BackupAccess {
   private static String shown(ByteString prefix) {
     return prefix.isEmpty()
         ? "all keys"
-        : "'"
-            + TextFormat.escapeBytes(prefix.substring(0, Math.min(prefix.size(), SHOWN_BYTES_MAX)))
-            + "'";
+        : KeyText.quoted(prefix.substring(0, Math.min(prefix.size(), SHOWN_BYTES_MAX)));
   }
 
   private Optional<UserRecord> user() {

@@ -2,9 +2,9 @@ package io.flotilla.copies;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.PutOptions;
@@ -245,9 +245,9 @@ public final class LiveWriter {
               }
               throw new FlotillaException(
                   FlotillaException.Code.UNAVAILABLE,
-                  "the pages of the collection '"
-                      + TextFormat.escapeBytes(key)
-                      + "' are missing, or have waited too long for it");
+                  "the pages of the collection "
+                      + KeyText.quoted(key)
+                      + " are missing, or have waited too long for it");
             });
   }
 

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.internal.v1.DoubtfulRange;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.MovedRow;
@@ -17,7 +17,6 @@ import io.flotilla.internal.v1.UnreadableRows;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -190,7 +189,12 @@ final class LossReport {
 
   private void name(SavedShard copy, ByteString key, String what) throws IOException {
     String line =
-        "shard " + copy.getShard() + ": the key " + quoted(PageKey.ownerOf(key)) + " " + what;
+        "shard "
+            + copy.getShard()
+            + ": the key "
+            + KeyText.quoted(PageKey.ownerOf(key))
+            + " "
+            + what;
     if (!line.equals(lastLine)) {
       out.name(line);
     }
@@ -202,7 +206,7 @@ final class LossReport {
       return "pages of its collections";
     }
     return "its keys"
-        + (from.isEmpty() ? "" : " from " + quoted(PageKey.is(from) ? PageKey.MARK : from))
+        + (from.isEmpty() ? "" : " from " + KeyText.quoted(PageKey.is(from) ? PageKey.MARK : from))
         + endOf(PageKey.is(to) ? PageKey.END : to);
   }
 
@@ -213,13 +217,7 @@ final class LossReport {
     }
     int last = to.size() - 1;
     return to.byteAt(last) == 0
-        ? " up to " + quoted(to.substring(0, last))
-        : " below " + quoted(to);
-  }
-
-  private static String quoted(ByteString key) {
-    return key.isValidUtf8()
-        ? "'" + Printable.of(key.toStringUtf8()) + "'"
-        : "0x" + HexFormat.of().formatHex(key.toByteArray());
+        ? " up to " + KeyText.quoted(to.substring(0, last))
+        : " below " + KeyText.quoted(to);
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
@@ -26,9 +27,7 @@ record KeyWrites(List<Write> replaced, List<Write> writes) {
   static FlotillaException outOfBounds(ByteString key) {
     return FlotillaException.atKey(
         FlotillaException.Code.OUT_OF_BOUNDS,
-        "the sum of "
-            + FlotillaException.quoted(key)
-            + " would be outside its bounds; nothing was changed",
+        "the sum of " + KeyText.quoted(key) + " would be outside its bounds; nothing was changed",
         Optional.of(key));
   }
 

@@ -3,6 +3,7 @@ package io.flotilla.client.atomically;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.LockKeys;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -100,7 +101,7 @@ public final class OptimisticTransaction<T> {
     if (!setting
         .schedule()
         .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
-      String last = contended.map(key -> ", at last " + FlotillaException.quoted(key)).orElse("");
+      String last = contended.map(key -> ", at last " + KeyText.quoted(key)).orElse("");
       fail(
           FlotillaException.atKey(
               Code.BUSY,

@@ -2,7 +2,7 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.FlotillaException;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -312,7 +312,7 @@ public final class RunKeys {
     enter();
     try {
       if (writesOf(key).writes().isEmpty()) {
-        throw Requests.invalid("the transaction has not written " + FlotillaException.quoted(key));
+        throw Requests.invalid("the transaction has not written " + KeyText.quoted(key));
       }
       return afterCommit.want(key);
     } finally {

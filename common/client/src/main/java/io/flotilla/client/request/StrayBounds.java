@@ -1,8 +1,8 @@
 package io.flotilla.client.request;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.v1.ScanRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -76,10 +76,10 @@ public final class StrayBounds {
   private static String describe(String name, ByteString bound, ByteString prefix) {
     return "'"
         + name
-        + "' is a whole key, but '"
-        + TextFormat.escapeBytes(bound)
-        + "' does not start with the prefix '"
-        + TextFormat.escapeBytes(prefix)
-        + "', so it selects all of its keys or none";
+        + "' is a whole key, but "
+        + KeyText.quoted(bound)
+        + " does not start with the prefix "
+        + KeyText.quoted(prefix)
+        + ", so it selects all of its keys or none";
   }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.command;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.deploy.view.KeyText;
+import io.flotilla.base.text.KeyText;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.shardkv.top.Measure;
 import io.flotilla.shardkv.top.TopReport;

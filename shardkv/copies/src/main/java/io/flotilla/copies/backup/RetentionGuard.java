@@ -2,8 +2,8 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.copies.CopySeams;
-import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.storage.DamagedFile;
 import java.io.IOException;
 import java.util.List;
@@ -70,8 +70,7 @@ final class RetentionGuard {
     List<ByteString> found = collections.stream().filter(key -> !broken.contains(key)).toList();
     for (ByteString key : found) {
       seams.say(
-          "%s stays, because it is the last backup before %s broke",
-          backup, BrokenCollections.quoted(key));
+          "%s stays, because it is the last backup before %s broke", backup, KeyText.quoted(key));
     }
     return collections.retainAll(broken);
   }

@@ -1,9 +1,8 @@
 package io.flotilla.copies.collections;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.Plural;
-import io.flotilla.base.text.Printable;
 import java.util.Collection;
 import java.util.function.Consumer;
 
@@ -19,19 +18,13 @@ public final class BrokenCollections {
   /** Gives {@code lines} one line for each key. {@code place} is the cluster or a backup. */
   public static void name(Collection<ByteString> keys, Object place, Consumer<String> lines) {
     for (ByteString key : keys) {
-      lines.accept("the collection " + quoted(key) + " is broken in " + place + ": it lacks pages");
+      lines.accept(
+          "the collection " + KeyText.quoted(key) + " is broken in " + place + ": it lacks pages");
     }
   }
 
   /** Their number, with its noun. */
   public static String count(Collection<ByteString> keys) {
     return Plural.of(keys.size(), "broken collection");
-  }
-
-  /** A key as a part of a message. */
-  public static String quoted(ByteString key) {
-    return "'"
-        + (key.isValidUtf8() ? Printable.of(key.toStringUtf8()) : TextFormat.escapeBytes(key))
-        + "'";
   }
 }

@@ -1,9 +1,9 @@
 package io.flotilla.copies.restore;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.TextFormat;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
@@ -75,9 +75,9 @@ final class KeptCollections {
                   count.get(),
                   "existing collection that differs",
                   "existing collections that differ")
-              + " from the backup, such as '"
-              + String.join("', '", names.stream().map(TextFormat::escapeBytes).toList())
-              + "'; to bring one back, restore with --prefix KEY --exact instead,"
+              + " from the backup, such as "
+              + String.join(", ", names.stream().map(KeyText::quoted).toList())
+              + "; to bring one back, restore with --prefix KEY --exact instead,"
               + " and add --into-prefix old:KEY for a copy to merge");
     }
   }

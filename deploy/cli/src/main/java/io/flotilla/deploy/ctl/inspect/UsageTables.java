@@ -1,8 +1,8 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.deploy.view.JsonText;
-import io.flotilla.deploy.view.KeyText;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.shardkv.usage.UsageReport;
 import io.flotilla.shardkv.usage.UsageReport.Line;

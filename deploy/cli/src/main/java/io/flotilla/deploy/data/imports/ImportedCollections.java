@@ -3,9 +3,9 @@ package io.flotilla.deploy.data.imports;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.copies.collections.PageWalk;
 import io.flotilla.copies.line.JsonLine;
@@ -59,7 +59,7 @@ final class ImportedCollections {
         throw new TextException(
             line,
             "the file lacks pages of this collection, "
-                + BrokenCollections.quoted(key)
+                + KeyText.quoted(key)
                 + "; give all lines that 'export' or the mirror has written, or remove this one");
       }
     }
@@ -70,7 +70,7 @@ final class ImportedCollections {
     for (ByteString key : Sets.difference(paged, heads.keySet())) {
       warn.accept(
           "the collection "
-              + BrokenCollections.quoted(key)
+              + KeyText.quoted(key)
               + " is left out, because the file has only its pages; the file may be cut off");
     }
   }

@@ -1,7 +1,6 @@
-package io.flotilla.deploy.view;
+package io.flotilla.base.text;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.text.Printable;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -17,6 +16,11 @@ public final class KeyText {
   /** The text for a table or a page, where no character may reorder its neighbours either. */
   public static String of(ByteString key) {
     return escaped(key, Printable::steers);
+  }
+
+  /** A key as a part of a message. A key that is text looks like any other text there. */
+  public static String quoted(ByteString key) {
+    return "'" + (key.isValidUtf8() ? Printable.of(key.toStringUtf8()) : of(key)) + "'";
   }
 
   /** The text for {@code bytes}, without the characters that are {@code unwanted}. */
