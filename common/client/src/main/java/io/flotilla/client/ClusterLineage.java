@@ -1,7 +1,7 @@
 package io.flotilla.client;
 
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.Collections;
 import java.util.List;
@@ -45,12 +45,12 @@ final class ClusterLineage {
   }
 
   private static boolean isPrimary(ReservationResponse role) {
-    return role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED;
+    return ClusterRole.of(role) == ClusterRole.PRIMARY;
   }
 
   /** Whether it serves reads that may be old. A standby with a successor refuses them. */
   static boolean isCopy(ReservationResponse role) {
-    return role.getPurpose() == Purpose.STANDBY && !isSuperseded(role);
+    return ClusterRole.of(role) == ClusterRole.STANDBY && !isSuperseded(role);
   }
 
   static boolean isSuperseded(ReservationResponse role) {

@@ -5,7 +5,6 @@ import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The reservations of all shards, each as it was at some moment of one look. Immutable.
@@ -18,12 +17,13 @@ public record ReservationSnapshot(List<ReservationResponse> shards) {
     return shards.stream().mapToLong(ReservationResponse::getRows).sum();
   }
 
-  /** What the cluster is reserved for; empty if no shard is reserved. */
-  public Optional<Purpose> purpose() {
+  /** The role that the first reserved shard enforces. */
+  public ClusterRole role() {
     return shards.stream()
         .filter(ReservationSnapshot::isHeld)
-        .map(ReservationResponse::getPurpose)
-        .findFirst();
+        .map(ClusterRole::of)
+        .findFirst()
+        .orElse(ClusterRole.PRIMARY);
   }
 
   /** Whether every shard is reserved, and has all that was written to it. */
@@ -49,7 +49,7 @@ public record ReservationSnapshot(List<ReservationResponse> shards) {
   /** Whether this cluster is a primary that has replaced {@code other}, whose lineage is given. */
   public boolean succeeds(String other, Lineage its) {
     // A detached standby has no predecessors, and an undone promotion has the lower count.
-    return purpose().isEmpty()
+    return role() == ClusterRole.PRIMARY
         && lineage().getPredecessorsList().contains(other)
         && lineage().getPromotions() > its.getPromotions();
   }

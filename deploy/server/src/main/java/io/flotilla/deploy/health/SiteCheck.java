@@ -2,12 +2,12 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord.Lapse;
 import java.time.Duration;
@@ -43,7 +43,7 @@ record SiteCheck(
   Optional<Problem> ofRole() {
     return reserved.flatMap(
         role ->
-            switch (role.first().getPurpose()) {
+            switch (ClusterRole.of(role.first())) {
               case DEMOTED -> Optional.of(ofDemoted(role));
               case STANDBY -> ofStandby(role);
               default ->
@@ -164,7 +164,7 @@ record SiteCheck(
     }
     Optional<ReservationResponse> ofPrimary =
         role.standby().map(state -> ofOthers.get(state.getPrimary()));
-    if (ofPrimary.filter(its -> its.getPurpose() == Purpose.DEMOTED).isPresent()) {
+    if (ofPrimary.filter(its -> ClusterRole.of(its) == ClusterRole.DEMOTED).isPresent()) {
       String successor = ofPrimary.get().getLineage().getSuccessor();
       return Optional.of(
           successor.isEmpty() || successor.equals(reports.cluster())

@@ -3,12 +3,12 @@ package io.flotilla.deploy.health;
 import com.google.common.math.LongMath;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.text.Plural;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ public final class StandbyComparison {
    */
   public Finding with(String endpoints, ReservationResponse first) {
     String standby = "the standby at " + endpoints;
-    if (first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+    if (ClusterRole.of(first) == ClusterRole.PRIMARY
         && first.getLineage().getPredecessorsList().contains(cluster)) {
       return Finding.of(
           Weight.PROMOTED,

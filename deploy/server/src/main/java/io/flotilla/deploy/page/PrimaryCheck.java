@@ -2,6 +2,7 @@ package io.flotilla.deploy.page;
 
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.v1.ReservationResponse;
 import java.time.Duration;
@@ -58,13 +59,8 @@ public final class PrimaryCheck {
     return first;
   }
 
-  private static String objection(ReservationResponse role) {
-    return switch (role.getPurpose()) {
-      case PURPOSE_UNSPECIFIED -> "";
-      case STANDBY -> "this cluster is a standby";
-      case DEMOTED -> "this cluster is demoted";
-      case RESTORE -> "this cluster is being restored";
-      case UNRECOGNIZED -> "this cluster is reserved";
-    };
+  private static String objection(ReservationResponse shard) {
+    ClusterRole role = ClusterRole.of(shard);
+    return role == ClusterRole.PRIMARY ? "" : "this cluster is " + role.words();
   }
 }

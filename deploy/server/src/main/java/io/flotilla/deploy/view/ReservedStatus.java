@@ -1,14 +1,15 @@
 package io.flotilla.deploy.view;
 
+import static io.flotilla.client.reserve.ClusterRole.STANDBY_MARK;
+
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
@@ -30,9 +31,6 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   static final Duration LAG_MAX = Duration.ofMinutes(1);
 
-  /** Tells the memo of a standby from that of a restore. */
-  private static final ByteString STANDBY_MARK = ByteString.copyFromUtf8("standby:");
-
   /** Empty if the cluster takes all writes, or does not say. The future never fails. */
   public static CompletableFuture<Optional<ReservedStatus>> ask(
       FlotillaClient client, StatusResponse status) {
@@ -51,7 +49,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   /** Empty if the cluster takes all writes. */
   public static Optional<ReservedStatus> of(ReservationResponse first, Instant now) {
-    return first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+    return ClusterRole.of(first) == ClusterRole.PRIMARY
         ? Optional.empty()
         : Optional.of(new ReservedStatus(first, now));
   }
@@ -75,7 +73,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
 
   /** Whether its promotion is recorded, and has not opened all shards yet. */
   public boolean isBeingPromoted() {
-    return standby().filter(state -> state.getPhase() == StandbyState.Phase.PROMOTED).isPresent();
+    return ClusterRole.of(first).with(standby()) == ClusterRole.PROMOTING;
   }
 
   /** Whether a command has taken this standby from its mirror, and has not given it back. */
@@ -99,7 +97,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   }
 
   private String role() {
-    if (first.getPurpose() == Purpose.DEMOTED) {
+    if (ClusterRole.of(first) == ClusterRole.DEMOTED) {
       return "this cluster is DEMOTED, and takes no writes";
     }
     if (!isStandby()) {
@@ -136,7 +134,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   }
 
   private boolean isStandby() {
-    return first.getPurpose() == Purpose.STANDBY;
+    return ClusterRole.of(first) == ClusterRole.STANDBY;
   }
 
   private Instant moment() {

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.view;
 
 import io.flotilla.base.text.Printable;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SiteRecord.Lapse;
@@ -35,9 +35,10 @@ public record SiteStatus(SiteRecord note, Instant now) {
       SiteRecord note, ReservationResponse its, String cluster, ReservationResponse own) {
 
     Lapse lapse = Lapse.LAPSE_UNSPECIFIED;
-    if (its.getPurpose() == Purpose.DEMOTED && its.getLineage().getSuccessor().equals(cluster)) {
+    if (ClusterRole.of(its) == ClusterRole.DEMOTED
+        && its.getLineage().getSuccessor().equals(cluster)) {
       lapse = Lapse.DEMOTED;
-    } else if (own.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+    } else if (ClusterRole.of(own) == ClusterRole.PRIMARY
         && new ReservationSnapshot(List.of(its)).succeeds(cluster, own.getLineage())) {
       lapse = Lapse.PROMOTED;
     }

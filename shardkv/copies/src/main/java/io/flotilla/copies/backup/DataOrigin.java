@@ -3,9 +3,9 @@ package io.flotilla.copies.backup;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.mirror.SharedUsers;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserList;
 import java.time.Duration;
@@ -47,11 +47,12 @@ record DataOrigin(ReservationResponse first) {
 
   /** A warning if a copy that is taken {@code now} may lack many writes of the primary. */
   Optional<String> staleness(Instant now) {
-    if (first.getPurpose() == Purpose.DEMOTED && !first.getLineage().getSuccessor().isEmpty()) {
+    if (ClusterRole.of(first) == ClusterRole.DEMOTED
+        && !first.getLineage().getSuccessor().isEmpty()) {
       return Optional.of("the cluster is demoted, so this copy lacks the writes of its successor");
     }
     Instant moment = Instant.ofEpochMilli(first.getMomentMs());
-    if (first.getPurpose() != Purpose.STANDBY || !moment.plus(LAG_MAX).isBefore(now)) {
+    if (ClusterRole.of(first) != ClusterRole.STANDBY || !moment.plus(LAG_MAX).isBefore(now)) {
       return Optional.empty();
     }
     String state = first.getMomentMs() == 0 ? "in a full copy" : "at " + moment;

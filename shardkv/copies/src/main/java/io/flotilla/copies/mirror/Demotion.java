@@ -2,6 +2,7 @@ package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopySeams;
@@ -41,7 +42,7 @@ public final class Demotion {
     site.requireRoles();
     if (site.role() != ClusterRole.PRIMARY && site.role() != ClusterRole.DEMOTED) {
       throw new StandbyRefusal(
-          "the cluster %s is %s, and not a primary", site.name(), site.role().words);
+          "the cluster %s is %s, and not a primary", site.name(), site.role().words());
     }
   }
 

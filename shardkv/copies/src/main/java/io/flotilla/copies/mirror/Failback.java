@@ -8,6 +8,7 @@ import io.flotilla.client.ReadLevel;
 import io.flotilla.client.View;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;

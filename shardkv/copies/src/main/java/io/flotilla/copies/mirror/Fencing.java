@@ -3,6 +3,7 @@ package io.flotilla.copies.mirror;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.internal.v1.StandbyState.Predecessor;
 import java.util.List;
 import java.util.Map;

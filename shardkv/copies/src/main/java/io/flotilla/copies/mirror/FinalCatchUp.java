@@ -3,6 +3,7 @@ package io.flotilla.copies.mirror;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.copies.line.JsonLine;

@@ -3,10 +3,10 @@ package io.flotilla.copies.mirror;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.internal.v1.StandbyState;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.time.Duration;
 import java.util.Optional;
@@ -77,7 +77,7 @@ public final class Mirror {
   private boolean isHeldByCommand(Site target) {
     ReservationSnapshot seen = target.standing();
     long finished = target.state().map(StandbyState::getFinishedWriter).orElse(0L);
-    if (seen.purpose().isEmpty() || !seen.hasBriefWriter() || seen.writer() == finished) {
+    if (seen.role() == ClusterRole.PRIMARY || !seen.hasBriefWriter() || seen.writer() == finished) {
       return false;
     }
     ReservationResponse state =
@@ -187,7 +187,7 @@ public final class Mirror {
   private static void checkPair(Site target, String name, ReservationResponse role) {
     String followed = target.state().map(StandbyState::getPrimary).orElse(name);
     boolean isSuccessor =
-        role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        ClusterRole.of(role) == ClusterRole.PRIMARY
             && role.getLineage().getPredecessorsList().contains(followed);
     if (!followed.equals(name) && !isSuccessor) {
       throw new StandbyRefusal("the standby follows the cluster %s, not %s", followed, name);
@@ -240,9 +240,7 @@ public final class Mirror {
     return other
         .awaitUnless(any -> true, other.client().reservations().look())
         .filter(
-            seen ->
-                ClusterRole.of(seen) == ClusterRole.PRIMARY
-                    && seen.lineage().getPredecessorsCount() > 0)
+            seen -> seen.role() == ClusterRole.PRIMARY && seen.lineage().getPredecessorsCount() > 0)
         .isPresent();
   }
 

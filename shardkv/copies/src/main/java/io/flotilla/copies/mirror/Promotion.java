@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
@@ -112,7 +113,7 @@ public record Promotion(
     if (site.role() != ClusterRole.DEMOTED && site.role() != ClusterRole.PRIMARY) {
       throw new StandbyRefusal(
           "the cluster is %s, and not demoted%s",
-          site.role().words,
+          site.role().words(),
           site.role() == ClusterRole.STANDBY ? "; ctl switch-over makes it the primary" : "");
     }
     return site;

@@ -1,6 +1,7 @@
 package io.flotilla.copies.mirror;
 
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
@@ -89,7 +90,7 @@ record PromotionPlan(Optional<Site> primary, Optional<String> obstacle) {
           "the primary has handed over to " + successor + ", from which nothing is copied");
     }
     if (primary.role() != ClusterRole.PRIMARY && primary.role() != ClusterRole.DEMOTED) {
-      return Optional.of("the primary is " + primary.role().words);
+      return Optional.of("the primary is " + primary.role().words());
     }
     return primary.hasRoles() && standby.hasRoles()
         ? Optional.empty()

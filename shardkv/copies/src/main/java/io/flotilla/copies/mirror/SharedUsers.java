@@ -5,10 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Grant;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
@@ -44,7 +44,7 @@ public final class SharedUsers {
 
   /** The primary's users in the reservation of shard 0; empty unless a mirror keeps them there. */
   public static Optional<UserList> ofPrimary(ReservationResponse first) {
-    if (first.getPurpose() != Purpose.STANDBY) {
+    if (ClusterRole.of(first) != ClusterRole.STANDBY) {
       return Optional.empty();
     }
     StandbyState state =

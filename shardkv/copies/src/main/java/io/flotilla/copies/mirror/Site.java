@@ -3,6 +3,7 @@ package io.flotilla.copies.mirror;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -34,7 +35,7 @@ record Site(ClusterConnection link, String name, ReservationSnapshot standing) {
   }
 
   ClusterRole role() {
-    return ClusterRole.of(standing);
+    return standing.role().with(state());
   }
 
   boolean isStandbyOf(Site other) {

@@ -11,6 +11,7 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
@@ -18,7 +19,6 @@ import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.EraMark;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -369,7 +369,7 @@ final class StandbyReplicator {
       }
       newerFacts = Optional.of(new PrimaryMetadata.Question(context));
     }
-    if (facts.role().getPurpose() == Purpose.DEMOTED) {
+    if (ClusterRole.of(facts.role()) == ClusterRole.DEMOTED) {
       context
           .listener()
           .warn(

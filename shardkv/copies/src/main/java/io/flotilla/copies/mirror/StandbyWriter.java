@@ -1,5 +1,7 @@
 package io.flotilla.copies.mirror;
 
+import static io.flotilla.client.reserve.ClusterRole.STANDBY_MARK;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -25,8 +27,6 @@ import java.util.stream.IntStream;
  * cut is recorded, and only then are the changes applied, so whoever comes next can finish them.
  */
 final class StandbyWriter {
-  /** Tells the memo from that of a restore. */
-  private static final ByteString MARK = ByteString.copyFromUtf8("standby:");
 
   /** Each round of writes costs a log entry in every shard, however few rows it has. */
   private static final int NOTES_AT_ONCE = 8;
@@ -71,8 +71,8 @@ final class StandbyWriter {
 
   /** Empty if no mirror has written the memo. */
   static Optional<StandbyState> stateOf(ByteString memo) {
-    return memo.startsWith(MARK)
-        ? Optional.of(parse(StandbyState.parser(), memo.substring(MARK.size())))
+    return memo.startsWith(STANDBY_MARK)
+        ? Optional.of(parse(StandbyState.parser(), memo.substring(STANDBY_MARK.size())))
         : Optional.empty();
   }
 
@@ -132,7 +132,8 @@ final class StandbyWriter {
 
   private void remember(StandbyState next) {
     boolean isReached = next.getPhase() != StandbyState.Phase.COPYING && next.getStaged() == 0;
-    link.await(writer.remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached));
+    link.await(
+        writer.remember(STANDBY_MARK.concat(next.toByteString()), next.getCutMs(), isReached));
     recordedNanos = link.seams().nanoTime();
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.ReservationResponse;

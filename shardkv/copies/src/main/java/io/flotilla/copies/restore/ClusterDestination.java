@@ -5,6 +5,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
@@ -162,21 +163,19 @@ final class ClusterDestination implements Destination {
   }
 
   private void requireFit(ReservationSnapshot standing) {
-    if (standing.purpose().equals(Optional.of(Purpose.STANDBY))) {
-      throw CopyFailure.refused("the cluster is a standby; restore into a new one");
-    }
-    if (standing.purpose().equals(Optional.of(Purpose.DEMOTED))) {
-      throw CopyFailure.refused("the cluster is demoted; restore into a new one");
+    if (standing.role().isSecondary()) {
+      throw CopyFailure.refused(
+          "the cluster is %s; restore into a new one", standing.role().words());
     }
     if (standing.rows() == 0 || options.accepts(RestoreRisk.OVERWRITE)) {
       return;
     }
-    if (standing.purpose().isEmpty() && RestoredParts.isNamed(standing, name)) {
+    if (standing.role() == ClusterRole.PRIMARY && RestoredParts.isNamed(standing, name)) {
       throw CopyFailure.refused(
           "the cluster holds data, because this restore has written all its keys before;"
               + " --overwrite writes them again, and adds the users if they are missing");
     }
-    if (standing.purpose().isEmpty()) {
+    if (standing.role() == ClusterRole.PRIMARY) {
       throw holdsData();
     }
     if (!RestoredParts.isNamed(standing, name)) {
@@ -201,7 +200,7 @@ final class ClusterDestination implements Destination {
   /** The backup's own cluster continues its versions, and must not lose its writers. */
   private boolean isServingSource(ReservationSnapshot standing) {
     return standing.rows() > 0
-        && standing.purpose().isEmpty()
+        && standing.role() == ClusterRole.PRIMARY
         && seams.await(client.admin().status()).getCluster().equals(backup.cluster());
   }
 

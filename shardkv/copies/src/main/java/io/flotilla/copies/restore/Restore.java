@@ -11,6 +11,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -26,8 +27,6 @@ import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Place;
-import io.flotilla.v1.Purpose;
-import io.flotilla.v1.ReservationResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -289,13 +288,13 @@ public final class Restore {
   private void requirePrimary() {
     seams
         .awaitAtMost(client.reservations().role(), ROLE_TIME)
-        .map(ReservationResponse::getPurpose)
-        .filter(purpose -> purpose == Purpose.STANDBY || purpose == Purpose.DEMOTED)
+        .map(ClusterRole::of)
+        .filter(ClusterRole::isSecondary)
         .ifPresent(
-            purpose -> {
+            role -> {
               throw CopyFailure.refused(
                   "the cluster is %s, so nothing was changed; name its primary with --endpoints",
-                  purpose == Purpose.STANDBY ? "a standby" : "demoted");
+                  role.words());
             });
   }
 

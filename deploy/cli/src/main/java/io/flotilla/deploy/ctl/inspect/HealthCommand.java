@@ -7,6 +7,7 @@ import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
@@ -19,7 +20,6 @@ import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
@@ -84,7 +84,8 @@ public final class HealthCommand extends ListingCommand {
     List<SiteRecord> records = Checkup.notes(reports, controller);
     Map<String, List<String>> partners =
         own.map(known -> partners(known, records)).orElseGet(TreeMap::new);
-    boolean isStandby = own.filter(known -> known.getPurpose() == Purpose.STANDBY).isPresent();
+    boolean isStandby =
+        own.filter(known -> ClusterRole.of(known) == ClusterRole.STANDBY).isPresent();
     CompletableFuture<NodeReports> ofPrimary =
         otherSite.reports(
             isStandby ? partners.values().stream().flatMap(List::stream).toList() : List.of());
@@ -99,7 +100,7 @@ public final class HealthCommand extends ListingCommand {
   }
 
   private static boolean isOpen(ReservationResponse role) {
-    return role.getPurpose() == Purpose.PURPOSE_UNSPECIFIED;
+    return ClusterRole.of(role) == ClusterRole.PRIMARY;
   }
 
   /** The endpoints of the clusters that may have changed their role unnoticed, by their ids. */
@@ -110,7 +111,7 @@ public final class HealthCommand extends ListingCommand {
       records.stream()
           .filter(record -> record.getRelation() == SiteRecord.Relation.STANDBY)
           .forEach(record -> partners.put(record.getCluster(), record.getEndpointsList()));
-    } else if (own.getPurpose() == Purpose.DEMOTED) {
+    } else if (ClusterRole.of(own) == ClusterRole.DEMOTED) {
       partners.put(own.getLineage().getSuccessor(), own.getLineage().getSuccessorEndpointsList());
     } else {
       ReservedStatus.of(own, Instant.now())

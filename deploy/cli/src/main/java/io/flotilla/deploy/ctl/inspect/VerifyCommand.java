@@ -8,6 +8,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReplicaClient;
 import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.collections.LiveCollections;
 import io.flotilla.deploy.backup.ShellSeams;
@@ -18,7 +19,6 @@ import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
-import io.flotilla.v1.Purpose;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -113,7 +113,7 @@ public final class VerifyCommand extends ListingCommand {
         client
             .reservations()
             .role()
-            .thenApply(role -> role.getPurpose() != Purpose.PURPOSE_UNSPECIFIED)
+            .thenApply(role -> ClusterRole.of(role) != ClusterRole.PRIMARY)
             .exceptionally(silence -> false));
   }
 

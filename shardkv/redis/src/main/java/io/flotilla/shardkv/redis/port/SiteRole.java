@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.port;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -65,7 +66,7 @@ final class SiteRole {
           client
               .reservations()
               .first()
-              .thenApply(first -> Optional.of(isReplica(first.getPurposeValue())))
+              .thenApply(first -> Optional.of(ClusterRole.of(first).isSecondary()))
               .exceptionally(failure -> Optional.empty())
               .thenAccept(answer -> loop.execute(() -> found(answer)));
     }
@@ -91,13 +92,10 @@ final class SiteRole {
     return Optional.empty();
   }
 
-  private static boolean isReplica(int purpose) {
-    return purpose == Purpose.STANDBY_VALUE || purpose == Purpose.DEMOTED_VALUE;
-  }
-
   private static Optional<Boolean> isReservedForStandby(OpenGroup group, int shard) {
     try {
-      return Optional.of(isReplica(group.machine().reservation(shard).use().code()));
+      Purpose purpose = Purpose.forNumber(group.machine().reservation(shard).use().code());
+      return Optional.of(ClusterRole.of(purpose).isSecondary());
     } catch (StoreDamage damage) {
       return Optional.empty();
     }

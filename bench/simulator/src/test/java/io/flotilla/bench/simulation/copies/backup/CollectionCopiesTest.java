@@ -18,6 +18,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.RestorePoint;
@@ -169,7 +170,8 @@ final class CollectionCopiesTest {
 
     assertThat(restore.failure().orElseThrow())
         .hasMessageStartingWith("nothing was restored: the cluster needs feature level 6");
-    assertThat(scene.await(target.operator().reservations().look()).purpose()).isEmpty();
+    assertThat(scene.await(target.operator().reservations().look()).role())
+        .isEqualTo(ClusterRole.PRIMARY);
     assertThatThrownBy(() -> scene.await(target.operator().transact(PagedRows.writing(SMALL, 0))))
         .hasMessageContaining("feature level is too low");
   }

@@ -18,6 +18,7 @@ import io.flotilla.client.View;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.mirror.MirrorListener;
 import io.flotilla.copies.mirror.Promotion;
@@ -91,7 +92,7 @@ final class MirrorTest implements MirrorListener {
 
     assertThat(values()).isEqualTo(taken.stream().map(isNew -> isNew ? "new" : "old").toList());
     assertThat(await(standby.promote(false).end())).isPresent().isEqualTo(reached);
-    assertThat(await(reader.reservations().look()).purpose()).isEmpty();
+    assertThat(await(reader.reservations().look()).role()).isEqualTo(ClusterRole.PRIMARY);
   }
 
   @Test

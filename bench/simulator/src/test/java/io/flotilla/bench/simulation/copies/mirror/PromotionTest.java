@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimStandby;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
@@ -181,7 +182,8 @@ final class PromotionTest extends TwoSites {
 
       assertThat(isOpen(primary)).as("step %d", step).isNotEqualTo(isOpen(standby));
       primary = isOpen(primary) ? primary : standby;
-      assertThat(await(primary.operator().reservations().look()).purpose()).isEmpty();
+      assertThat(await(primary.operator().reservations().look()).role())
+          .isEqualTo(ClusterRole.PRIMARY);
       assertThat(rows(primary)).containsExactly("a=step " + step);
     }
     assertThat(step).isGreaterThan(4);

@@ -26,6 +26,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi.Kv;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
@@ -111,7 +112,7 @@ final class ReservationTest {
     assertRefused(newer.write(List.of(row(A, "late"))), "taken the cluster over");
     assertRefused(
         client.reservations().reserve(beforeRelease, Purpose.STANDBY, 0), "taken the cluster over");
-    assertThat(look().purpose()).isEmpty();
+    assertThat(look().role()).isEqualTo(ClusterRole.PRIMARY);
     assertThat(world.text(A)).isEmpty();
   }
 

@@ -11,6 +11,7 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.backup.CopyScene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -180,7 +181,7 @@ final class ResumedRestoreTest {
     scene.until("most keys are restored", () -> storedRows() > KEYS * 2 / 3);
     process.kill();
     scene.simulation.runFor(SECOND);
-    assertThat(look().purpose()).contains(Purpose.RESTORE);
+    assertThat(look().role()).isEqualTo(ClusterRole.RESTORING);
   }
 
   private Throwable fail(Meddling meddling) {
@@ -194,7 +195,7 @@ final class ResumedRestoreTest {
     scene.finish(process);
     assertThat(pairs(target.operator())).isEqualTo(pairs(scene.client));
     assertThat(look().rows()).isEqualTo(KEYS);
-    assertThat(look().purpose()).isEmpty();
+    assertThat(look().role()).isEqualTo(ClusterRole.PRIMARY);
     return process.printed();
   }
 
