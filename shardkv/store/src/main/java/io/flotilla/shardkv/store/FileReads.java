@@ -22,14 +22,6 @@ final class FileReads {
     T look() throws StoreDamage;
   }
 
-  /** Receives the result, once. */
-  interface Heard<T> {
-    void found(T found);
-
-    /** The files are damaged or closed. */
-    void lost();
-  }
-
   FileReads(StoreSeams seams, Consumer<StoreDamage> onDamage) {
     this.seams = seams;
     this.onDamage = onDamage;
@@ -40,15 +32,18 @@ final class FileReads {
     return rows >= ROWS_MAX;
   }
 
-  /** Runs a read that costs about {@code count} rows. */
-  <T> void read(int count, Look<T> look, Heard<T> heard) {
+  /**
+   * Runs a read that costs about {@code count} rows. Then it calls {@code onFound}, or {@code
+   * onLost} if the files are damaged or closed.
+   */
+  <T> void read(int count, Look<T> look, Consumer<T> onFound, Runnable onLost) {
     rows += count;
     seams
         .readLoop()
         .executeUnordered(
             () -> {
-              Runnable answer = answer(look, heard);
-              seams.loop().execute(() -> answered(count, answer, heard));
+              Runnable answer = answer(look, onFound, onLost);
+              seams.loop().execute(() -> answered(count, answer, onLost));
             });
   }
 
@@ -57,22 +52,22 @@ final class FileReads {
     isClosed = true;
   }
 
-  private <T> Runnable answer(Look<T> look, Heard<T> heard) {
+  private <T> Runnable answer(Look<T> look, Consumer<T> onFound, Runnable onLost) {
     try {
       T found = look.look();
-      return () -> heard.found(found);
+      return () -> onFound.accept(found);
     } catch (StoreDamage damage) {
       return () -> {
         onDamage.accept(damage);
-        heard.lost();
+        onLost.run();
       };
     }
   }
 
-  private void answered(int count, Runnable answer, Heard<?> heard) {
+  private void answered(int count, Runnable answer, Runnable onLost) {
     rows -= count;
     if (isClosed) {
-      heard.lost();
+      onLost.run();
     } else {
       answer.run();
     }

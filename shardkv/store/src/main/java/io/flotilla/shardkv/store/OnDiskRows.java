@@ -197,14 +197,6 @@ final class OnDiskRows {
      * meanwhile.
      */
     void rows(List<Optional<Row>> rows, boolean areNewest);
-
-    /** The files are damaged or closed. */
-    void lost();
-
-    /** Whether {@link #rows} may get an empty list while the {@code ReadBacklog} is full. */
-    default boolean isRefusable() {
-      return false;
-    }
   }
 
   /**
@@ -212,8 +204,12 @@ final class OnDiskRows {
    * Returns false if too many reads are pending.
    *
    * @param headKeys further rows, of which only the {@link #head} is needed
+   * @param isRefusable whether {@code found} may get an empty list while the {@code ReadBacklog} is
+   *     full
+   * @param onLost runs instead if the files are damaged or closed
    */
-  boolean read(List<RowKey> keys, List<RowKey> headKeys, Found found) {
+  boolean read(
+      List<RowKey> keys, List<RowKey> headKeys, boolean isRefusable, Found found, Runnable onLost) {
     if (reads.isFull()) {
       return false;
     }
@@ -226,7 +222,7 @@ final class OnDiskRows {
             foundHeads.put(key, view.head(key));
           }
           List<Optional<Row>> rows = new ArrayList<>(keys.size());
-          if (found.isRefusable() && seams.backlog().isFull()) {
+          if (isRefusable && seams.backlog().isFull()) {
             return rows;
           }
           for (RowKey key : keys) {
@@ -235,22 +231,15 @@ final class OnDiskRows {
           seams.backlog().add(rows);
           return rows;
         },
-        new FileReads.Heard<>() {
-          @Override
-          public void found(List<Optional<Row>> rows) {
-            // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
-            boolean areNewest = view == newest;
-            if (areNewest && !headKeys.isEmpty()) {
-              heads = foundHeads;
-            }
-            found.rows(rows, areNewest);
+        rows -> {
+          // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
+          boolean areNewest = view == newest;
+          if (areNewest && !headKeys.isEmpty()) {
+            heads = foundHeads;
           }
-
-          @Override
-          public void lost() {
-            found.lost();
-          }
-        });
+          found.rows(rows, areNewest);
+        },
+        onLost);
     return true;
   }
 
@@ -272,17 +261,8 @@ final class OnDiskRows {
                   new WalkCursor(view.walk(gaps, new RowKey(namespace, kind, from))));
           return view;
         },
-        new FileReads.Heard<>() {
-          @Override
-          public void found(Checkpoint walked) {
-            then.run();
-          }
-
-          @Override
-          public void lost() {
-            then.run();
-          }
-        });
+        walked -> then.run(),
+        then);
     return true;
   }
 
@@ -312,8 +292,8 @@ final class OnDiskRows {
   }
 
   /** Runs {@code look}, which reads from {@link #newest}, on the read loop. */
-  <T> void look(FileReads.Look<T> look, FileReads.Heard<T> heard) {
-    reads.read(1, look, heard);
+  <T> void look(FileReads.Look<T> look, Consumer<T> onFound, Runnable onLost) {
+    reads.read(1, look, onFound, onLost);
   }
 
   boolean isClosed() {

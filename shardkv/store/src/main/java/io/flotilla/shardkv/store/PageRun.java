@@ -108,12 +108,8 @@ final class PageRun {
     pagesToRead = Math.min(OnDiskPage.KEYS_MAX, GROWTH * pages);
     files.look(
         () -> OnDiskPage.read(from, known, wanted, query, range, pages, OnDiskPage.KEYS_MAX),
-        new Heard<OnDiskPage>() {
-          @Override
-          public void found(OnDiskPage page) {
-            take(page);
-          }
-        });
+        this::take,
+        reader::lost);
   }
 
   private void take(OnDiskPage page) {
@@ -160,14 +156,7 @@ final class PageRun {
     }
     reader.chosen();
     if (page.isElsewhere()) {
-      files.look(
-          page::rows,
-          new Heard<List<PageRow>>() {
-            @Override
-            public void found(List<PageRow> rows) {
-              reader.found(rows, hasMore);
-            }
-          });
+      files.look(page::rows, rows -> reader.found(rows, hasMore), reader::lost);
     } else {
       reader.found(page.rows(), hasMore);
     }
@@ -212,13 +201,5 @@ final class PageRun {
       changed.advance();
     }
     return true;
-  }
-
-  /** Waits for files. */
-  private abstract class Heard<T> implements FileReads.Heard<T> {
-    @Override
-    public void lost() {
-      reader.lost();
-    }
   }
 }

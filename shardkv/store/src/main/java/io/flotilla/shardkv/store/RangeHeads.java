@@ -188,18 +188,11 @@ final class RangeHeads {
     private void read(Runnable then) {
       files.look(
           nextSlice(),
-          new FileReads.Heard<>() {
-            @Override
-            public void found(OnDiskPage slice) {
-              take(slice);
-              goOn(then);
-            }
-
-            @Override
-            public void lost() {
-              then.run();
-            }
-          });
+          slice -> {
+            take(slice);
+            goOn(then);
+          },
+          then);
     }
   }
 }

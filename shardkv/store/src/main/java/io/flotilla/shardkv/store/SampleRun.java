@@ -80,20 +80,13 @@ final class SampleRun {
   private <T> void look(FileReads.Look<T> look, Consumer<T> then) {
     files.look(
         look,
-        new FileReads.Heard<>() {
-          @Override
-          public void found(T found) {
-            if (isSpoiled()) {
-              lost();
-            } else {
-              then.accept(found);
-            }
-          }
-
-          @Override
-          public void lost() {
+        found -> {
+          if (isSpoiled()) {
             reader.ended(false);
+          } else {
+            then.accept(found);
           }
-        });
+        },
+        () -> reader.ended(false));
   }
 }

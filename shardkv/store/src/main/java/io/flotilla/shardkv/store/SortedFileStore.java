@@ -172,29 +172,18 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         List.of(row),
         List.of(),
-        new OnDiskRows.Found() {
-          @Override
-          public void rows(List<Optional<Row>> found, boolean areNewest) {
-            if (found.isEmpty()) {
-              reader.busy();
-              return;
-            }
-            if (areNewest && files.isWorthCaching()) {
-              recent.remember(namespace, kind, key, found.get(0));
-            }
-            reader.found(found.get(0));
+        /* isRefusable= */ true,
+        (found, areNewest) -> {
+          if (found.isEmpty()) {
+            reader.busy();
+            return;
           }
-
-          @Override
-          public void lost() {
-            reader.lost();
+          if (areNewest && files.isWorthCaching()) {
+            recent.remember(namespace, kind, key, found.get(0));
           }
-
-          @Override
-          public boolean isRefusable() {
-            return true;
-          }
-        });
+          reader.found(found.get(0));
+        },
+        reader::lost);
   }
 
   @Override
@@ -255,21 +244,15 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         rows,
         heads,
-        new OnDiskRows.Found() {
-          @Override
-          public void rows(List<Optional<Row>> found, boolean areNewest) {
-            for (int i = 0; i < rows.size() && areNewest; i++) {
-              RowKey row = rows.get(i);
-              recent.remember(row.namespace(), row.kind(), row.key(), found.get(i));
-            }
-            then.run();
+        /* isRefusable= */ false,
+        (found, areNewest) -> {
+          for (int i = 0; i < rows.size() && areNewest; i++) {
+            RowKey row = rows.get(i);
+            recent.remember(row.namespace(), row.kind(), row.key(), found.get(i));
           }
-
-          @Override
-          public void lost() {
-            then.run();
-          }
-        });
+          then.run();
+        },
+        then);
   }
 
   @Override
