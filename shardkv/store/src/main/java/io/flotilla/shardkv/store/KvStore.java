@@ -23,7 +23,6 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The rows of one group on one node. A put is readable immediately and durable from the next
@@ -48,18 +47,16 @@ public interface KvStore {
   ByteString recoveredMeta();
 
   /** See {@link StateMachine#lost}. */
-  default Optional<LogPosition> lost() {
-    return Optional.empty();
-  }
+  Optional<LogPosition> lost();
 
   /** See {@link StateMachine#regained}. */
-  default void regained() {}
+  void regained();
 
   /**
    * Sets the listener for damage found by background work. It is called once, on the loop. Set it
    * before the first checkpoint.
    */
-  default void onDamage(Consumer<StoreDamage> listener) {}
+  void onDamage(Consumer<StoreDamage> listener);
 
   /** The row of a key, tombstones included. */
   Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage;
@@ -88,29 +85,18 @@ public interface KvStore {
 
   /**
    * Loads {@code rows} from files into memory, so that a following {@link #get} does not block.
+   * Also prepares one {@link #head} for each of {@code heads}, instead of those prepared earlier.
    *
    * @return false if there is nothing to wait for, or if too many reads are waiting; otherwise
    *     {@code then} is called later, once, on the loop; the store may be closed by then
    */
-  boolean fetch(List<RowKey> rows, Runnable then);
-
-  /**
-   * Also prepares one {@link #head} for each of {@code heads}, instead of those prepared earlier.
-   */
-  default boolean fetch(List<RowKey> rows, List<RowKey> heads, Runnable then) {
-    return fetch(Stream.concat(rows.stream(), heads.stream()).toList(), then);
-  }
+  boolean fetch(List<RowKey> rows, List<RowKey> heads, Runnable then);
 
   /** The {@link RowHead#of head} of a data row. Reads no large value. */
-  default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
-    return RowHead.of(get(namespace, RowKind.DATA, key));
-  }
+  Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage;
 
   /** The same, without a read of the files if a replica's {@link #hint} for the key still holds. */
-  default Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint)
-      throws StoreDamage {
-    return head(namespace, key);
-  }
+  Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint) throws StoreDamage;
 
   /**
    * What other replicas would have to read for a {@link #head}. Empty if that is cheap for them, or
@@ -118,9 +104,7 @@ public interface KvStore {
    *
    * @param index the position in the log that this store has reached
    */
-  default Optional<HeadHint> hint(Namespace namespace, ByteString key, long index) {
-    return Optional.empty();
-  }
+  Optional<HeadHint> hint(Namespace namespace, ByteString key, long index);
 
   /**
    * Sets the row of a key. A large value is not copied, so it should not be a slice of a much
@@ -129,9 +113,7 @@ public interface KvStore {
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 
   /** Puts a session row that is likely to be removed soon. Its key must have no row. */
-  default void putBrief(Namespace namespace, ByteString key, Row row) {
-    put(namespace, RowKind.SESSION, key, row);
-  }
+  void putBrief(Namespace namespace, ByteString key, Row row);
 
   /** Removes the row of a key, if any, without leaving a tombstone. */
   void remove(Namespace namespace, RowKind kind, ByteString key);
@@ -140,18 +122,14 @@ public interface KvStore {
   RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive);
 
   /** The first {@code max} live data rows of a range, as they are now. Reads no large value. */
-  default List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
-    return scan(namespace, RowKind.DATA, range.from()).heads(range, max);
-  }
+  List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage;
 
   /**
    * Reads the files for a following {@link #heads}, so that it neither blocks nor passes removed
    * keys. {@code then} is called once on the loop, possibly immediately; the store may be closed by
    * then.
    */
-  default void fetchHeads(Namespace namespace, KeyRange range, int max, Runnable then) {
-    then.run();
-  }
+  void fetchHeads(Namespace namespace, KeyRange range, int max, Runnable then);
 
   /**
    * Reads data rows of several namespaces as one page, without blocking. The page reflects a single
@@ -235,14 +213,10 @@ public interface KvStore {
   void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done);
 
   /** How many checkpoints are being written or wait for their turn. */
-  default int checkpointsBegun() {
-    return 0;
-  }
+  int checkpointsBegun();
 
   /** See {@link StateMachine#wantsCheckpoint}. */
-  default boolean wantsCheckpoint(boolean isQuiet) {
-    return false;
-  }
+  boolean wantsCheckpoint(boolean isQuiet);
 
   /** Counts the live data rows exactly, which the store could do only by reading its files. */
   interface LiveRows {
@@ -254,20 +228,13 @@ public interface KvStore {
   }
 
   /** See {@link StateMachine#wastesSpace}. */
-  default boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live) {
-    return false;
-  }
+  boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live);
 
   /** See {@link StateMachine#freeSpace}. */
-  default void freeSpace(
-      StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done) {
-    done.durable();
-  }
+  void freeSpace(StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done);
 
   /** See {@link StateMachine#room}. */
-  default StateMachine.Room room() {
-    return StateMachine.Room.ENOUGH;
-  }
+  StateMachine.Room room();
 
   /** Pins the newest durable checkpoint as a byte stream; see {@link StateMachine}. */
   SnapshotSource openSnapshot();
@@ -276,17 +243,13 @@ public interface KvStore {
   PinnedRows pin();
 
   /** Opens what is left of a damaged checkpoint that is not replaced yet. On the file loop. */
-  default Optional<SalvagedCheckpoint> salvage() throws DiskException, StoreDamage {
-    return Optional.empty();
-  }
+  Optional<SalvagedCheckpoint> salvage() throws DiskException, StoreDamage;
 
   /** Prepares to receive a snapshot; see {@link StateMachine}. */
   SnapshotSink beginRestore(SnapshotHeader header, long length);
 
   /** See {@link StateMachine#snapshotParts}. */
-  default Optional<SnapshotParts> snapshotParts() {
-    return Optional.empty();
-  }
+  Optional<SnapshotParts> snapshotParts();
 
   /**
    * Replaces rows and {@link #recovered} by the checkpoint that a sink has just committed. A

@@ -187,11 +187,6 @@ public final class SortedFileStore implements KvStore {
   }
 
   @Override
-  public boolean fetch(List<RowKey> rows, Runnable then) {
-    return fetch(rows, List.of(), then);
-  }
-
-  @Override
   public boolean fetch(List<RowKey> rows, List<RowKey> heads, Runnable then) {
     // Many operations of one session need the same row.
     LinkedHashSet<RowKey> filed = new LinkedHashSet<>();

@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * A simple, slow {@link KvStore} for tests: one sorted map, with {@link MemoryCheckpoints} instead
  * of a directory.
  */
-public final class MemoryStore implements KvStore {
+public final class MemoryStore extends StoreWithoutFiles {
   private final MemoryCheckpoints checkpoints;
   private final EventLoop loop;
   private final EventLoop fileLoop;
@@ -68,7 +68,7 @@ public final class MemoryStore implements KvStore {
   }
 
   @Override
-  public boolean fetch(List<RowKey> wanted, Runnable then) {
+  public boolean fetch(List<RowKey> wanted, List<RowKey> heads, Runnable then) {
     return false;
   }
 

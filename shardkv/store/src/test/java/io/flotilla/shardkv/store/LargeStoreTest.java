@@ -172,7 +172,7 @@ final class LargeStoreTest {
   }
 
   private boolean isCached(RowKey key) {
-    return !store.fetch(List.of(key), () -> {});
+    return !store.fetch(List.of(key), List.of(), () -> {});
   }
 
   /** Writes every so-manyth row anew, and removes the others. */

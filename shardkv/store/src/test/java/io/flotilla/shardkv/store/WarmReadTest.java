@@ -74,7 +74,7 @@ final class WarmReadTest {
 
     assertThat(store.fetch(List.of(row(101)), List.of(row(102), row(LARGE)), () -> {})).isFalse();
     assertThat(store.head(SHARD, row(102).key()).orElseThrow().counter()).isEqualTo(102);
-    assertThat(store.fetch(List.of(row(LARGE)), () -> {})).isTrue();
+    assertThat(store.fetch(List.of(row(LARGE)), List.of(), () -> {})).isTrue();
   }
 
   private boolean isAnsweredAtOnce(int number) {

@@ -172,9 +172,9 @@ final class TableMemoryTest {
     assertThat(store.get(ONE, DATA, bytes("key7"))).contains(newer);
 
     List<RowKey> other = List.of(new RowKey(ONE, DATA, bytes("key8")));
-    assertThat(store.fetch(other, () -> {})).as("read from files").isTrue();
+    assertThat(store.fetch(other, List.of(), () -> {})).as("read from files").isTrue();
     world.settle();
-    assertThat(store.fetch(other, () -> {})).as("read from files again").isFalse();
+    assertThat(store.fetch(other, List.of(), () -> {})).as("read from files again").isFalse();
   }
 
   @Test
