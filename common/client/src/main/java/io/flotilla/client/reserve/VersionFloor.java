@@ -1,6 +1,8 @@
 package io.flotilla.client.reserve;
 
 import io.flotilla.base.shard.Epochs;
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.base.shard.ShardMap;
 import java.time.Instant;
 
 /**
@@ -30,5 +32,10 @@ public final class VersionFloor {
     // After its last cut, a shard of the old cluster may still move and be recovered by force.
     return (epoch + Epochs.MARGIN) * Epochs.CHANGES
         + Math.max(0, nowMillis - ORIGIN_MILLIS) * VERSIONS_PER_MILLI;
+  }
+
+  /** The highest epoch of any shard. */
+  public static long highestEpoch(ShardMap map) {
+    return map.shards().stream().mapToLong(ShardEntry::epoch).max().orElse(0);
   }
 }

@@ -9,6 +9,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.reserve.ReservationSnapshot;
+import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.ResumeCheck;
@@ -184,12 +185,7 @@ public final class ArchiveJob implements Archiver.Source {
   public long highestEpoch() {
     seams
         .awaitAtMost(job.client().admin().query(-1), CONTROLLER_WAIT)
-        .ifPresent(
-            map -> {
-              for (int shard = 0; shard < map.shardCount(); shard++) {
-                highestEpoch = Math.max(highestEpoch, map.shard(shard).epoch());
-              }
-            });
+        .ifPresent(map -> highestEpoch = Math.max(highestEpoch, VersionFloor.highestEpoch(map)));
     return highestEpoch;
   }
 

@@ -1,11 +1,11 @@
 package io.flotilla.copies.backup;
 
 import com.google.common.primitives.ImmutableIntArray;
+import io.flotilla.base.check.Crc;
 import io.flotilla.copies.ProgressCounter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.zip.CRC32C;
 
 /**
  * A file that has matched its checksum. That could tell of later damage only at the file's end,
@@ -25,7 +25,7 @@ record CheckedFile(StoredFile file, ImmutableIntArray sums) {
     int size;
     do {
       size = in.readNBytes(piece, 0, PIECE_BYTES);
-      sums.add(sum(piece, size));
+      sums.add(Crc.of(piece, size));
       bytes.add(size);
     } while (size == PIECE_BYTES);
     return new CheckedFile(file, sums.build());
@@ -34,12 +34,6 @@ record CheckedFile(StoredFile file, ImmutableIntArray sums) {
   /** Reads the file again, and gives no byte of a piece that has changed. */
   InputStream open() throws IOException {
     return new Pieces(file.open());
-  }
-
-  private static int sum(byte[] piece, int size) {
-    CRC32C sum = new CRC32C();
-    sum.update(piece, 0, size);
-    return (int) sum.getValue();
   }
 
   private final class Pieces extends InputStream {
@@ -71,7 +65,7 @@ record CheckedFile(StoredFile file, ImmutableIntArray sums) {
       if (rest.available() == 0 && next < sums.length()) {
         int size = in.readNBytes(piece, 0, PIECE_BYTES);
         // SAFETY no-damaged-piece-is-restored: a repetition would not remove a garbled key
-        if (sum(piece, size) != sums.get(next)) {
+        if (Crc.of(piece, size) != sums.get(next)) {
           throw file.damaged("it has changed since it was checked");
         }
         next++;

@@ -93,7 +93,7 @@ public final class Demotion {
     long now = link.seams().now().toEpochMilli();
     long ofSuccessor =
         VersionFloor.above(
-            demoted.standing().highestVersion(), PrimaryMetadata.highestEpoch(link.map()), now);
+            demoted.standing().highestVersion(), VersionFloor.highestEpoch(link.map()), now);
     ReservedWriter writer = take(demoted).with(Lineages.overruling(demoted.lineage()));
     SiteRegistry.recordPredecessor(
         link, demoted.lineage().getSuccessor(), demoted.lineage().getSuccessorEndpointsList());
@@ -114,7 +114,7 @@ public final class Demotion {
     long floor =
         VersionFloor.above(
             promoted.again().standing().highestVersion(),
-            PrimaryMetadata.highestEpoch(promoted.link().map()),
+            VersionFloor.highestEpoch(promoted.link().map()),
             now);
     demoted.link().await(writer.release(floor));
     SiteRegistry.noteDemoted(demoted.link(), promoted);

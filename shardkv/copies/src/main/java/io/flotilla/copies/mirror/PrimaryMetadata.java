@@ -1,6 +1,5 @@
 package io.flotilla.copies.mirror;
 
-import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.internal.v1.StandbyState;
@@ -32,10 +31,6 @@ record PrimaryMetadata(
 
   static PrimaryMetadata of(MirrorContext context) {
     return new Question(context).answer();
-  }
-
-  static long highestEpoch(ShardMap map) {
-    return map.shards().stream().mapToLong(ShardEntry::epoch).max().orElse(0);
   }
 
   /** A cluster without TLS refuses the question, because it cannot have users. */

@@ -1,7 +1,6 @@
 package io.flotilla.copies.mirror;
 
 import com.google.common.collect.Maps;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -49,12 +48,8 @@ public final class SharedUsers {
     }
     StandbyState state =
         StandbyWriter.stateOf(first.getMemo()).orElse(StandbyState.getDefaultInstance());
-    try {
-      return Optional.of(UserList.parseFrom(state.getUsers()))
-          .filter(users -> users.getUsersCount() > 0);
-    } catch (InvalidProtocolBufferException damaged) {
-      throw StandbyWriter.lost();
-    }
+    return Optional.of(StandbyWriter.parse(UserList.parser(), state.getUsers()))
+        .filter(users -> users.getUsersCount() > 0);
   }
 
   /**

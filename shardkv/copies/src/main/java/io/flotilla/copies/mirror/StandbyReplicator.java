@@ -12,6 +12,7 @@ import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.reserve.ClusterRole;
+import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
@@ -398,8 +399,7 @@ final class StandbyReplicator {
         .setToken(cut.token().toString())
         .setCutMs(cut.time().toEpochMilli())
         .setHighestVersion(Math.max(highest, before.getHighestVersion()))
-        .setHighestEpoch(
-            Math.max(PrimaryMetadata.highestEpoch(facts.map()), before.getHighestEpoch()))
+        .setHighestEpoch(Math.max(VersionFloor.highestEpoch(facts.map()), before.getHighestEpoch()))
         .setUsers(facts.users().toByteString())
         .setLineage(Predecessors.lineage(cut.cluster(), facts, standby.site.name()).toByteString())
         .clearEarlier()
