@@ -65,7 +65,8 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(DataNode.start(access, moves, store, historyBytes, onDisk, clock));
+    node = Optional.of(new DataNode(access, moves, store, historyBytes, onDisk, clock));
+    node.get().start();
   }
 
   @Override

@@ -15,7 +15,6 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
-import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -210,7 +209,7 @@ final class Participation {
       return Optional.of(Cause.DECIDING);
     }
     // SAFETY a-standby-cuts-between-intervals: its keys may hold half a transaction of the primary
-    if (isBetweenMoments(machine)) {
+    if (isBetweenMoments(member.group)) {
       return Optional.of(Cause.MIXED);
     }
     // A hold keeps a move from ending, so waiting for it there would be in vain.
@@ -219,26 +218,19 @@ final class Participation {
         : Optional.empty();
   }
 
-  private static boolean isBetweenMoments(KvMachine machine) {
-    return firstReservation(machine).map(Reservation::isBetweenMoments).orElse(true);
+  /** A damaged replica cannot tell. It then stops, and the next attempt asks another. */
+  private static boolean isBetweenMoments(OpenGroup group) {
+    return group.machine().shard(0).phase().serves()
+        && group.firstReservation().map(Reservation::isBetweenMoments).orElse(true);
   }
 
   /** 0 unless the group serves shard 0 of a standby. */
-  private static long momentOfStandby(KvMachine machine) {
-    return firstReservation(machine)
+  private static long momentOfStandby(OpenGroup group) {
+    return group
+        .firstReservation()
         .filter(first -> first.use() == Reservation.Use.STANDBY)
         .map(Reservation::momentMillis)
         .orElse(0L);
-  }
-
-  /** Empty if the replica is damaged. It then stops, and the next attempt asks another. */
-  private static Optional<Reservation> firstReservation(KvMachine machine) {
-    try {
-      return Optional.of(
-          machine.shard(0).phase().serves() ? machine.reservation(0) : Reservation.NONE);
-    } catch (StoreDamage damage) {
-      return Optional.empty();
-    }
   }
 
   private static boolean parksCalls(KvMachine machine) {
@@ -251,7 +243,7 @@ final class Participation {
       response.addObstacles(CutObstacle.newBuilder().setGid(gid).setCause(cause.get()));
     } else if (round == Round.HOLD) {
       response.addGroups(
-          lookAt(member.group).toBuilder().setMomentMs(momentOfStandby(member.group.machine())));
+          lookAt(member.group).toBuilder().setMomentMs(momentOfStandby(member.group)));
     } else {
       GroupLook.Builder look = response.addGroupsBuilder().setGid(gid);
       if (round == Round.ANNOUNCE) {

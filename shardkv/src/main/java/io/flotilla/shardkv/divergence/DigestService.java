@@ -13,7 +13,6 @@ import io.flotilla.internal.v1.ShardDigest;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.digest.DigestRun;
-import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.service.replica.NodeState;
@@ -39,7 +38,7 @@ public final class DigestService {
         new KvCommand.Digest(request.getStep().getRun(), request.getStep().getFrom());
     Optional<OpenGroup> group = find(request.getGid(), request.getIncarnation());
     if (group.isPresent()) {
-      group.get().raft().propose(KvCommandCodec.encode(step), result -> answer(result, reply));
+      group.get().propose(step, result -> answer(result, reply));
     } else {
       reply.answer(notLeader(0));
     }

@@ -122,7 +122,7 @@ final class ChangeCodec {
     for (Form<?> form : FORMS) {
       if (form.tag() == tag) {
         KvCommand command = new KvCommand.Mutate(shard, id, key, form.reader().read(in));
-        boolean isSound = shard >= 0 && shard < Limits.SHARDS_MAX && in.isAtEnd();
+        boolean isSound = Limits.isShard(shard) && in.isAtEnd();
         return isSound ? Optional.of(command) : Optional.empty();
       }
     }

@@ -166,7 +166,7 @@ final class ExpiryCodec {
         isTime(reap.getNowMs())
             && reap.getRowsMax() >= 1
             && reap.getRowsMax() <= Limits.REAP_ROWS_MAX
-            && reap.getShardsList().stream().allMatch(ExpiryCodec::isShard);
+            && reap.getShardsList().stream().allMatch(Limits::isShard);
     return isSound
         ? Optional.of(
             new KvCommand.Reap(
@@ -176,7 +176,9 @@ final class ExpiryCodec {
 
   static Optional<KvCommand> reapKey(ByteString body) throws IOException {
     ReapKeyCommand reap = ReapKeyCommand.parseFrom(body);
-    return isTime(reap.getNowMs()) && isShard(reap.getShard()) && isKey(reap.getKey())
+    return isTime(reap.getNowMs())
+            && Limits.isShard(reap.getShard())
+            && KeyLimits.isKey(reap.getKey())
         ? Optional.of(new KvCommand.ReapKey(reap.getNowMs(), reap.getShard(), reap.getKey()))
         : Optional.empty();
   }
@@ -213,8 +215,8 @@ final class ExpiryCodec {
   }
 
   private static boolean isSound(TimedCommand timed) {
-    return isShard(timed.getShard())
-        && isKey(timed.getKey())
+    return Limits.isShard(timed.getShard())
+        && KeyLimits.isKey(timed.getKey())
         && timed.getValue().size() <= KeyLimits.VALUE_BYTES_MAX
         && isTime(timed.getEarliestMs())
         && isTime(timed.getLatestMs())
@@ -223,15 +225,7 @@ final class ExpiryCodec {
         && timed.getLease() >= 0;
   }
 
-  private static boolean isTime(long millis) {
+  static boolean isTime(long millis) {
     return millis >= 0 && millis <= ExpiryLimits.TIME_MILLIS_MAX;
-  }
-
-  private static boolean isShard(int shard) {
-    return shard >= 0 && shard < Limits.SHARDS_MAX;
-  }
-
-  private static boolean isKey(ByteString key) {
-    return KeyLimits.isKey(key);
   }
 }

@@ -230,10 +230,7 @@ public final class MoveMessages {
   /** Decodes a stamp; empty if a number is out of range. */
   public static Optional<Stamp> stamp(MoveStamp stamp) {
     boolean inRange =
-        stamp.getShard() >= 0
-            && stamp.getShard() < Limits.SHARDS_MAX
-            && stamp.getEpoch() >= 1
-            && stamp.getMove() != 0;
+        Limits.isShard(stamp.getShard()) && stamp.getEpoch() >= 1 && stamp.getMove() != 0;
     GroupId group = new GroupId(stamp.getGid(), stamp.getIncarnation());
     return inRange
         ? Optional.of(new Stamp(stamp.getMove(), stamp.getShard(), stamp.getEpoch(), group))

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.Epochs;
-import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Limits;
@@ -42,8 +41,7 @@ public final class ReservedCodec {
             operation.getOp().getFirstIncomplete());
     int shard = operation.getShard();
     boolean isSound =
-        shard >= 0
-            && shard < Limits.SHARDS_MAX
+        Limits.isShard(shard)
             && request.getWriter() > 0
             && request.getWriter() < Long.MAX_VALUE
             && request.getLineage().getSerializedSize() <= LINEAGE_BYTES_MAX
@@ -59,7 +57,7 @@ public final class ReservedCodec {
       case WRITE -> write(request.getWrite().getRowsList());
       case REMEMBER ->
           given(
-              isTime(request.getRemember().getMomentMs()),
+              ExpiryCodec.isTime(request.getRemember().getMomentMs()),
               new ReservedStep.Remember(
                   request.getRemember().getMemo(),
                   request.getRemember().getMomentMs(),
@@ -108,7 +106,7 @@ public final class ReservedCodec {
     for (ReservedRow row : rows) {
       if (!KeyLimits.isKey(row.getKey())
           || row.getValue().size() > KeyLimits.VALUE_BYTES_MAX
-          || !isTime(row.getExpiresAtMs())) {
+          || !ExpiryCodec.isTime(row.getExpiresAtMs())) {
         return Optional.empty();
       }
       Optional<ByteString> value =
@@ -177,9 +175,5 @@ public final class ReservedCodec {
 
   private static boolean isFloor(long floor) {
     return floor >= 0 && floor <= Epochs.FLOOR_MAX;
-  }
-
-  private static boolean isTime(long millis) {
-    return millis >= 0 && millis <= ExpiryLimits.TIME_MILLIS_MAX;
   }
 }

@@ -79,15 +79,6 @@ public final class JournalEntry {
         .build();
   }
 
-  static ByteString commonPrefix(ByteString one, ByteString other) {
-    int shared = 0;
-    while (shared < Math.min(one.size(), other.size())
-        && one.byteAt(shared) == other.byteAt(shared)) {
-      shared++;
-    }
-    return one.substring(0, shared);
-  }
-
   /** How many decimal digits a count has after its first. */
   static int magnitude(long keys) {
     return Long.toString(Math.max(1, keys)).length() - 1;
@@ -115,10 +106,7 @@ public final class JournalEntry {
   }
 
   public ByteString prefix() {
-    return parts.stream()
-        .map(JournalPart::getPrefix)
-        .reduce(JournalEntry::commonPrefix)
-        .orElseThrow();
+    return parts.stream().map(JournalPart::getPrefix).reduce(KeyOrder::commonPrefix).orElseThrow();
   }
 
   public ByteString from() {

@@ -19,7 +19,6 @@ import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.endpoint.StepObserver;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
-import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Operation;
@@ -183,13 +182,9 @@ public final class JournalRecorder implements StepObserver {
   }
 
   private boolean hasUse(Operation step, Reservation.Use use) {
-    Optional<OpenGroup> group =
-        nodeState.group(step.getGroup()).filter(open -> open.machine().shard(0).phase().serves());
-    try {
-      return group.isPresent() && group.get().machine().reservation(0).use() == use;
-    } catch (StoreDamage damage) {
-      return false;
-    }
+    Optional<Reservation> first =
+        nodeState.group(step.getGroup()).flatMap(OpenGroup::firstReservation);
+    return first.isPresent() && first.get().use() == use;
   }
 
   private void note(JournalPart note, String user) {

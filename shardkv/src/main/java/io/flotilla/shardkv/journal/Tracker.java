@@ -106,7 +106,7 @@ final class Tracker {
   void include(Tracker other, long nowNanos) {
     part.setKeys(part.getKeys() + other.part.getKeys())
         .setUnsure(part.getUnsure() || other.part.getUnsure())
-        .setPrefix(JournalEntry.commonPrefix(part.getPrefix(), other.sharedPrefix()));
+        .setPrefix(KeyOrder.commonPrefix(part.getPrefix(), other.sharedPrefix()));
     firstNanos = Math.min(firstNanos, other.firstNanos);
     changed(nowNanos);
   }

@@ -12,7 +12,6 @@ import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
-import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -224,7 +223,7 @@ final class Exporter {
     if (upTo.isPresent() && !export.isTrimming) {
       export.isTrimming = true;
       KvCommand trim = new KvCommand.Trim(stamp(export, group, state), upTo.getAsLong());
-      group.raft().propose(KvCommandCodec.encode(trim), result -> export.isTrimming = false);
+      group.propose(trim, result -> export.isTrimming = false);
     }
   }
 
@@ -234,17 +233,15 @@ final class Exporter {
       return;
     }
     export.postponements = 0;
-    group
-        .raft()
-        .propose(
-            KvCommandCodec.encode(new KvCommand.Freeze(stamp(export, group, state))),
-            result -> {
-              if (result instanceof ProposeResult.Applied<KvResult>) {
-                step(export, Optional.of(heard));
-              } else {
-                later(export); // A refusal is synchronous; retrying now would recurse forever.
-              }
-            });
+    group.propose(
+        new KvCommand.Freeze(stamp(export, group, state)),
+        result -> {
+          if (result instanceof ProposeResult.Applied<KvResult>) {
+            step(export, Optional.of(heard));
+          } else {
+            later(export); // A refusal is synchronous; retrying now would recurse forever.
+          }
+        });
   }
 
   private static Stamp stamp(ShardExport export, OpenGroup group, ShardState state) {

@@ -73,7 +73,8 @@ public final class DataNode {
   private final Supplier<FlotillaClient> localClients;
   private Consumer<OpenGroup> onOpened = group -> {};
 
-  private DataNode(
+  /** Wires the services. {@link #start} must follow. */
+  public DataNode(
       NodeAccess node,
       MoveSizes sizes,
       StoreSizes store,
@@ -176,19 +177,7 @@ public final class DataNode {
   }
 
   /** Reopens the groups on disk and starts to follow the map. */
-  public static DataNode start(
-      NodeAccess node,
-      MoveSizes sizes,
-      StoreSizes store,
-      long historyBytes,
-      Optional<HistoryLimits> onDisk,
-      WallClock clock) {
-    DataNode started = new DataNode(node, sizes, store, historyBytes, onDisk, clock);
-    started.run();
-    return started;
-  }
-
-  private void run() {
+  public void start() {
     recorder.copies().start();
     watch.onMap(this::mapChanged);
     memory.recall(this::recalled);

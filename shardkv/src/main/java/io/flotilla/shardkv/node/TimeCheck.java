@@ -8,7 +8,6 @@ import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
-import io.flotilla.shardkv.store.row.StoreDamage;
 
 /** Compares this node's clock with itself and with its shards, once a second. Owned by the loop. */
 public final class TimeCheck {
@@ -63,15 +62,10 @@ public final class TimeCheck {
 
   /** The role of a cluster is in the reservation of its shard 0, whose leader alone reports it. */
   private Reservation ledReservation() {
-    for (OpenGroup group : nodeState.groups()) {
-      if (group.machine().shard(0).phase().serves() && group.isLedHere()) {
-        try {
-          return group.machine().reservation(0);
-        } catch (StoreDamage damage) {
-          return Reservation.NONE;
-        }
-      }
-    }
-    return Reservation.NONE;
+    return nodeState.groups().stream()
+        .filter(OpenGroup::isLedHere)
+        .flatMap(group -> group.firstReservation().stream())
+        .findFirst()
+        .orElse(Reservation.NONE);
   }
 }

@@ -124,18 +124,9 @@ final class GroupBytes {
             .changed(shard, grown, after.isPresent() ? key.size() + after.get().value().size() : 0);
         below = prefixes.lowerEntry(below.getKey());
       } else {
-        below = prefixes.floorEntry(sharedStart(owner, below.getKey()));
+        below = prefixes.floorEntry(KeyOrder.commonPrefix(owner, below.getKey()));
       }
     }
-  }
-
-  /** {@code lower} is below {@code key} and no prefix of it, so they differ before either ends. */
-  private static ByteString sharedStart(ByteString key, ByteString lower) {
-    int shared = 0;
-    while (key.byteAt(shared) == lower.byteAt(shared)) {
-      shared++;
-    }
-    return key.substring(0, shared);
   }
 
   private void forgetAll() {

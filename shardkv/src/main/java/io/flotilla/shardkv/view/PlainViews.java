@@ -154,15 +154,6 @@ public final class PlainViews {
   private <R extends MessageLite> void serve(
       CompletableFuture<R> work, Reply<R> reply, Runnable over) {
     reply.bytes().onCancelled(() -> loop.execute(() -> work.cancel(false)));
-    var unused =
-        work.whenComplete(
-            (response, failure) -> {
-              if (response == null) {
-                reply.fail(ClientFailures.ofRead(failure));
-              } else {
-                reply.answerIfRoom(response);
-              }
-              loop.execute(over);
-            });
+    ClientFailures.answerRead(work, reply, () -> loop.execute(over));
   }
 }

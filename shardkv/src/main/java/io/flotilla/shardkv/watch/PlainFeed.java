@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedRun;
@@ -14,7 +13,6 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.client.watch.Watchers;
-import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.v1.FeedRequest;
 import io.flotilla.v1.FeedResponse;
 import java.time.Duration;
@@ -78,11 +76,6 @@ final class PlainFeed extends PlainStream<FeedRequest> implements FeedSink {
   }
 
   @Override
-  public boolean hasRoom() {
-    return stream.isReady();
-  }
-
-  @Override
   public void accept(FeedEvent event) {
     FeedResponse.Builder response = FeedResponse.newBuilder();
     if (event instanceof FeedEvent.Changes batch) {
@@ -96,11 +89,6 @@ final class PlainFeed extends PlainStream<FeedRequest> implements FeedSink {
       response.setDelay(delayed.reason());
     }
     send(response.build());
-  }
-
-  @Override
-  public void failed(FlotillaException failure) {
-    fail(ClientFailures.ofRead(failure));
   }
 
   private static FeedSpec specOf(FeedRequest request) {

@@ -112,7 +112,7 @@ abstract class PlainStream<Q extends MessageLite> {
     } catch (InvalidProtocolBufferException malformed) {
       fail(LoopServer.MALFORMED);
     } catch (FlotillaException invalid) {
-      fail(ClientFailures.ofRead(invalid));
+      failed(invalid);
     }
   }
 
@@ -133,5 +133,15 @@ abstract class PlainStream<Q extends MessageLite> {
       stats.streams--;
       stop();
     }
+  }
+
+  /** Whether the caller has read enough for another response. */
+  public boolean hasRoom() {
+    return stream.isReady();
+  }
+
+  /** Ends the stream with a failure of the node's client. */
+  public void failed(FlotillaException failure) {
+    fail(ClientFailures.ofRead(failure));
   }
 }

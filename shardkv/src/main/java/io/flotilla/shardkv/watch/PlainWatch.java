@@ -7,7 +7,6 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.WatchSink;
@@ -15,7 +14,6 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
-import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.WatchKeysRequest;
 import io.flotilla.v1.WatchKeysResponse;
@@ -79,11 +77,6 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
   }
 
   @Override
-  public boolean hasRoom() {
-    return stream.isReady();
-  }
-
-  @Override
   public void read(List<KeyEvent> next) {
     events = next;
   }
@@ -109,11 +102,6 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
   @Override
   public void stalled(String cause) {
     fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, cause));
-  }
-
-  @Override
-  public void failed(FlotillaException failure) {
-    fail(ClientFailures.ofRead(failure));
   }
 
   private static WatchSpec specOf(WatchKeysRequest request) {

@@ -173,7 +173,7 @@ class ColdRowsTest {
     return step(
         new ReservedStep.Write(
             Stream.of(keys)
-                .map(key -> new ReservedStep.Entry(bytes(key), Optional.empty(), 0))
+                .map(key -> new ReservedStep.Entry(bytes(key), Optional.empty(), 0, false))
                 .toList()));
   }
 
@@ -181,7 +181,9 @@ class ColdRowsTest {
     return step(
         new ReservedStep.Write(
             Stream.of(keys)
-                .map(key -> new ReservedStep.Entry(bytes(key), Optional.of(bytes("value")), 0))
+                .map(
+                    key ->
+                        new ReservedStep.Entry(bytes(key), Optional.of(bytes("value")), 0, false))
                 .toList()));
   }
 

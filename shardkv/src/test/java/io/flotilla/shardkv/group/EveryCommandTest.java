@@ -118,7 +118,7 @@ final class EveryCommandTest {
                   new KvCommand.DeleteRange(SHARD, ID, KeyRange.ofPrefix(BYTES), 1, 2, true),
                   new KvCommand.DeleteRange(
                       SHARD, ID, new KeyRange(BYTES, BYTES, true), 1, 2, true),
-                  new KvCommand.Reap(100, 1, List.of(SHARD)),
+                  new KvCommand.Reap(100, 1, List.of(SHARD), false),
                   new KvCommand.ReapKey(100, SHARD, BYTES),
                   new KvCommand.Dated(
                       NOW, List.of(new Outage(90, 5)), true, new KvCommand.Settle(STEPS))))

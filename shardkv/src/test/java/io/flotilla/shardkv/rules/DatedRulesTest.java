@@ -60,7 +60,7 @@ final class DatedRulesTest {
   void ttlOfALockedPutRunsFromItsLock() {
     KvCommand.Prepare prepare = prepare(writing(put(100, RequestedLifetime.ofTtl(10))));
     long ticket = ((KvResult.Prepared) at(100, prepare)).ticket();
-    group.apply(new KvCommand.Reap(500, 1, List.of(SHARD)));
+    group.apply(new KvCommand.Reap(500, 1, List.of(SHARD), false));
 
     Step resolve = new Step.Resolve(prepare.lock(), new Verdict(Branch.THEN, ticket));
     at(0, new KvCommand.Settle(List.of(resolve)));

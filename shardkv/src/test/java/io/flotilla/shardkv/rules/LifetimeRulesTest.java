@@ -94,7 +94,7 @@ final class LifetimeRulesTest {
     IntStream.range(0, 20).forEach(i -> act("k" + i, put(NOW, lease)));
     act("later", put(NOW, RequestedLifetime.ofTtl(20)));
 
-    group.apply(new KvCommand.Reap(200, 10, List.of(SHARD)));
+    group.apply(new KvCommand.Reap(200, 10, List.of(SHARD), false));
 
     assertThat(group.value("later")).isPresent();
     assertThat(time().nextDue()).isEqualTo(120);
@@ -188,7 +188,7 @@ final class LifetimeRulesTest {
   }
 
   private void reap(TimeBounds now, Outage... outages) {
-    KvCommand reap = new KvCommand.Reap(now.earliest(), 100, List.of(SHARD));
+    KvCommand reap = new KvCommand.Reap(now.earliest(), 100, List.of(SHARD), false);
     group.apply(new KvCommand.Dated(now, List.of(outages), reap));
   }
 

@@ -60,7 +60,7 @@ final class ProvisionalRulesTest {
     long id = ((KvResult.Answered) granted).answer().version();
     RequestedLifetime lease = RequestedLifetime.ofLease(id, bytes("owner"));
     group.apply(0, 0, 0, "leased", new Change.PutWith(early, lease, bytes("1")));
-    KvCommand reap = new KvCommand.Reap(100, 100, List.of(SHARD));
+    KvCommand reap = new KvCommand.Reap(100, 100, List.of(SHARD), false);
     group.apply(new KvCommand.Dated(DISPUTED, List.of(new Outage(9_000, 10)), true, reap));
 
     assertEndsTenAfter(group, 200, 0);
@@ -220,6 +220,6 @@ final class ProvisionalRulesTest {
 
   private static KvResult reap(TestGroup at, TimeBounds now) {
     return at.apply(
-        new KvCommand.Dated(now, new KvCommand.Reap(now.earliest(), 100, List.of(SHARD))));
+        new KvCommand.Dated(now, new KvCommand.Reap(now.earliest(), 100, List.of(SHARD), false)));
   }
 }

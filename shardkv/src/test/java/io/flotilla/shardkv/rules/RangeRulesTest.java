@@ -104,7 +104,7 @@ final class RangeRulesTest {
     assertThat(next.apply(prepare(writes(new Change.Put(bytes(""))))))
         .isEqualTo(new KvResult.Locked());
     assertThat(next.apply(step(9, ANY, false))).isEqualTo(new KvResult.Locked());
-    next.apply(new KvCommand.Reap(300, 9, List.of(SHARD)));
+    next.apply(new KvCommand.Reap(300, 9, List.of(SHARD), false));
     assertThat(next.value("{t}a")).isPresent();
     assertThat(next.apply(prepare(span(1, 1)))).isInstanceOf(KvResult.Prepared.class);
     Part exists =
@@ -123,7 +123,7 @@ final class RangeRulesTest {
     putDueAt(lock, 200);
     assertThat(group.apply(prepare(span(RANGE.omittingLockKeys(true), 0, 0))))
         .isInstanceOf(KvResult.Prepared.class);
-    group.apply(new KvCommand.Reap(300, 9, List.of(SHARD)));
+    group.apply(new KvCommand.Reap(300, 9, List.of(SHARD), false));
     assertThat(group.value(lock)).isEmpty();
     assertThat(group.put(0, 0, 0, lock, "")).isInstanceOf(KvResult.Answered.class);
     assertThat(group.put(0, 0, 0, "{t}a", "")).isEqualTo(new KvResult.Locked());

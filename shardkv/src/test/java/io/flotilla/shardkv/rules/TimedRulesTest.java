@@ -220,6 +220,6 @@ final class TimedRulesTest {
   }
 
   private static KvResult reap(TestGroup at, long now) {
-    return at.apply(new KvCommand.Reap(now, 100, List.of(SHARD)));
+    return at.apply(new KvCommand.Reap(now, 100, List.of(SHARD), false));
   }
 }

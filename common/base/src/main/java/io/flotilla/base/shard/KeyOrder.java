@@ -24,15 +24,22 @@ public final class KeyOrder {
 
   /** A prefix of all keys from {@code from} on that lie before {@code to}; it may be empty. */
   public static ByteString sharedPrefix(ByteString from, ByteString to) {
-    int shared = 0;
-    while (shared < Math.min(from.size(), to.size()) && from.byteAt(shared) == to.byteAt(shared)) {
-      shared++;
-    }
+    int shared = commonPrefix(from, to).size();
     // The end is exclusive: all keys from "a/" to "a0" start with "a/".
     boolean endsAtSuccessor =
         shared == to.size() - 1
             && shared < from.size()
             && (from.byteAt(shared) & 0xff) + 1 == (to.byteAt(shared) & 0xff);
     return from.substring(0, endsAtSuccessor ? shared + 1 : shared);
+  }
+
+  /** The longest prefix of both keys. */
+  public static ByteString commonPrefix(ByteString one, ByteString other) {
+    int shared = 0;
+    while (shared < Math.min(one.size(), other.size())
+        && one.byteAt(shared) == other.byteAt(shared)) {
+      shared++;
+    }
+    return one.substring(0, shared);
   }
 }

@@ -270,11 +270,6 @@ public sealed interface KvCommand {
     public Reap {
       shards = List.copyOf(shards);
     }
-
-    /** The command of the levels below 6. */
-    public Reap(long now, int rowsMax, List<Integer> shards) {
-      this(now, rowsMax, shards, false);
-    }
   }
 
   /** Advances the time of a shard, and removes one key if it or its lease is due. */

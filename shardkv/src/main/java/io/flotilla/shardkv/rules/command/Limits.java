@@ -66,4 +66,9 @@ public final class Limits {
   public static boolean isSessionKeyLength(int bytes) {
     return bytes == SESSION_KEY_BYTES || bytes == TRANSACTION_KEY_BYTES;
   }
+
+  /** Whether any cluster can have a shard of this number. */
+  public static boolean isShard(int shard) {
+    return shard >= 0 && shard < SHARDS_MAX;
+  }
 }

@@ -23,10 +23,6 @@ public sealed interface ReservedStep {
 
   /** The new state of one key; without a value, the key is removed. */
   record Entry(ByteString key, Optional<ByteString> value, long expiresAt, boolean isCollection) {
-    /** The state of a string. */
-    public Entry(ByteString key, Optional<ByteString> value, long expiresAt) {
-      this(key, value, expiresAt, false);
-    }
 
     public Lifetime lifetime() {
       return Lifetime.until(expiresAt).ofCollection(isCollection);

@@ -217,7 +217,7 @@ public final class TransactionReader {
 
   private int shard() throws IOException {
     int shard = in.readUInt32();
-    require(shard >= 0 && shard < Limits.SHARDS_MAX);
+    require(Limits.isShard(shard));
     return shard;
   }
 

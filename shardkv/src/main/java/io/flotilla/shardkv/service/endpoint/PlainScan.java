@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service.endpoint;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
-import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
@@ -65,7 +64,11 @@ final class PlainScan {
     return (request, reply) ->
         limiter.add(
             WaitingCall.of(reply, loop.nanoTime()),
-            over -> answer(read.apply(onBehalf(request, reply.call()), reply), reply, over));
+            over ->
+                ClientFailures.answerRead(
+                    read.apply(onBehalf(request, reply.call()), reply),
+                    reply,
+                    () -> loop.execute(over)));
   }
 
   /** All callers share this node's client, so the leaders need their names to give them turns. */
@@ -74,21 +77,5 @@ final class PlainScan {
         .setForUser(call.access().number())
         .setForConnection(call.caller())
         .build();
-  }
-
-  private <R extends MessageLite> void answer(
-      CompletableFuture<R> page, Reply<R> reply, Runnable over) {
-    CompletableFuture<Void> answered =
-        page.handle(
-            (rows, failure) -> {
-              if (rows == null) {
-                reply.fail(ClientFailures.ofRead(failure));
-              } else {
-                reply.answerIfRoom(rows);
-              }
-              loop.execute(over);
-              return null;
-            });
-    Check.that(!answered.isCompletedExceptionally(), "an answer that cannot be sent");
   }
 }

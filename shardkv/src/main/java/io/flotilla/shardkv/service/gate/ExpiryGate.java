@@ -10,7 +10,6 @@ import io.flotilla.shardkv.expiry.GroupClock;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.expiry.ReapScheduler;
 import io.flotilla.shardkv.expiry.Reaper;
-import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -171,7 +170,7 @@ public final class ExpiryGate {
         // SAFETY writes-see-no-due-key: the reaper may be behind
         if (shardTime.nextDue() <= now.get().earliest()) {
           KvCommand reap = new KvCommand.ReapKey(now.get().earliest(), shard, key);
-          group.raft().propose(KvCommandCodec.encode(reap), result -> {});
+          group.propose(reap, result -> {});
         }
       }
     }
@@ -280,7 +279,7 @@ public final class ExpiryGate {
     if (!deadlines.due(atArrival(operation, now.get())).isEmpty()) {
       KvCommand reap =
           dated(group, now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
-      group.raft().propose(KvCommandCodec.encode(reap), result -> reaped(group, operation, result));
+      group.propose(reap, result -> reaped(group, operation, result));
     } else {
       operation.complete(withTtl(got, deadline, now.get().latest()));
     }

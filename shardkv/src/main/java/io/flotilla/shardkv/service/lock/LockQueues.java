@@ -4,7 +4,6 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.RaftGroup;
-import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -89,14 +88,12 @@ public final class LockQueues {
       }
     }
     resolving.addAll(freed);
-    group
-        .raft()
-        .propose(
-            KvCommandCodec.encode(expiry.dated(group, TimeBounds.UNKNOWN, settle)),
-            result -> {
-              freed.forEach(resolving::remove);
-              then.onResult(result);
-            });
+    group.propose(
+        expiry.dated(group, TimeBounds.UNKNOWN, settle),
+        result -> {
+          freed.forEach(resolving::remove);
+          then.onResult(result);
+        });
     if (!queued.isEmpty()) {
       freed.stream().map(lock -> place(group, lock.shard())).distinct().forEach(this::release);
     }

@@ -1,9 +1,13 @@
 package io.flotilla.shardkv.service.message;
 
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.call.Reply;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
+import java.util.concurrent.CompletableFuture;
 
 /** Converts a failure of the node's own client for the plain gRPC caller that it worked for. */
 public final class ClientFailures {
@@ -43,5 +47,22 @@ public final class ClientFailures {
           };
     }
     return new RpcFailure(code, String.valueOf(failure.getMessage()));
+  }
+
+  /** Answers with the result or the failure of a read, and then runs {@code over}. */
+  public static <R extends MessageLite> void answerRead(
+      CompletableFuture<R> read, Reply<R> reply, Runnable over) {
+    CompletableFuture<Void> answered =
+        read.handle(
+            (response, failure) -> {
+              if (response == null) {
+                reply.fail(ofRead(failure));
+              } else {
+                reply.answerIfRoom(response);
+              }
+              over.run();
+              return null;
+            });
+    Check.that(!answered.isCompletedExceptionally(), "an answer that cannot be sent");
   }
 }

@@ -1,9 +1,14 @@
 package io.flotilla.shardkv.service.replica;
 
 import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Optional;
 
 /**
  * A group of shards with a replica here. Owned by the loop.
@@ -35,5 +40,24 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
   /** Whether the replica is open and leads, so that a call has a reason to wait for it. */
   public boolean takesCalls() {
     return machine.isOpen() && isLedHere();
+  }
+
+  /**
+   * The reservation of shard 0, which holds the role of the cluster. It is empty if this group does
+   * not serve that shard, or if the replica is damaged.
+   */
+  public Optional<Reservation> firstReservation() {
+    try {
+      return machine.shard(0).phase().serves()
+          ? Optional.of(machine.reservation(0))
+          : Optional.empty();
+    } catch (StoreDamage damage) {
+      return Optional.empty();
+    }
+  }
+
+  /** Proposes a command of the node itself. */
+  public void propose(KvCommand command, RaftGroup.ProposeCallback<KvResult> callback) {
+    raft.propose(KvCommandCodec.encode(command), callback);
   }
 }
