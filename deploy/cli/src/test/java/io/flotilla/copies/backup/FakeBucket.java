@@ -51,7 +51,7 @@ public record FakeBucket(Storage real, Hook beforeCreate, Hook beforeDelete) imp
   }
 
   @Override
-  public List<Entry> list() throws IOException {
+  public List<String> list() throws IOException {
     return real.list();
   }
 

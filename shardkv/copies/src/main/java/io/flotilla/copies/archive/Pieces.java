@@ -171,7 +171,7 @@ final class Pieces {
   }
 
   private static Stream<String> names(Storage storage, Pattern form) throws IOException {
-    return storage.list().stream().map(Storage.Entry::name).filter(form.asMatchPredicate());
+    return storage.list().stream().filter(form.asMatchPredicate());
   }
 
   private Place folder(long number) {

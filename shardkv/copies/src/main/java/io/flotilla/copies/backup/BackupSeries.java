@@ -11,7 +11,6 @@ import io.flotilla.copies.archive.CutOrder;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Directory;
 import io.flotilla.copies.storage.Place;
-import io.flotilla.copies.storage.Storage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -271,7 +270,6 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** Newest first. */
   static List<String> names(Place parent) throws IOException {
     return parent.storage().list().stream()
-        .map(Storage.Entry::name)
         .filter(NAME.asMatchPredicate())
         .sorted(Comparator.reverseOrder())
         .toList();

@@ -124,7 +124,7 @@ final class PooledSeries extends BackupSeries {
 
   /** One answer that a file is absent is too little to delete a backup for. */
   private static boolean showsChecksums(Place backup) throws IOException {
-    return backup.storage().list().stream().anyMatch(file -> file.name().equals(Checksums.NAME));
+    return backup.storage().list().contains(Checksums.NAME);
   }
 
   @Override
@@ -148,12 +148,8 @@ final class PooledSeries extends BackupSeries {
   }
 
   private Set<String> pooled(String prefix) throws IOException {
-    Set<String> names = new TreeSet<>();
-    for (Storage.Entry entry : pool.list()) {
-      if (entry.name().startsWith(prefix)) {
-        names.add(entry.name());
-      }
-    }
+    Set<String> names = new TreeSet<>(pool.list());
+    names.removeIf(each -> !each.startsWith(prefix));
     return names;
   }
 }

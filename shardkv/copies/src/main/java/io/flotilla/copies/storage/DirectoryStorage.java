@@ -24,8 +24,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -70,22 +68,12 @@ public final class DirectoryStorage implements Directory {
   }
 
   @Override
-  public List<Entry> list() throws IOException {
-    List<Entry> entries = new ArrayList<>();
-    for (Path path : paths()) {
-      if (!isUnfinished(path)) {
-        attributes(path)
-            .ifPresent(
-                is ->
-                    entries.add(
-                        new Entry(
-                            String.valueOf(path.getFileName()),
-                            is.isDirectory(),
-                            is.isDirectory() ? 0 : is.size())));
-      }
-    }
-    entries.sort(Comparator.comparing(Entry::name));
-    return entries;
+  public List<String> list() throws IOException {
+    return paths().stream()
+        .filter(path -> !isUnfinished(path) && !Files.notExists(path))
+        .map(path -> String.valueOf(path.getFileName()))
+        .sorted()
+        .toList();
   }
 
   @Override

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -73,23 +72,20 @@ public final class S3Storage implements Storage {
   }
 
   @Override
-  public List<Entry> list() throws IOException {
-    List<Entry> entries = new ArrayList<>();
+  public List<String> list() throws IOException {
+    List<String> names = new ArrayList<>();
     for (ListObjectsV2Response page : pages("/")) {
       for (CommonPrefix below : page.commonPrefixes()) {
-        entries.add(
-            new Entry(
-                below.prefix().substring(prefix.length(), below.prefix().length() - 1), true, 0));
+        names.add(below.prefix().substring(prefix.length(), below.prefix().length() - 1));
       }
       for (S3Object object : page.contents()) {
         // Consoles create an empty object for a "folder".
         if (!object.key().equals(prefix)) {
-          entries.add(new Entry(object.key().substring(prefix.length()), false, object.size()));
+          names.add(object.key().substring(prefix.length()));
         }
       }
     }
-    entries.sort(Comparator.comparing(Entry::name));
-    return entries;
+    return names.stream().sorted().toList();
   }
 
   @Override

@@ -9,8 +9,6 @@ import java.util.List;
  * file. Any thread.
  */
 public interface Storage {
-  /** A file or a directory. A directory has no bytes. */
-  record Entry(String name, boolean isDirectory, long bytes) {}
 
   /** The directory {@code name} in this one. */
   Storage child(String name);
@@ -33,8 +31,8 @@ public interface Storage {
     return open(name, 0);
   }
 
-  /** The finished files and the directories in this directory, by name. */
-  List<Entry> list() throws IOException;
+  /** The sorted names of the finished files and the directories in this directory. */
+  List<String> list() throws IOException;
 
   /** Deletes a file, if it exists. */
   void delete(String name) throws IOException;

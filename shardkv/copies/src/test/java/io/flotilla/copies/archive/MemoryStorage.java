@@ -85,11 +85,11 @@ final class MemoryStorage implements Storage {
   }
 
   @Override
-  public List<Entry> list() {
+  public List<String> list() {
     shared.call();
     return below().keySet().stream()
         .map(path -> path.substring(prefix.length()).split("/"))
-        .map(names -> new Entry(names[0], names.length > 1, 0))
+        .map(names -> names[0])
         .distinct()
         .toList();
   }

@@ -38,8 +38,8 @@ record ForgetfulBucket(Storage real, Predicate<String> isDenied) implements Stor
   }
 
   @Override
-  public List<Entry> list() throws IOException {
-    return real.list().stream().filter(entry -> !isDenied.test(path(entry.name()))).toList();
+  public List<String> list() throws IOException {
+    return real.list().stream().filter(entry -> !isDenied.test(path(entry))).toList();
   }
 
   @Override

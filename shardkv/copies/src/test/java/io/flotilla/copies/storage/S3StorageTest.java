@@ -53,7 +53,7 @@ class S3StorageTest extends StorageContract {
       plain(storage).write(name, new byte[0]);
     }
 
-    assertThat(storage.list()).map(Storage.Entry::name).isEqualTo(names);
+    assertThat(storage.list()).isEqualTo(names);
   }
 
   @Test
@@ -155,7 +155,7 @@ class S3StorageTest extends StorageContract {
           .isTrue();
     }
 
-    assertThat(storage.list()).map(Storage.Entry::name).containsExactly("new", "old");
+    assertThat(storage.list()).containsExactly("new", "old");
     assertThat(Arrays.equals(plain(storage).read("new"), content)).isTrue();
   }
 }

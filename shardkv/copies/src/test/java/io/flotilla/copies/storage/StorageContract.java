@@ -46,7 +46,7 @@ abstract class StorageContract {
       assertThatThrownBy(second::finish).isInstanceOf(FileAlreadyExistsException.class);
     }
 
-    assertThat(storage.list()).containsExactly(new Storage.Entry("file", false, size));
+    assertThat(storage.list()).containsExactly("file");
     assertThat(Arrays.equals(plain(storage).read("file"), content)).isTrue();
     try (InputStream end = storage.open("file", size - 10)) {
       assertThat(end.readAllBytes()).isEqualTo(Arrays.copyOfRange(content, size - 10, size));
@@ -59,14 +59,12 @@ abstract class StorageContract {
     plain(storage.child("a").child("deep")).write("empty", new byte[0]);
     plain(storage.child("a")).write("ü + 1%", noise(10));
     storage.child("ab").link(storage.child("a"), "ü + 1%");
-    assertThat(storage.child("a").list())
-        .containsExactly(
-            new Storage.Entry("deep", true, 0), new Storage.Entry("ü + 1%", false, 10));
+    assertThat(storage.child("a").list()).containsExactly("deep", "ü + 1%");
 
     storage.child("a").deleteAll();
     storage.delete("absent");
 
-    assertThat(storage.child("a").list()).noneMatch(entry -> !entry.isDirectory());
+    assertThat(storage.child("a").list()).isSubsetOf("deep");
     assertThat(storage.child("a").child("deep").list()).isEmpty();
     assertThat(plain(storage.child("ab")).read("ü + 1%")).isEqualTo(noise(10));
     assertThatThrownBy(() -> storage.open("absent")).isInstanceOf(NoSuchFileException.class);

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -65,15 +64,14 @@ sealed class SimStorage implements Storage permits SimDirectory {
   }
 
   @Override
-  public List<Entry> list() throws IOException {
+  public List<String> list() throws IOException {
     List<Entry> entries = new ArrayList<>();
     List<Entry> page = store.send(command, () -> page(prefix));
     for (entries.addAll(page); page.size() == store.pageEntries(); entries.addAll(page)) {
       String from = after(page.get(page.size() - 1));
       page = store.send(command, () -> page(from));
     }
-    entries.sort(Comparator.comparing(Entry::name));
-    return entries;
+    return entries.stream().map(Entry::name).sorted().toList();
   }
 
   @Override
@@ -130,7 +128,7 @@ sealed class SimStorage implements Storage permits SimDirectory {
     while (file != null && file.getKey().startsWith(prefix) && page.size() < store.pageEntries()) {
       String[] names = file.getKey().substring(prefix.length()).split("/");
       boolean isDirectory = names.length > 1;
-      Entry entry = new Entry(names[0], isDirectory, isDirectory ? 0 : file.getValue().length);
+      Entry entry = new Entry(names[0], isDirectory);
       page.add(entry);
       file = store.files.ceilingEntry(after(entry));
     }
@@ -141,4 +139,6 @@ sealed class SimStorage implements Storage permits SimDirectory {
   private String after(Entry entry) {
     return prefix + entry.name() + (entry.isDirectory() ? "/" + Character.MAX_VALUE : "\0");
   }
+
+  private record Entry(String name, boolean isDirectory) {}
 }

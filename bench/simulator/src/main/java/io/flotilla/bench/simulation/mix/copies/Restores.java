@@ -20,7 +20,6 @@ import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.restore.RestorePreview;
 import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.copies.storage.Place;
-import io.flotilla.copies.storage.Storage;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.KeyValue;
 import java.io.IOException;
@@ -77,10 +76,9 @@ final class Restores {
 
   private void verify(SimProcess command, Place place) throws IOException {
     BackupVerifier verification = new BackupVerifier(command);
-    for (Storage.Entry entry : place.storage().list()) {
-      Place backup = place.child(entry.name());
-      if (!entry.name().startsWith(".")
-          && backup.storage().list().stream().anyMatch(file -> file.name().equals("SHA256SUMS"))) {
+    for (String entry : place.storage().list()) {
+      Place backup = place.child(entry);
+      if (!entry.startsWith(".") && backup.storage().list().contains("SHA256SUMS")) {
         SavedBackup saved = SavedBackup.open(backup);
         BackupVerifier.Contents contents = verification.read(saved);
         Check.that(contents.broken().isEmpty(), "backups: %s has a broken collection", saved);
