@@ -56,8 +56,10 @@ final class FinalCatchUp {
       // SAFETY answering-primaries-keep-their-writes: the promotion would drop them, and demote it
       if (answering.isPresent()) {
         throw new StandbyRefusal(
+            failure,
             "%s, so it is not promoted%s; mend that and repeat the command, or give --accept-loss to promote it without the primary's last writes",
-            obstacle, reopen(answering.get(), standby));
+            obstacle,
+            reopen(answering.get(), standby));
       }
       return Optional.of(obstacle);
     }

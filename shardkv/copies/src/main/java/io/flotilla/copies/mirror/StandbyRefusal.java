@@ -11,4 +11,9 @@ public final class StandbyRefusal extends RuntimeException {
   StandbyRefusal(String format, Object... arguments) {
     super(String.format(Locale.ROOT, format, arguments));
   }
+
+  @FormatMethod
+  StandbyRefusal(Throwable cause, String format, Object... arguments) {
+    super(String.format(Locale.ROOT, format, arguments), cause);
+  }
 }

@@ -107,12 +107,12 @@ record Disasters(
     siteFaults.strike(first, successor);
     operator.awaitEnd(first);
     siteFaults.revive(successor);
-    // This attempt must end, also if a slow primary fails to give its last writes in time.
-    Job<Optional<Promotion.Reached>> second =
-        fate == Fate.HEALTHY
-            ? operator.promoteWithLoss(successor)
-            : operator.promote(successor, false);
+    Job<Optional<Promotion.Reached>> second = operator.promote(successor, false);
     befall(old, fate);
+    if (fate == Fate.HEALTHY && operator.isRefusedForSlowCall(second)) {
+      // A slow primary has failed to give its last writes in time. No other refusal is needed.
+      second = operator.promoteWithLoss(successor);
+    }
     operator.require(second);
     Check.that(successor.isOpen(), "promotion: it has ended before %s is open", successor);
     Optional<Promotion.Reached> reached = second.end().join();

@@ -167,6 +167,14 @@ final class Operator {
     return failure.isEmpty();
   }
 
+  /** Waits for a command, and says whether it was refused because a call got no answer in time. */
+  boolean isRefusedForSlowCall(Job<?> job) {
+    return !succeeds(job)
+        && failureOf(job).orElseThrow().getCause() instanceof FlotillaException call
+        && call.isTransient()
+        && call.code() != FlotillaException.Code.NO_SPACE;
+  }
+
   void awaitEnd(Job<?> job) {
     await(job.machine() + " ends", () -> !job.isRunning());
   }
