@@ -151,7 +151,7 @@
 
   <subpackage name="shardctrler">
     <disallow pkg="io.flotilla.raft.core"/>
-    <disallow pkg="io.flotilla.raft.replica"/>
+    <disallow pkg="io\.flotilla\.raft\.(replica|loop|leadership|space)" regex="true"/>
     <disallow pkg="io.flotilla.raft.directory"/>
     <disallow pkg="io.flotilla.raft.wal"/>
     <disallow pkg="io.flotilla.raft.transport"/>
@@ -161,7 +161,7 @@
 
   <subpackage name="shardkv">
     <disallow pkg="io.flotilla.raft.core"/>
-    <disallow pkg="io.flotilla.raft.replica"/>
+    <disallow pkg="io\.flotilla\.raft\.(replica|loop|leadership|space)" regex="true"/>
     <disallow pkg="io.flotilla.raft.directory"/>
     <disallow pkg="io.flotilla.raft.wal"/>
     <disallow pkg="io.flotilla.raft.transport"/>
