@@ -1,0 +1,68 @@
+package io.flotilla.deploy.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The packages are laid out as ARCHITECTURE.md and CONTRIBUTING.md say. */
+final class PackageLayoutTest {
+  private static final String ROOT = "/java/io/flotilla/";
+  private static final String IMPORT =
+      "(?m)^import (?:static )?io\\.flotilla\\.([a-z0-9.]+)\\.[A-Z]";
+
+  private final List<String> sources = files("/src/main" + ROOT, ".java");
+  private final List<String> packages = packagesOf(sources);
+
+  @Test
+  void dependenciesRunOneWay() {
+    MutableGraph<String> uses = GraphBuilder.directed().build();
+    for (String source : sources) {
+      Page.matches(IMPORT, Checkout.FILES.get(source)).stream()
+          .map(name -> name.replace('.', '/'))
+          .filter(used -> !used.equals(packageOf(source)))
+          .forEach(used -> uses.putEdge(packageOf(source), used));
+    }
+    // Releases have fixed its entrances and its values there; import-control.xml keeps them apart.
+    assertThat(uses.removeNode("client")).isTrue();
+
+    assertThat(uses.edges())
+        .as("imports that are part of a cycle")
+        .filteredOn(edge -> Graphs.reachableNodes(uses, edge.target()).contains(edge.source()))
+        .isEmpty();
+  }
+
+  @Test
+  void everyPackageSaysWhatItIsFor() {
+    List<String> described = packagesOf(files("/src/main" + ROOT, "/package-info.java"));
+
+    assertThat(packages).filteredOn(name -> !described.contains(name)).isEmpty();
+  }
+
+  @Test
+  void thePackageOfATestEndsWithThatOfItsSubject() {
+    assertThat(packagesOf(files("/src/test" + ROOT, "Test.java")))
+        .isNotEmpty()
+        .filteredOn(test -> packages.stream().noneMatch(name -> ("/" + test).endsWith("/" + name)))
+        .as("only these test something else than one package")
+        .containsExactlyInAnyOrder(
+            "deploy/compat", "deploy/docs", "deploy/packaging", "raft/example", "recipes");
+  }
+
+  private static List<String> files(String folder, String end) {
+    return Checkout.FILES.keySet().stream()
+        .filter(path -> path.contains(folder) && path.endsWith(end))
+        .toList();
+  }
+
+  private static List<String> packagesOf(List<String> files) {
+    return files.stream().map(PackageLayoutTest::packageOf).distinct().toList();
+  }
+
+  private static String packageOf(String file) {
+    return file.substring(file.indexOf(ROOT) + ROOT.length(), file.lastIndexOf('/'));
+  }
+}
