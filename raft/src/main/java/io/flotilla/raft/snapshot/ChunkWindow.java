@@ -1,15 +1,11 @@
 package io.flotilla.raft.snapshot;
 
+import io.flotilla.base.rpc.CongestionWindow;
 import java.util.ArrayDeque;
 
-/**
- * The chunks of a snapshot that are under way, and how many there may be. The window grows while
- * chunks take little longer than the fastest one, and shrinks when they wait in a queue. So it
- * fills a long link, and the entries and heartbeats that share the link wait little. Pure.
- */
+/** The chunks of a snapshot that are under way, within a {@link CongestionWindow}. Pure. */
 final class ChunkWindow {
-  /** They have at most 4 MiB, as much as the log may have under way to one follower. */
-  static final int CHUNKS_MAX = 16;
+  static final int CHUNKS_MAX = CongestionWindow.BYTES_MAX / OutgoingSnapshot.CHUNK_BYTES_MAX;
 
   /** On a shorter link, one chunk at a time is about as fast as the disks. */
   private static final long LONG_TRIP_NANOS = 5_000_000;
@@ -26,9 +22,9 @@ final class ChunkWindow {
   private record Chunk(long end, long sentNanos) {}
 
   private final ArrayDeque<Chunk> underWay = new ArrayDeque<>();
+  private final CongestionWindow window = new CongestionWindow(1, CHUNKS_MAX);
   private long stagedOffset;
   private long fastestNanos = Long.MAX_VALUE;
-  private int size = 1;
   private int cautiousChunks;
 
   /** The follower has all bytes before this offset. */
@@ -43,7 +39,7 @@ final class ChunkWindow {
 
   /** Whether to send a chunk now. An empty one at the end asks how the installation stands. */
   boolean hasRoom(long length) {
-    return underWay.isEmpty() || (underWay.size() < size && nextOffset() < length);
+    return underWay.isEmpty() || (window.hasRoom(underWay.size()) && nextOffset() < length);
   }
 
   void sent(int bytes, long nowNanos) {
@@ -74,8 +70,8 @@ final class ChunkWindow {
   /** Forgets the chunks under way, so that they are sent again. */
   void lost() {
     underWay.clear();
-    cautiousChunks = size > 1 ? CAUTIOUS_CHUNKS : Math.max(1, cautiousChunks);
-    size = 1;
+    cautiousChunks = window.hasRoom(1) ? CAUTIOUS_CHUNKS : Math.max(1, cautiousChunks);
+    window.ended(CHUNKS_MAX, false);
   }
 
   private void adapt(long tripNanos) {
@@ -84,9 +80,9 @@ final class ChunkWindow {
       return;
     }
     fastestNanos = Math.min(fastestNanos, tripNanos);
-    boolean isTooSmall =
+    boolean wasFast =
         fastestNanos >= LONG_TRIP_NANOS
             && tripNanos - fastestNanos < Math.min(fastestNanos, QUEUE_NANOS_MAX);
-    size = isTooSmall ? Math.min(CHUNKS_MAX, size + 1) : Math.max(1, size - 1);
+    window.ended(1, wasFast);
   }
 }

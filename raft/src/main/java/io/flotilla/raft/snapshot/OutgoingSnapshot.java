@@ -16,7 +16,7 @@ public final class OutgoingSnapshot {
   private static final int FIRST_CHUNK_BYTES = 32 << 10;
 
   private static final int CHUNK_BYTES_MIN = 4 << 10;
-  private static final int CHUNK_BYTES_MAX = 256 << 10;
+  static final int CHUNK_BYTES_MAX = 256 << 10;
 
   /** A chunk that takes less than this is doubled, and one that takes twice as long is halved. */
   private static final int TRIP_TICKS = 10;

@@ -1,5 +1,7 @@
 package io.flotilla.shardctrler.rebalance;
 
+import io.flotilla.base.rpc.Distance;
+
 /**
  * How the limits on concurrent copies grow with the cluster and with its distances. With fixed
  * limits, the repair of a zone would take time in proportion to the number of nodes.
@@ -22,14 +24,11 @@ public final class CopyLimits {
 
   private CopyLimits() {}
 
-  /**
-   * How many copies take the place of one. Over long links a copy mostly waits, so these together
-   * make no more work in a second than one does nearby.
-   */
+  /** How many copies take the place of one. */
   public static int overlap(long distanceNanos) {
     return distanceNanos <= NEAR_NANOS_MAX
         ? 1
-        : (int) Math.min(OVERLAP_MAX, distanceNanos / NEAR_STEP_NANOS);
+        : Distance.overlap(NEAR_STEP_NANOS, OVERLAP_MAX, distanceNanos);
   }
 
   /** The most replicas that a cluster of so many nodes copies at a time. */

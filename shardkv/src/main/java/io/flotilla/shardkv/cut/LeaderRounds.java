@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.cut;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.CutObstacle;
 import io.flotilla.internal.v1.CutObstacle.Cause;
@@ -131,7 +132,7 @@ final class LeaderRounds {
 
   /** The longest limit of a round, on a node with this round trip to its peers. */
   static long limitNanosMax(long distanceNanos) {
-    return Math.max(LIMIT_NANOS_MAX, LIMIT_ROUND_TRIPS * distanceNanos);
+    return Distance.timeLimit(LIMIT_NANOS_MAX, LIMIT_ROUND_TRIPS, distanceNanos);
   }
 
   private long limitOf(CutRoundRequest request) {

@@ -5,6 +5,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.call.GroupCalls;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.AdaptiveBatchSize;
+import io.flotilla.base.rpc.CongestionWindow;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.TokenBucket;
 import io.flotilla.base.shard.GroupMembers;
@@ -59,6 +60,11 @@ final class Exporter {
 
   private static final int POSTPONEMENTS_MAX = 100;
 
+  /** A piece needs two round trips, to the leader and to its followers, and may take one more. */
+  private static final int FREE_ROUND_TRIPS = 3;
+
+  private static final int FIRST_WINDOW_BYTES = 128 << 10;
+
   private final EventLoop loop;
   private final Operations operations;
   private final NodeState nodeState;
@@ -67,11 +73,16 @@ final class Exporter {
   private final IntSupplier level;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
-  private final PieceWindow window;
   private final TokenBucket pace = new TokenBucket();
   private final AdaptiveBatchSize portion =
       new AdaptiveBatchSize(Integer.MAX_VALUE, TRIP_NANOS_MAX);
   private final TreeMap<GroupShard, ShardExport> driven = new TreeMap<>();
+
+  /** Over long links, it bounds the pieces of all shards together. */
+  private final CongestionWindow window =
+      new CongestionWindow(FIRST_WINDOW_BYTES, CongestionWindow.BYTES_MAX);
+
+  private long underWayBytes;
 
   /** A moving average over the answered pieces of all shards. */
   private long usualTripNanos;
@@ -102,7 +113,6 @@ final class Exporter {
     this.calls = calls;
     this.meter = meter;
     this.level = level;
-    this.window = new PieceWindow(nodeState::distanceNanos);
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }
@@ -173,7 +183,7 @@ final class Exporter {
       again(export, restNanos, Optional.of(heard));
       return;
     }
-    if (state.phase() == Phase.EXPORTING && window.isFull()) {
+    if (state.phase() == Phase.EXPORTING && isWindowFull()) {
       again(export, CopyPlan.SHARE_NANOS, Optional.of(heard));
       return;
     }
@@ -265,7 +275,7 @@ final class Exporter {
     meter.count("flotilla_move_pieces_total", 1);
     meter.count("flotilla_move_sent_bytes_total", request.getSerializedSize());
     send(export, heard.move(), to, request);
-    if (window.isLong() && state.phase() == Phase.EXPORTING) {
+    if (isFar() && state.phase() == Phase.EXPORTING) {
       Heard end = new Heard(heard.move(), piece.to());
       export.ahead = Optional.of(end);
       Runnable next = () -> sendAheadLater(export, end);
@@ -273,6 +283,15 @@ final class Exporter {
         next.run();
       }
     }
+  }
+
+  /** Whether the distance alone would keep a copy from its share, if it waited for each answer. */
+  private boolean isFar() {
+    return 2 * nodeState.distanceNanos() > CopyPlan.SHARE_NANOS;
+  }
+
+  private boolean isWindowFull() {
+    return !window.hasRoom(underWayBytes) && isFar();
   }
 
   /** The gap keeps the copy to its share, and keeps a small piece from overtaking a large one. */
@@ -287,7 +306,7 @@ final class Exporter {
 
   /** Near the end nothing goes ahead, because the freeze must know what the destination has. */
   private void sendAhead(ShardExport export, OpenGroup group, Heard from) {
-    if (window.isFull() || pace.debtNanos(loop.nanoTime()) > 0) {
+    if (isWindowFull() || pace.debtNanos(loop.nanoTime()) > 0) {
       sendAheadLater(export, from);
       return;
     }
@@ -327,7 +346,7 @@ final class Exporter {
     long sentNanos = loop.nanoTime();
     export.underWay++;
     if (!piece.getTo().isEmpty()) {
-      window.sent(piece.getSerializedSize());
+      underWayBytes += piece.getSerializedSize();
     }
     Consumer<Optional<PieceResponse>> heard =
         answer -> {
@@ -372,7 +391,9 @@ final class Exporter {
         isOver ? Optional.empty() : PieceCursor.decode(answer.get().getCursor());
     boolean isTaken = at.isPresent() && answer.get().getCursor().equals(sent.getTo());
     if (!sent.getTo().isEmpty()) {
-      window.ended(sent.getSerializedSize(), export.tripNanos, isTaken);
+      underWayBytes -= sent.getSerializedSize();
+      boolean wasFast = isTaken && export.tripNanos < FREE_ROUND_TRIPS * nodeState.distanceNanos();
+      window.ended(sent.getSerializedSize(), wasFast);
     }
     if (!isTaken || export.underWay == 0) {
       export.ahead = Optional.empty();

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.settle;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.SettleNote;
 import io.flotilla.internal.v1.SettleRequest;
@@ -42,8 +43,8 @@ final class SettleNotes {
     // A count would start again after a restart, and could meet a response to the earlier process.
     long id = node.seams().random().nextLong();
     Runnable giveUp = () -> answered(id, SettleResponse.getDefaultInstance());
-    // One round trip reaches the leader, and one its followers.
-    long nanos = ANSWER_NANOS + 2 * node.host().distanceNanos();
+    // One round trip reaches the leader, and one its followers. The limit is twice that.
+    long nanos = Distance.timeLimit(ANSWER_NANOS, 4, node.host().distanceNanos());
     asked.put(id, new Asked(then, node.seams().loop().schedule(nanos, giveUp)));
     notes.send(
         peer,

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.settle;
 import io.flotilla.base.Meter;
 import io.flotilla.base.call.InternalApi.Transactions;
 import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.raft.host.NodeAccess;
@@ -35,7 +36,7 @@ public final class Settler {
   /** So many finished decisions of a group are forgotten before the next tick. */
   private static final int FORGETS_A_BATCH = 32;
 
-  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long SECOND_NANOS = 1_000_000_000L;
 
   /**
    * Each second of a lock lasts at least so many round trips, or its decide would come too late.
@@ -230,7 +231,7 @@ public final class Settler {
     long now = scope.nanoTime();
     long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
     long nanosPerMilli =
-        Math.max(NANOS_PER_MILLI, ROUND_TRIPS_PER_SECOND * nodeState.distanceNanos() / 1_000);
+        Distance.timeLimit(SECOND_NANOS, ROUND_TRIPS_PER_SECOND, nodeState.distanceNanos()) / 1_000;
     if (age >= lock.prepare().holdMillis() * nanosPerMilli && progress.ending.add(lock.id())) {
       sender.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
     }

@@ -42,7 +42,7 @@ public final class AdaptiveBatchSize {
 
   /** How many times as many calls must be under way as nearby, where one takes so long. */
   public static int overlap(long tripNanos) {
-    return (int) Math.max(1, Math.min(OVERLAP_MAX, tripNanos / NEAR_TRIP_NANOS));
+    return Distance.overlap(NEAR_TRIP_NANOS, OVERLAP_MAX, tripNanos);
   }
 
   /** The calls that keep this link as busy as {@code nearCalls} keep a short one. */

@@ -7,6 +7,8 @@
  * ├ ForwardingRpc               changes only how streams are opened
  * ├ SlowTransferDetector        finds a message that arrives slowly
  * ├ TimeoutExtendingRpc         waits for such a message
+ * ├ Distance                    what long links do to limits
+ * ├ CongestionWindow            how much of a copy may be under way
  * └ AdaptiveBatchSize           how many bytes suit the rate of a link
  * RpcServer                     binds the names of methods to handlers of bytes
  * ├ RpcHandler, StreamHandler   serve unary calls and streams

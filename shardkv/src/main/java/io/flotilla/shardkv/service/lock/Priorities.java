@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service.lock;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.KeyOrder;
@@ -127,9 +128,10 @@ final class Priorities {
   }
 
   private long nanosMax() {
-    return Math.max(
+    return Distance.timeLimit(
         TransactionLimits.PRIORITY_MILLIS_MAX * MILLI_NANOS,
-        HOLDER_ROUND_TRIPS * distance.getAsLong());
+        HOLDER_ROUND_TRIPS,
+        distance.getAsLong());
   }
 
   /** Ends the priority if {@code holder} still has it. */

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi.RedisChannels;
 import io.flotilla.base.call.Method;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ChannelBatch;
@@ -34,8 +35,8 @@ import java.util.function.Consumer;
 final class Members {
   private static final long ANSWER_NANOS_MAX = 1_000_000_000L;
 
-  /** The first call to a node also opens a connection, with TLS. */
-  private static final int ANSWER_ROUND_TRIPS = 4;
+  /** The first call to a node takes four, because it opens a connection with TLS. */
+  private static final int ANSWER_ROUND_TRIPS = 8;
 
   private static final long GREETING_NANOS = 1_000_000_000L;
   private static final long FORGET_NANOS = 30_000_000_000L;
@@ -221,6 +222,7 @@ final class Members {
   }
 
   private long answerNanos() {
-    return ANSWER_NANOS_MAX + ANSWER_ROUND_TRIPS * cluster.distanceNanos().getAsLong();
+    return Distance.timeLimit(
+        ANSWER_NANOS_MAX, ANSWER_ROUND_TRIPS, cluster.distanceNanos().getAsLong());
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi.RedisScripts;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Distance;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ShareScriptRequest;
 import io.flotilla.internal.v1.SharedScript;
@@ -41,8 +42,8 @@ final class ScriptSources {
   private static final int SHA_CHARS = 40;
   private static final long ASK_NANOS_MAX = 250_000_000;
 
-  /** The first call to a node also opens a connection, with TLS. */
-  private static final int ASK_ROUND_TRIPS = 4;
+  /** The first call to a node takes four, because it opens a connection with TLS. */
+  private static final int ASK_ROUND_TRIPS = 8;
 
   private static final Reply MISSING =
       new Reply.Failure("NOSCRIPT No matching script. Please use EVAL.");
@@ -180,7 +181,7 @@ final class ScriptSources {
         otherNodes.get(),
         RedisScripts.SHARE,
         request,
-        ASK_NANOS_MAX + ASK_ROUND_TRIPS * distance.getAsLong(),
+        Distance.timeLimit(ASK_NANOS_MAX, ASK_ROUND_TRIPS, distance.getAsLong()),
         results -> {
           Caller.Result.responses(results).values().stream()
               .filter(SharedScript::hasSource)
