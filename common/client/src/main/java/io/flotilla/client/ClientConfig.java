@@ -1,5 +1,7 @@
 package io.flotilla.client;
 
+import static io.flotilla.client.request.Requests.invalid;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
@@ -202,9 +204,5 @@ public record ClientConfig(
     } catch (IllegalArgumentException wrong) {
       throw invalid(String.valueOf(wrong.getMessage()));
     }
-  }
-
-  private static FlotillaException invalid(String message) {
-    return new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, message);
   }
 }

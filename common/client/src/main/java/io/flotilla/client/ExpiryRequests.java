@@ -146,7 +146,7 @@ public final class ExpiryRequests {
     Requests.checkKey(key);
     Optional<String> problem = problemOf(operation.build());
     if (problem.isPresent()) {
-      throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
+      throw Requests.invalid(problem.get());
     }
     return operation;
   }

@@ -1,5 +1,8 @@
 package io.flotilla.client;
 
+import static io.flotilla.client.request.Requests.invalid;
+
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserToken;
@@ -113,12 +116,7 @@ public final class Secrets {
 
   /** SHA-256. A token is random, so a fast hash protects it. */
   public static ByteString digest(String text) {
-    try {
-      return ByteString.copyFrom(
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java runtime has no SHA-256", missing);
-    }
+    return ByteString.copyFrom(Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asBytes());
   }
 
   /** The header for a password. */
@@ -165,9 +163,5 @@ public final class Secrets {
     byte[] bytes = new byte[count];
     secure.nextBytes(bytes);
     return bytes;
-  }
-
-  private static FlotillaException invalid(String message) {
-    return new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, message);
   }
 }

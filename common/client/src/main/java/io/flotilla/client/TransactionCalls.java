@@ -7,6 +7,7 @@ import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.v1.TransactRequest;
 import java.util.Optional;
@@ -72,7 +73,7 @@ final class TransactionCalls {
       StrayCall.note(request);
       Optional<String> problem = TransactionLimits.problemOf(request, keysMax);
       if (problem.isPresent()) {
-        throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
+        throw Requests.invalid(problem.get());
       }
       admission.enter(options, bytes);
     } catch (FlotillaException refused) {

@@ -1,6 +1,7 @@
 package io.flotilla.base.runtime;
 
-import java.util.concurrent.TimeUnit;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
@@ -9,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * which may block, so no step waits for another for long. Reentrant. Any thread.
  */
 public final class BriefLock {
-  private static final long WAIT_MILLIS_MAX = 1_000;
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -31,20 +32,6 @@ public final class BriefLock {
   }
 
   private boolean await() {
-    boolean isInterrupted = false;
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
-    try {
-      while (true) {
-        try {
-          return lock.tryLock(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException interrupt) {
-          isInterrupted = true;
-        }
-      }
-    } finally {
-      if (isInterrupted) {
-        keepInterrupt();
-      }
-    }
+    return Uninterruptibles.tryLockUninterruptibly(lock, WAIT_MAX);
   }
 }

@@ -2,7 +2,6 @@ package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
@@ -25,6 +24,7 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.RangeRequests;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -214,7 +214,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   public long deleteRange(Range range) {
     ScanRequest given = range.request();
     if (given.getPrefix().isEmpty() && given.getFrom().isEmpty() && given.getTo().isEmpty()) {
-      throw new FlotillaException(Code.INVALID_ARGUMENT, RangeRequests.NEEDS_ALL);
+      throw Requests.invalid(RangeRequests.NEEDS_ALL);
     }
     return waits.write(() -> store.deleteRange(layout.range(range)));
   }
@@ -303,8 +303,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */
   public TransactionResult transact(Transaction transaction) {
     if (!layout.prefix().isEmpty()) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, "transact names whole keys, so it needs a store without a prefix");
+      throw Requests.invalid("transact names whole keys, so it needs a store without a prefix");
     }
     return waits.write(() -> store.transact(transaction));
   }
@@ -418,8 +417,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /** Another client may belong to another cluster, where the same keys mean something else. */
   void requireOwn(KeyValueStore other, String what) {
     if (!FunctionRunner.isSameClient(store, other)) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, "the " + what + " belongs to another client; nothing was changed");
+      throw Requests.invalid("the " + what + " belongs to another client; nothing was changed");
     }
   }
 

@@ -267,11 +267,6 @@ public final class PendingCall extends DueHeap.Entry {
     return open.stream().anyMatch(other -> other.stream == attempt.stream && other.id < attempt.id);
   }
 
-  /** The attempt that is still queued, if any. */
-  Optional<Attempt> queued() {
-    return open.stream().filter(Attempt::isQueued).findFirst();
-  }
-
   /** Removes an attempt that was answered, withdrawn or lost with its stream. */
   void over(Attempt attempt) {
     open.remove(attempt);

@@ -10,6 +10,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -190,7 +191,7 @@ final class CacheLoader {
             row.isPresent() ? cache.rows.put(key, row.get()) : cache.rows.remove(key));
     bytes += sizeOf(key, row) - sizeOf(key, old);
     if (bytes > BYTES_MAX) {
-      end(new FlotillaException(Code.INVALID_ARGUMENT, "the prefix is above a cache's 256 MiB"));
+      end(Requests.invalid("the prefix is above a cache's 256 MiB"));
     } else if (!row.equals(old)) {
       cache.listeners.forEach(listener -> tasks.tell(() -> listener.accept(key)));
     }

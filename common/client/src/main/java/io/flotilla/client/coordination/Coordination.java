@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.handoff.ResourceFuture;
+import io.flotilla.client.request.Requests;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +55,7 @@ public final class Coordination {
    */
   public Coordination withTtl(Duration ttl) {
     if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TIME_MAX) > 0) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT, "the TTL must be from 1 s to 365 days");
+      throw Requests.invalid("the TTL must be from 1 s to 365 days");
     }
     return new Coordination(store, tasks, ttl);
   }

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.LockKeys;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.Range;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.v1.KeyValue;
 import java.util.ArrayList;
@@ -27,8 +27,7 @@ import java.util.concurrent.CompletableFuture;
 record LockQueue(String name) {
   LockQueue {
     if (Utf8.encode(name).isEmpty() || !KeySlot.hasTag(LockKeys.prefixOf(name))) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT,
+      throw Requests.invalid(
           "the name of a lock must not be empty, and its first { must not be followed by }");
     }
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
 import java.time.Duration;
 import java.util.Collections;
@@ -46,9 +47,7 @@ public final class PrefixCache implements AutoCloseable {
   /** The value of a key, which includes the prefix. */
   public Optional<ByteString> get(ByteString key) {
     if (!key.startsWith(prefix)) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT,
-          "the key does not start with the prefix of the cache");
+      throw Requests.invalid("the key does not start with the prefix of the cache");
     }
     return Optional.ofNullable(rows().get(key)).map(row -> row.valueOf(key));
   }

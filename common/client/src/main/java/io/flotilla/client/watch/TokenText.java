@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.flotilla.base.check.Crc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.request.Requests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -148,7 +149,6 @@ final class TokenText {
   }
 
   private static FlotillaException damaged() {
-    return new FlotillaException(
-        FlotillaException.Code.INVALID_ARGUMENT, "the token is damaged or is not a watch token");
+    return Requests.invalid("the token is damaged or is not a watch token");
   }
 }

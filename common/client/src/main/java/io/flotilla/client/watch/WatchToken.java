@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
+import io.flotilla.client.request.Requests;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
@@ -56,13 +57,11 @@ public final class WatchToken {
    */
   public long[] positions(String cluster, int firstShard, int count) {
     if (base.cluster != cluster.hashCode()) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT, "the token belongs to another cluster");
+      throw Requests.invalid("the token belongs to another cluster");
     }
     int from = firstShard - base.firstShard;
     if (from < 0 || from + count > base.positions.length) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT, "the token belongs to a watch of other keys");
+      throw Requests.invalid("the token belongs to a watch of other keys");
     }
     return Arrays.copyOfRange(flat().positions, from, from + count);
   }
