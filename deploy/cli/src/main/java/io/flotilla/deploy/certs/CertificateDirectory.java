@@ -1,5 +1,7 @@
 package io.flotilla.deploy.certs;
 
+import static io.flotilla.deploy.command.TextFiles.mode;
+
 import com.google.common.net.InetAddresses;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Pem;
@@ -9,8 +11,6 @@ import io.flotilla.deploy.command.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -131,9 +131,5 @@ public final class CertificateDirectory {
       key.commit();
       cert.commit();
     }
-  }
-
-  private static FileAttribute<?> mode(String permissions) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 }

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
@@ -102,7 +101,7 @@ final class InitCommand extends TlsCommand {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }
     Optional<List<String>> zones = leaderZones.names();
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       ClusterBootstrap bootstrap = new ClusterBootstrap(rpc, new SecureRandom(), timeout.toNanos());
       bootstrap.awaitAnswers(named(), silence -> shell().say("waiting: %s", Printable.of(silence)));
       shell()

@@ -11,6 +11,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 
 /**
  * Converts bytes to text and back without loss. Valid UTF-8 is decoded. Any other byte becomes an
@@ -82,9 +83,7 @@ public final class ByteText {
       if (each == '/') {
         uri.append('/');
       } else {
-        uri.append('%');
-        uri.append(Character.forDigit((each >> 4) & 0xf, 16));
-        uri.append(Character.forDigit(each & 0xf, 16));
+        uri.append('%').append(HexFormat.of().toHexDigits(each));
       }
     }
     Path found = Path.of(URI.create(uri.toString()));

@@ -2,7 +2,10 @@ package io.flotilla.deploy.command;
 
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.internal.v1.JournalPart;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +66,15 @@ public abstract class EndpointsCommand extends TlsCommand {
   protected final List<String> endpoints() {
     List<String> named = endpoints.isEmpty() ? ClientVariables.endpoints(shell().env()) : endpoints;
     return named.isEmpty() ? List.of(ENDPOINT_DEFAULT) : named;
+  }
+
+  /** The reports of the nodes that answer, if any. A login that they refuse ends the command. */
+  protected final NodeReports askReports(MonitorClient monitor) {
+    NodeReports reports = Await.end(monitor.reports(endpoints()));
+    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
+    return reports;
   }
 
   /** A notice that this command does {@code action} to the cluster of {@code client}. */

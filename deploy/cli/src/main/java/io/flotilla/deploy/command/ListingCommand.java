@@ -1,6 +1,5 @@
 package io.flotilla.deploy.command;
 
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -42,7 +41,7 @@ public abstract class ListingCommand extends ClientCommand {
   }
 
   private String causes() {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       NodeReports reports =
           Await.end(new MonitorClient(rpc, MonitorClient.TIMEOUT).reports(endpoints()));
       return isInitialized(reports) ? new ClusterHealth(reports).summary() : "";
@@ -51,10 +50,7 @@ public abstract class ListingCommand extends ClientCommand {
 
   /** The reports of all nodes that answer, of which at least one belongs to a cluster. */
   protected final NodeReports reports(MonitorClient monitor) {
-    NodeReports reports = Await.end(monitor.reports(endpoints()));
-    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
-      throw FlotillaException.denied(monitor.denial().orElseThrow());
-    }
+    NodeReports reports = askReports(monitor);
     if (reports.byAddress().isEmpty()) {
       // The client names the cause, such as a refused certificate.
       try (FlotillaClient client = FlotillaClient.connect(config())) {

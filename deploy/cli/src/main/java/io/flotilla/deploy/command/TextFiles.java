@@ -7,10 +7,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Writes the small files of commands, which other programs may read at any time. */
 public final class TextFiles {
   private TextFiles() {}
+
+  /** The attribute for permissions as ls prints them, such as {@code rw-r--r--}. */
+  public static FileAttribute<?> mode(String permissions) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+  }
 
   /** A reader never sees half of the text, and the attributes hold from its first byte. */
   public static void replace(Path file, String text, FileAttribute<?>... attributes)

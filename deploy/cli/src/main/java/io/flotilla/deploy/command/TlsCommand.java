@@ -4,6 +4,8 @@ import static io.flotilla.deploy.config.ClientVariables.CA;
 import static io.flotilla.deploy.config.ClientVariables.CERT;
 import static io.flotilla.deploy.config.ClientVariables.KEY;
 
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
@@ -66,6 +68,11 @@ public abstract class TlsCommand extends FlotillaCommand {
       }
     }
     return loaded;
+  }
+
+  /** Opens a transport with that TLS, for direct calls to nodes. The caller closes it. */
+  protected final GrpcRpc openRpc() {
+    return new GrpcRpc(RpcLimits.DEFAULT, tls());
   }
 
   private boolean isGiven(Optional<Path> option, String variable) {

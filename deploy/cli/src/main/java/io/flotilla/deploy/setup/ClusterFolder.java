@@ -2,6 +2,7 @@ package io.flotilla.deploy.setup;
 
 import static io.flotilla.deploy.certs.CertificateDirectory.CA;
 import static io.flotilla.deploy.certs.CertificateDirectory.nameOf;
+import static io.flotilla.deploy.command.TextFiles.mode;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -17,8 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -229,9 +228,5 @@ final class ClusterFolder {
 
   private static String export(String variable, String value) {
     return "export " + variable + "=" + HostFiles.quoted(value) + "\n";
-  }
-
-  private static FileAttribute<?> mode(String permissions) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.deploy.ctl.inspect;
 
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
@@ -55,7 +54,7 @@ public final class BundleCommand extends ClientCommand {
     List<String> missing;
     try (out;
         ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
-        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+        GrpcRpc rpc = openRpc()) {
       missing =
           new DiagnosticsBundle(zip, new MonitorClient(rpc, timeout()))
               .collect(endpoints(), client);

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
@@ -53,7 +52,7 @@ public final class EventsCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       MonitorClient monitor = new MonitorClient(rpc, timeout().dividedBy(2));
       if (isAll) {
         Table table = new Table("time", "level", "kind", "seen_by", "text");

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
@@ -50,7 +49,7 @@ public final class HealthCommand extends ListingCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     Checkup checkup;
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       NodeReports reports = reports(new MonitorClient(rpc, timeout().dividedBy(2)));
       checkup = examine(client, reports, new MonitorClient(rpc, MonitorClient.TIMEOUT));
     }

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
@@ -64,7 +63,7 @@ public final class TopCommand extends ListingCommand {
     }
     Duration time = Duration.ofMillis(Math.round(seconds * 1e3));
     ShardMap map = awaitController(client.admin().query(-1));
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       TopReport report =
           Await.end(TopReport.ask(Caller.direct(rpc).whenConnected(), map, time, timeout()));
       TopTables tables = new TopTables(report, time, order, limit);

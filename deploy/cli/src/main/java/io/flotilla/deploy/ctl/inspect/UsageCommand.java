@@ -2,7 +2,6 @@ package io.flotilla.deploy.ctl.inspect;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
@@ -53,7 +52,7 @@ public final class UsageCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     ByteString start = ByteString.copyFrom(ByteText.bytes(prefix));
     check(start);
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       UsageSurvey survey =
           new UsageSurvey(
               Caller.direct(rpc).whenConnected(),

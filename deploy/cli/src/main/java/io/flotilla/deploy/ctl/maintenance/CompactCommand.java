@@ -1,6 +1,5 @@
 package io.flotilla.deploy.ctl.maintenance;
 
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaClient;
@@ -34,7 +33,7 @@ public final class CompactCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       List<NodeCompaction> nodes =
           await(client.admin().nodes()).getNodesList().stream()
               .map(node -> new NodeCompaction(node.getNode()))

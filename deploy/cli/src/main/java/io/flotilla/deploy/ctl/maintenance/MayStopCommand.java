@@ -1,11 +1,9 @@
 package io.flotilla.deploy.ctl.maintenance;
 
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
@@ -59,11 +57,11 @@ public final class MayStopCommand extends ClientCommand {
     if (wait && cancel) {
       throw CommandFailure.usage("give --wait or --cancel, not both");
     }
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       MonitorClient monitor = new MonitorClient(rpc, timeout());
       StopCalls stops = new StopCalls(rpc, timeout());
       if (cancel) {
-        return cancel(reports(monitor), stops, client);
+        return cancel(askReports(monitor), stops, client);
       }
       String said = "";
       while (true) {
@@ -84,9 +82,9 @@ public final class MayStopCommand extends ClientCommand {
   }
 
   private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {
-    NodeReports earlier = reports(monitor);
+    NodeReports earlier = askReports(monitor);
     Await.pause(PAUSE_MILLIS);
-    NodeReports now = earlier.byAddress().isEmpty() ? earlier : reports(monitor);
+    NodeReports now = earlier.byAddress().isEmpty() ? earlier : askReports(monitor);
     if (now.byAddress().isEmpty()) {
       String silence = MissingReports.explain(endpoints(), client);
       if (!wait) {
@@ -116,7 +114,7 @@ public final class MayStopCommand extends ClientCommand {
     if (!answer.response().orElseThrow().getHeld()) {
       return StopCheck.reservedFor(node);
     }
-    String obstacle = StopCheck.obstacle(node, earlier, reports(monitor));
+    String obstacle = StopCheck.obstacle(node, earlier, askReports(monitor));
     if (!obstacle.isEmpty()) {
       var unused = stops.cancel(address, holder);
       // Both callers may have given way, and must not meet again.
@@ -158,13 +156,5 @@ public final class MayStopCommand extends ClientCommand {
             .noneMatch(each -> each.getNode().getNode() == node)) {
       throw CommandFailure.usage("there is no node %d; see 'ctl nodes'", node);
     }
-  }
-
-  private NodeReports reports(MonitorClient monitor) {
-    NodeReports reports = Await.end(monitor.reports(endpoints()));
-    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
-      throw FlotillaException.denied(monitor.denial().orElseThrow());
-    }
-    return reports;
   }
 }

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.command.Await;
@@ -45,7 +44,7 @@ final class ForgetNodeCommand extends NestedCommand {
   /** A node with an empty disk finds the cluster only through its setting {@code controllers}. */
   private void warnOfConfigurations(List<NodeStatus> nodes) {
     Map<Integer, CompletableFuture<Caller.Result<DescribeNodeResponse>>> answers = new TreeMap<>();
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       StopCalls stops = new StopCalls(rpc, timeout());
       nodes.stream()
           .filter(NodeStatus::getReachable)

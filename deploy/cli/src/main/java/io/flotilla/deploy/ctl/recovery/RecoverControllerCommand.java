@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.recovery;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.shard.NodeAddress;
@@ -113,7 +112,7 @@ public final class RecoverControllerCommand extends EndpointsCommand {
     CompletableFuture<Optional<RebuildPlan>> defect = new CompletableFuture<>();
     try (ThreadEventLoop loop =
             new ThreadEventLoop("flotilla-rebuild", defect::completeExceptionally);
-        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+        GrpcRpc rpc = openRpc()) {
       ControllerRebuild rebuild =
           new ControllerRebuild(new ClientSeams(loop, rpc, new SecureRandom()), config, holders);
       shell().err().println("asking every node; a silent one takes as long as --timeout");
