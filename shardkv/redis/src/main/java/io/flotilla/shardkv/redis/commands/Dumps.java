@@ -28,7 +28,7 @@ final class Dumps {
     Optional<Kind> kind = rows.kind(key);
     if (kind.isEmpty()) {
       rows.charge(BYTE_WORK * rows.valueOrEmpty(key).size());
-      return Strings.bulk(rows.value(key).map(DumpFormat::encode));
+      return Reply.orNil(rows.value(key).map(DumpFormat::encode));
     } else if (kind.get() == Kind.STREAM) {
       throw CommandError.of(Refusal.OTHER, "DUMP does not take a stream; read it with XRANGE");
     }

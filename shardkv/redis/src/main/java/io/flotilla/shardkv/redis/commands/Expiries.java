@@ -30,7 +30,7 @@ public final class Expiries {
                     conditions.stream()
                         .allMatch(each -> holds(each, old.deadline(), deadline, now)));
     entry.ifPresent(old -> rows.put(request.word(1), old.until(deadline)));
-    return Reply.of(entry.isPresent() ? 1 : 0);
+    return Reply.truth(entry.isPresent());
   }
 
   /** The deadline that such a command sets. */
@@ -75,7 +75,7 @@ public final class Expiries {
   static Reply persist(Request request, Rows rows) {
     Optional<Rows.Entry> entry = rows.get(request.word(1)).filter(old -> !old.deadline().isNever());
     entry.ifPresent(old -> rows.put(request.word(1), old.until(Deadline.NEVER)));
-    return Reply.of(entry.isPresent() ? 1 : 0);
+    return Reply.truth(entry.isPresent());
   }
 
   /** Serves TTL, PTTL, EXPIRETIME and PEXPIRETIME. */

@@ -53,7 +53,7 @@ public final class Keys {
   }
 
   private static Reply removeIf(Rows rows, ByteString key, Predicate<ByteString> condition) {
-    return Reply.of(rows.value(key).filter(condition).isPresent() && rows.remove(key) ? 1 : 0);
+    return Reply.truth(rows.value(key).filter(condition).isPresent() && rows.remove(key));
   }
 
   static Reply exists(Request request, Rows rows) {
@@ -120,7 +120,7 @@ public final class Keys {
   }
 
   static Reply renamenx(Request request, Rows rows) {
-    return Reply.of(move(request, rows, false) ? 1 : 0);
+    return Reply.truth(move(request, rows, false));
   }
 
   private static boolean move(Request request, Rows rows, boolean replaces) {
@@ -146,7 +146,7 @@ public final class Keys {
     if (request.word(1).equals(request.word(2))) {
       throw new CommandError("source and destination objects are the same");
     }
-    return Reply.of(duplicate(request, rows, replaces) ? 1 : 0);
+    return Reply.truth(duplicate(request, rows, replaces));
   }
 
   private static void requireOwn(long database, Request request) {

@@ -41,7 +41,7 @@ public record SetCommand(
   static Reply getex(Request request, Rows rows) {
     SetCommand options = parse(request, false);
     Optional<Rows.Entry> entry = rows.get(request.word(1));
-    Reply value = Strings.bulk(entry.map(Rows.Entry::string));
+    Reply value = Reply.orNil(entry.map(Rows.Entry::string));
     if (entry.isPresent() && !options.lifetime.isEmpty()) {
       Deadline deadline = options.deadline("getex");
       if (!deadline.isNever() || !entry.get().deadline().isNever()) {

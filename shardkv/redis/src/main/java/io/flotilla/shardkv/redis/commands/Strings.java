@@ -8,7 +8,6 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Deadline;
 import io.flotilla.shardkv.redis.rows.Rows;
-import java.util.Optional;
 
 /** The commands that read and write values as bytes, other than {@link SetCommand}. Pure. */
 final class Strings {
@@ -17,12 +16,8 @@ final class Strings {
 
   private Strings() {}
 
-  static Reply bulk(Optional<ByteString> value) {
-    return value.map(Reply::of).orElse(Reply.NIL);
-  }
-
   static Reply get(Request request, Rows rows) {
-    return bulk(rows.value(request.word(1)));
+    return Reply.orNil(rows.value(request.word(1)));
   }
 
   static Reply mget(Request request, Rows rows) {
@@ -30,7 +25,7 @@ final class Strings {
         request.words().stream()
             .skip(1)
             .map(key -> rows.get(key).filter(entry -> !entry.isCollection()))
-            .map(entry -> bulk(entry.map(Rows.Entry::string)))
+            .map(entry -> Reply.orNil(entry.map(Rows.Entry::string)))
             .toList());
   }
 

@@ -143,6 +143,15 @@ public sealed interface Reply {
     return new Bulk(ByteString.copyFrom(text, StandardCharsets.ISO_8859_1));
   }
 
+  static Reply orNil(Optional<ByteString> value) {
+    return value.map(Reply::of).orElse(NIL);
+  }
+
+  /** The integer 1 or 0. */
+  static Reply truth(boolean holds) {
+    return of(holds ? 1 : 0);
+  }
+
   static Reply array(Reply... items) {
     return new Array(List.of(items));
   }

@@ -84,17 +84,17 @@ final class Hashes {
   }
 
   static Reply hget(Request request, Rows rows) {
-    return Replies.orNil(value(request, rows));
+    return Reply.orNil(value(request, rows));
   }
 
   static Reply hmget(Request request, Rows rows) {
     PagedMap hash = open(request, rows);
     return Replies.array(
-        Arguments.from(request, 2), field -> Replies.orNil(hash.get(Names.key(field))));
+        Arguments.from(request, 2), field -> Reply.orNil(hash.get(Names.key(field))));
   }
 
   static Reply hexists(Request request, Rows rows) {
-    return Replies.truth(value(request, rows).isPresent());
+    return Reply.truth(value(request, rows).isPresent());
   }
 
   static Reply hstrlen(Request request, Rows rows) {

@@ -1,20 +1,14 @@
 package io.flotilla.shardkv.redis.types;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The forms of replies that the types share. Pure. */
 final class Replies {
   private Replies() {}
-
-  static Reply orNil(Optional<ByteString> value) {
-    return value.map(Reply::of).orElse(Reply.NIL);
-  }
 
   static Reply value(Element element) {
     return Reply.of(element.value());
@@ -23,10 +17,6 @@ final class Replies {
   /** The reply for the first item, or nil if there is none. */
   static <T> Reply first(List<T> items, Function<T, Reply> reply) {
     return items.isEmpty() ? Reply.NIL : reply.apply(items.get(0));
-  }
-
-  static Reply truth(boolean holds) {
-    return Reply.of(holds ? 1 : 0);
   }
 
   static <T> Reply array(List<T> items, Function<T, Reply> reply) {

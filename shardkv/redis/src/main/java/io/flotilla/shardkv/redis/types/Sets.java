@@ -20,7 +20,7 @@ final class Sets {
   }
 
   private static Reply has(PagedMap set, ByteString member) {
-    return Replies.truth(set.get(Names.key(member)).isPresent());
+    return Reply.truth(set.get(Names.key(member)).isPresent());
   }
 
   private static Reply members(List<Element> elements) {
@@ -51,7 +51,7 @@ final class Sets {
     if (isMoved) {
       destination.put(member, ByteString.EMPTY);
     }
-    return Replies.truth(isMoved);
+    return Reply.truth(isMoved);
   }
 
   static Reply spop(Request request, Rows rows) {
