@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A move survives the crash of the controller that drives it, and waits while there is none. */
-final class ControllerCrash implements LabScenario {
+final class ControllerCrash {
   private static final long OUTAGE_MILLIS = 5_000;
 
   /**
@@ -21,21 +21,6 @@ final class ControllerCrash implements LabScenario {
 
   /** The same move, with a crash of the controller's leader and of all its nodes. */
   record Outcome(Ending ofLeader, Ending ofAll) {}
-
-  @Override
-  public String name() {
-    return "controller-crash";
-  }
-
-  @Override
-  public String claim() {
-    return "the controller crashes during a move, and its next leader finishes the move";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say("%s", TwoGroups.AS_IN_MOVE);

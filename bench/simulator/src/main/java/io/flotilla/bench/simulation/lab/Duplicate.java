@@ -3,16 +3,13 @@ package io.flotilla.bench.simulation.lab;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.shardkv.rules.command.Change;
-import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 /** A retry can be in the log twice; sessions make it count once. */
-final class Duplicate implements LabScenario {
+final class Duplicate {
   /**
    * The result.
    *
@@ -25,21 +22,6 @@ final class Duplicate implements LabScenario {
 
   /** The result of one run. */
   private record End(int copies, String value, boolean sameAnswer) {}
-
-  @Override
-  public String name() {
-    return "duplicate";
-  }
-
-  @Override
-  public String claim() {
-    return "a command whose answer was lost is in the log twice and counts once";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.part("Without sessions: the machine appends whatever the log says");
@@ -69,8 +51,7 @@ final class Duplicate implements LabScenario {
       Supplier<LabMachine> machines,
       List<ByteString> before,
       ByteString command) {
-    LabGroup group =
-        new LabGroup(new Simulation(seed), 3, CoreConfig.from(RaftConfig.DEFAULT), machines);
+    LabGroup group = new LabGroup(seed, 3, machines);
     group.elect(1, () -> {});
     before.forEach(each -> group.propose(1, each));
     group.until(5_000, group::isSettled);

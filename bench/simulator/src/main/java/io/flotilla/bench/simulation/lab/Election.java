@@ -1,12 +1,9 @@
 package io.flotilla.bench.simulation.lab;
 
 import io.flotilla.raft.GroupStatus.Role;
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 
 /** An election in which nothing goes wrong, message by message (5.2). */
-final class Election implements LabScenario {
+final class Election {
   /**
    * The result.
    *
@@ -16,26 +13,11 @@ final class Election implements LabScenario {
    */
   record Outcome(long term, long millis, long laterTerm) {}
 
-  @Override
-  public String name() {
-    return "election";
-  }
-
-  @Override
-  public String claim() {
-    return "three new servers elect a leader, message by message";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
-
   Outcome play(Story story, long seed) {
     story.say(
         "Three servers start with empty disks. A message takes 1 ms, and a write to a disk half of"
             + " that. Election timeouts are random, and the lab lets S1 draw the shortest.");
-    LabGroup group = new LabGroup(new Simulation(seed), 3, CoreConfig.from(RaftConfig.DEFAULT));
+    LabGroup group = new LabGroup(seed, 3);
     LabReplica first = group.replica(1);
     group.favour(1);
     group.transcribe(story);

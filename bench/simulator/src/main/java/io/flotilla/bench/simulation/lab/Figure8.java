@@ -2,14 +2,12 @@ package io.flotilla.bench.simulation.lab;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
-import io.flotilla.sim.Simulation;
 
 /** Why an entry of an old term is not committed by counting its copies (5.4.2, figure 8). */
-final class Figure8 implements LabScenario {
+final class Figure8 {
   private static final LogPosition OF_TERM_2 = new LogPosition(2, 2);
 
   /**
@@ -29,21 +27,6 @@ final class Figure8 implements LabScenario {
       long commitWithOwn,
       boolean couldWin,
       boolean kept) {}
-
-  @Override
-  public String name() {
-    return "figure-8";
-  }
-
-  @Override
-  public String claim() {
-    return "an old entry on a majority can still be lost, so counting never commits it";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say(
@@ -105,7 +88,7 @@ final class Figure8 implements LabScenario {
 
   private static LabGroup toC(Story story, long seed) {
     CoreConfig config = oneEntryAMessage();
-    LabGroup group = new LabGroup(new Simulation(seed), 5, config);
+    LabGroup group = new LabGroup(seed, 5, config);
     group.elect(3, () -> {});
     group.until(5_000, group::isSettled);
     group.loses((from, to, message) -> to > 2 && TermThree.carriesEntries(message));
@@ -153,7 +136,7 @@ final class Figure8 implements LabScenario {
   }
 
   private static CoreConfig oneEntryAMessage() {
-    CoreConfig usual = CoreConfig.from(RaftConfig.DEFAULT);
+    CoreConfig usual = LabGroup.USUAL;
     return new CoreConfig(
         usual.heartbeatNanos(),
         usual.electionMinNanos(),

@@ -5,6 +5,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.ProposeOutcome;
 import io.flotilla.raft.core.log.HardState;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
  */
 final class LabGroup {
   static final long MILLI = 1_000_000;
+  static final CoreConfig USUAL = CoreConfig.from(RaftConfig.DEFAULT);
 
   private static final long TICK = MILLI;
   private static final long SYNC = MILLI / 2;
@@ -45,12 +47,21 @@ final class LabGroup {
   private Optional<Transcript> transcript = Optional.empty();
 
   /** A group without a state machine. */
-  LabGroup(Simulation simulation, int size, CoreConfig config) {
-    this(simulation, size, config, () -> LabMachine.NOTHING);
+  LabGroup(long seed, int size) {
+    this(seed, size, USUAL);
   }
 
-  LabGroup(Simulation simulation, int size, CoreConfig config, Supplier<LabMachine> machines) {
-    this.simulation = simulation;
+  /** The same with other settings. */
+  LabGroup(long seed, int size, CoreConfig config) {
+    this(seed, size, config, () -> LabMachine.NOTHING);
+  }
+
+  LabGroup(long seed, int size, Supplier<LabMachine> machines) {
+    this(seed, size, USUAL, machines);
+  }
+
+  private LabGroup(long seed, int size, CoreConfig config, Supplier<LabMachine> machines) {
+    this.simulation = new Simulation(seed);
     this.config = config;
     this.membership = Membership.of(IntStream.rangeClosed(1, size).boxed().toList());
     this.machines = machines;

@@ -9,7 +9,6 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.log.CoreStart;
 import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.ready.Ready;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,8 +95,7 @@ final class LabReplica {
     applied = LogPosition.ZERO;
     answers.clear();
     core = newCore();
-    core.tick(group.nowNanos());
-    turn();
+    tick();
   }
 
   void tick() {
@@ -183,12 +181,9 @@ final class LabReplica {
 
   /** Every command of its log as text, in log order. */
   List<String> commands() {
-    List<String> texts = new ArrayList<>();
-    for (Entry entry : log()) {
-      if (entry.kind() == Entry.Kind.COMMAND) {
-        texts.add(entry.data().toStringUtf8());
-      }
-    }
-    return texts;
+    return log().stream()
+        .filter(entry -> entry.kind() == Entry.Kind.COMMAND)
+        .map(entry -> entry.data().toStringUtf8())
+        .toList();
   }
 }

@@ -1,13 +1,16 @@
 package io.flotilla.bench.simulation.lab;
 
-/** One lab scenario. It is stateless: the same options give the same output. */
-public interface LabScenario {
-  /** The name on the command line. */
-  String name();
+import java.util.function.BiConsumer;
 
-  /** What it shows, in a sentence. */
-  String claim();
-
+/**
+ * One lab scenario. It is stateless: the same options give the same output.
+ *
+ * @param name the name on the command line
+ * @param claim what it shows, in a sentence
+ */
+public record LabScenario(String name, String claim, BiConsumer<Story, LabOptions> script) {
   /** Runs the scenario and narrates it to {@code story}. */
-  void tell(Story story, LabOptions options);
+  public void tell(Story story, LabOptions options) {
+    script.accept(story, options);
+  }
 }

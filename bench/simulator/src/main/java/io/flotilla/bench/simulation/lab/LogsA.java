@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.lab;
 import java.util.List;
 
 /** S1: 3; S2: 3 3; S3: 3 3. A lost packet is enough. */
-final class LogsA implements LabScenario {
+final class LogsA {
   /**
    * The result.
    *
@@ -12,21 +12,6 @@ final class LogsA implements LabScenario {
    * @param repaired S1's final log from index 10 on
    */
   record Outcome(List<List<Long>> tails, boolean committedWithout, List<Long> repaired) {}
-
-  @Override
-  public String name() {
-    return "logs-a";
-  }
-
-  @Override
-  public String claim() {
-    return "S1: 3 | S2: 3 3 | S3: 3 3 can happen: one lost packet, which is repaired";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say("Can three logs look like this? The columns are indexes, and the cells are terms.");

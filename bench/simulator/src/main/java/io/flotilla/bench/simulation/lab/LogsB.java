@@ -3,7 +3,7 @@ package io.flotilla.bench.simulation.lab;
 import java.util.List;
 
 /** S1: 3; S2: 3 3 4; S3: 3 3 5. Two leaders crash before they replicate anything. */
-final class LogsB implements LabScenario {
+final class LogsB {
   /**
    * The result when a given server campaigns first.
    *
@@ -19,21 +19,6 @@ final class LogsB implements LabScenario {
    * @param endings the results when S1, S2 or S3 campaigns first
    */
   record Outcome(List<List<Long>> tails, List<Ending> endings) {}
-
-  @Override
-  public String name() {
-    return "logs-b";
-  }
-
-  @Override
-  public String claim() {
-    return "S1: 3 | S2: 3 3 4 | S3: 3 3 5 can happen: 11 stays, 12 may go either way";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say(

@@ -1,13 +1,10 @@
 package io.flotilla.bench.simulation.lab;
 
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 import java.util.List;
 
 /** A leader in a minority partition commits nothing, and steps down when the partition heals. */
-final class MinorityLeader implements LabScenario {
+final class MinorityLeader {
   private static final List<Integer> MINORITY = List.of(1, 2);
   private static final List<Integer> MAJORITY = List.of(3, 4, 5);
 
@@ -28,21 +25,6 @@ final class MinorityLeader implements LabScenario {
       boolean deposedByTerm,
       boolean steppedDownAlone,
       boolean sameLogs) {}
-
-  @Override
-  public String name() {
-    return "minority-leader";
-  }
-
-  @Override
-  public String claim() {
-    return "a leader cut off with a minority commits nothing and is refused later";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     LabGroup group = begin(seed);
@@ -117,7 +99,7 @@ final class MinorityLeader implements LabScenario {
   }
 
   private static LabGroup begin(long seed) {
-    LabGroup group = new LabGroup(new Simulation(seed), 5, CoreConfig.from(RaftConfig.DEFAULT));
+    LabGroup group = new LabGroup(seed, 5);
     group.elect(1, () -> {});
     group.until(5_000, group::isSettled);
     return group;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Sessions move with their shard, so the next owner recognises a retry. */
-final class MoveRetry implements LabScenario {
+final class MoveRetry {
   /**
    * The result.
    *
@@ -13,21 +13,6 @@ final class MoveRetry implements LabScenario {
    * @param afterNewCall the value after the application has called append again
    */
   record Outcome(List<ClientTap.Exchange> done, String afterRetry, String afterNewCall) {}
-
-  @Override
-  public String name() {
-    return "move-retry";
-  }
-
-  @Override
-  public String claim() {
-    return "a write that is repeated across a move counts once";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say("%s", TwoGroups.AS_IN_MOVE);

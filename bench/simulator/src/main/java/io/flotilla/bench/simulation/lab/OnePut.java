@@ -2,14 +2,11 @@ package io.flotilla.bench.simulation.lab;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.shardkv.rules.command.Change;
-import io.flotilla.sim.Simulation;
 import java.util.List;
 
 /** A write in which nothing goes wrong, message by message (5.3). */
-final class OnePut implements LabScenario {
+final class OnePut {
   /**
    * The result.
    *
@@ -19,26 +16,10 @@ final class OnePut implements LabScenario {
    */
   record Outcome(long confirmed, List<String> atAnswer, List<String> atEnd) {}
 
-  @Override
-  public String name() {
-    return "put";
-  }
-
-  @Override
-  public String claim() {
-    return "one write is committed after one round trip to a majority";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
-
   Outcome play(Story story, long seed) {
     story.say(
         "Three servers hold the key k. A message takes 1 ms, and a write to a disk half of that.");
-    LabGroup group =
-        new LabGroup(new Simulation(seed), 3, CoreConfig.from(RaftConfig.DEFAULT), KvText::new);
+    LabGroup group = new LabGroup(seed, 3, KvText::new);
     group.elect(1, () -> {});
     KvText.serving().forEach(command -> group.propose(1, command));
     group.until(5_000, group::isSettled);

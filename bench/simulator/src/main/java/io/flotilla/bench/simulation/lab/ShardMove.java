@@ -4,7 +4,7 @@ import io.flotilla.shardkv.rules.state.Phase;
 import java.util.concurrent.CompletableFuture;
 
 /** A shard moves from one group to another while a client writes to it. */
-final class ShardMove implements LabScenario {
+final class ShardMove {
   /**
    * The result.
    *
@@ -14,21 +14,6 @@ final class ShardMove implements LabScenario {
    * @param atEnd what the client reads in the end
    */
   record Outcome(String firstCopy, String atCommit, boolean isWriteHeld, String atEnd) {}
-
-  @Override
-  public String name() {
-    return "move";
-  }
-
-  @Override
-  public String claim() {
-    return "a shard moves while a client writes to it, and no write is lost";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say("%s", TwoGroups.SETTING);

@@ -1,8 +1,5 @@
 package io.flotilla.bench.simulation.lab;
 
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.Operation;
 import io.flotilla.sim.history.check.CheckBudget;
 import io.flotilla.sim.history.check.LinearizabilityChecker;
@@ -15,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Two servers copied naively both say yes; a Raft group says yes once. */
-final class SplitBrain implements LabScenario {
+final class SplitBrain {
   private static final String LOCK = "lock";
   private static final double UP = 0.99;
 
@@ -58,21 +55,6 @@ final class SplitBrain implements LabScenario {
               : "The checker finds these calls NOT linearizable: one server could never act so.");
       return new Ending(winners, answered, verdict.isLinearizable());
     }
-  }
-
-  @Override
-  public String name() {
-    return "split-brain";
-  }
-
-  @Override
-  public String claim() {
-    return "two naive copies of a lock both say yes, or both wait; three decide once";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options);
   }
 
   Outcome play(Story story, LabOptions options) {
@@ -126,8 +108,7 @@ final class SplitBrain implements LabScenario {
 
   private static Ending raft(Story story, long seed) {
     story.part("A Raft group of three: S1 | S2, S3, with C1 on one side and C2 on the other");
-    LabGroup group =
-        new LabGroup(new Simulation(seed), 3, CoreConfig.from(RaftConfig.DEFAULT), TestAndSet::new);
+    LabGroup group = new LabGroup(seed, 3, TestAndSet::new);
     group.elect(1, () -> {});
     group.until(5_000, group::isSettled);
     group.favour(2);

@@ -3,14 +3,13 @@ package io.flotilla.bench.simulation.lab;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Equal timeouts split the vote for ever; random ones do not (5.2). */
-final class SplitVote implements LabScenario {
+final class SplitVote {
   private static final int ROUNDS = 4;
   private static final int GROUPS = 200;
   private static final long TIMEOUT_MILLIS = 30_000;
@@ -27,25 +26,10 @@ final class SplitVote implements LabScenario {
    */
   record Outcome(int equalTerms, boolean equalLeader, NavigableMap<Long, Integer> termsToLeader) {}
 
-  @Override
-  public String name() {
-    return "split-vote";
-  }
-
-  @Override
-  public String claim() {
-    return "equal timeouts split the vote for ever; random ones end it in a round or two";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
-
   Outcome play(Story story, long seed) {
     CoreConfig config = CoreConfig.from(RaftConfig.FAST);
     story.part("Three servers, every timeout exactly 150 ms");
-    LabGroup equal = new LabGroup(new Simulation(seed), 3, config);
+    LabGroup equal = new LabGroup(seed, 3, config);
     equal.replicas().forEach(replica -> replica.draws().always(0));
     for (int round = 1; round <= ROUNDS; round++) {
       long term = round;
@@ -62,7 +46,7 @@ final class SplitVote implements LabScenario {
         "Three servers, timeouts drawn from 150 to 300 ms at every reset, messages of 5 to 40 ms");
     TreeMap<Long, Integer> terms = new TreeMap<>();
     for (int at = 0; at < GROUPS; at++) {
-      LabGroup group = new LabGroup(new Simulation(seed + at), 3, config);
+      LabGroup group = new LabGroup(seed + at, 3, config);
       group.network(DELAY_MIN, DELAY_MAX);
       group.until(TIMEOUT_MILLIS, () -> group.leader().isPresent());
       long needed = group.leader().map(id -> group.replica(id).status().term()).orElse(0L);

@@ -1,13 +1,10 @@
 package io.flotilla.bench.simulation.lab;
 
-import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** One server that decides is a single point of failure; three are not. */
-final class Spof implements LabScenario {
+final class Spof {
   private static final long DEADLINE_MILLIS = 5_000;
 
   /**
@@ -28,28 +25,13 @@ final class Spof implements LabScenario {
       boolean oneOfThreeServed,
       boolean kept) {}
 
-  @Override
-  public String name() {
-    return "spof";
-  }
-
-  @Override
-  public String claim() {
-    return "one server that decides is a single point of failure; three are not";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
-
   Outcome play(Story story, long seed) {
     story.say(
         "A service keeps one lock. The clients C1, C2 and C3 try to take it with test-and-set,"
             + " which sets the lock and returns its old value: 0 means \"you have it\", and 1 means"
             + " \"it was taken\". A client waits %d s for its answer.",
         DEADLINE_MILLIS / 1_000);
-    LabGroup one = group(1, seed);
+    LabGroup one = new LabGroup(seed, 1, TestAndSet::new);
     story.part("One server");
     boolean served = call(story, one, "C1").answer().isPresent();
     one.crash(1);
@@ -63,7 +45,7 @@ final class Spof implements LabScenario {
             + " back with the server: the lock is %s.",
         one.replica(1).machine().state());
 
-    LabGroup three = group(3, seed);
+    LabGroup three = new LabGroup(seed, 3, TestAndSet::new);
     story.part("Three servers, the same code");
     call(story, three, "C1");
     int leader = three.leader().orElseThrow();
@@ -87,11 +69,6 @@ final class Spof implements LabScenario {
     boolean kept = back && last.answer().stream().allMatch(TestAndSet.LOST::equals);
     story.because("2f+1 servers survive f failures, wait through more, and forget nothing.");
     return new Outcome(served, down, two, gap, oneOfThree, kept);
-  }
-
-  private static LabGroup group(int size, long seed) {
-    return new LabGroup(
-        new Simulation(seed), size, CoreConfig.from(RaftConfig.DEFAULT), TestAndSet::new);
   }
 
   private static LabClient.Reply call(Story story, LabGroup group, String client) {

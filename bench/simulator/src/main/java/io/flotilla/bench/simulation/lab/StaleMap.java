@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /** An outdated map costs a client a retry, but never gives it an old value. */
-final class StaleMap implements LabScenario {
+final class StaleMap {
   /** A client follows the map for some seconds after its start, and then rests. */
   private static final long IDLE_MILLIS = 12_000;
 
@@ -16,21 +16,6 @@ final class StaleMap implements LabScenario {
    * @param second those of the next read
    */
   record Outcome(String value, List<ClientTap.Exchange> first, List<ClientTap.Exchange> second) {}
-
-  @Override
-  public String name() {
-    return "stale-map";
-  }
-
-  @Override
-  public String claim() {
-    return "a client with an old map is redirected, and never reads an old value";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say("%s", TwoGroups.AS_IN_MOVE);

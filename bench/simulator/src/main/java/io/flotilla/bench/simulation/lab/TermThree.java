@@ -1,10 +1,8 @@
 package io.flotilla.bench.simulation.lab;
 
 import io.flotilla.raft.RaftConfig;
-import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
-import io.flotilla.sim.Simulation;
 
 /** Where the lecture's log tables begin: three servers, S3 leads term 3, the log ends at 9. */
 final class TermThree {
@@ -17,7 +15,7 @@ final class TermThree {
   private TermThree() {}
 
   static LabGroup begin(long seed) {
-    LabGroup group = new LabGroup(new Simulation(seed), 3, CoreConfig.from(RaftConfig.DEFAULT));
+    LabGroup group = new LabGroup(seed, 3);
     group.elect(1, () -> {});
     fill(group, 1, 4);
     group.elect(2, () -> group.crash(1));

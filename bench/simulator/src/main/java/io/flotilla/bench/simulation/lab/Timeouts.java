@@ -3,13 +3,12 @@ package io.flotilla.bench.simulation.lab;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.CoreConfig;
-import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /** broadcast time << election timeout << mean time between failures (5.6), measured. */
-final class Timeouts implements LabScenario {
+final class Timeouts {
   /** With this many, a count is also a percentage. */
   private static final int TRIALS = 100;
 
@@ -36,21 +35,6 @@ final class Timeouts implements LabScenario {
 
   /** The rows of the two tables: by growing length, and by growing range. */
   record Outcome(List<Length> lengths, List<Crashes> ranges) {}
-
-  @Override
-  public String name() {
-    return "timeouts";
-  }
-
-  @Override
-  public String claim() {
-    return "short timeouts cause needless elections, long ones outages, equal ones ties";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say(
@@ -158,7 +142,7 @@ final class Timeouts implements LabScenario {
   }
 
   private static LabGroup group(long seed, long min, long max) {
-    CoreConfig usual = CoreConfig.from(RaftConfig.DEFAULT);
+    CoreConfig usual = LabGroup.USUAL;
     // The core refuses an empty range, so the lab narrows the draws instead.
     CoreConfig config =
         new CoreConfig(
@@ -173,7 +157,7 @@ final class Timeouts implements LabScenario {
             usual.maxCommittedBytes(),
             usual.tailBytes(),
             false);
-    LabGroup group = new LabGroup(new Simulation(seed), 5, config);
+    LabGroup group = new LabGroup(seed, 5, config);
     group.replicas().forEach(each -> each.draws().between(0, (max - min) * LabGroup.MILLI));
     group.network(DELAY_MIN, DELAY_MAX);
     return group;

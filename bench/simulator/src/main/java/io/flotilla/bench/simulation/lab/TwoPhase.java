@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.lab;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.ReplicaViews;
 import io.flotilla.client.FlotillaClient;
@@ -9,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A transaction over two groups ends in the same way in both, whenever its client dies. */
-final class TwoPhase implements LabScenario {
+final class TwoPhase {
   private static final ByteString K = TwoGroups.KEY;
   private static final ByteString A = TwoGroups.KEY_THAT_STAYS;
 
@@ -24,21 +26,6 @@ final class TwoPhase implements LabScenario {
 
   /** The same transaction, with a death after and before its decision. */
   record Outcome(Ending after, Ending before) {}
-
-  @Override
-  public String name() {
-    return "two-phase";
-  }
-
-  @Override
-  public String claim() {
-    return "a client dies in a two-phase commit, and both groups still agree";
-  }
-
-  @Override
-  public void tell(Story story, LabOptions options) {
-    play(story, options.seed());
-  }
 
   Outcome play(Story story, long seed) {
     story.say(
@@ -60,14 +47,16 @@ final class TwoPhase implements LabScenario {
     TwoGroups lab = new TwoGroups(story, seed);
     lab.scene.moveTo(1, 2);
     FlotillaClient other = lab.otherClient();
-    lab.scene.await(lab.client.put(A, text("x")));
-    lab.scene.await(other.put(K, text("x")));
+    lab.scene.await(lab.client.put(A, copyFromUtf8("x")));
+    lab.scene.await(other.put(K, copyFromUtf8("x")));
     lab.restartClock();
     lab.tap.tell(story);
     var unused =
         lab.client.transact(
             Transaction.always()
-                .then(Transaction.append(K, text("y")), Transaction.append(A, text("y"))));
+                .then(
+                    Transaction.append(K, copyFromUtf8("y")),
+                    Transaction.append(A, copyFromUtf8("y"))));
     lab.scene.until("k is locked", () -> rows(lab, 1).index().isLocked(K));
     step(story, lab, "Phase 1: group 1 has logged a lock on k. The write waits inside the lock.");
     if (isDecided) {
@@ -76,7 +65,7 @@ final class TwoPhase implements LabScenario {
     }
     lab.scene.simulation().node("client").crash(/* powerLoss= */ true);
     long died = lab.nowNanos();
-    CompletableFuture<Void> append = other.append(K, text("z"));
+    CompletableFuture<Void> append = other.append(K, copyFromUtf8("z"));
     if (isDecided) {
       step(story, lab, "Phase 2: home has logged its write and the decision. The client dies.");
       story.because("This one entry commits the transaction, although nobody has heard of it.");
@@ -123,9 +112,5 @@ final class TwoPhase implements LabScenario {
 
   private static TransactionRows rows(TwoGroups lab, int gid) {
     return ReplicaViews.transactions(lab.furthest(gid)).orElseThrow();
-  }
-
-  private static ByteString text(String text) {
-    return ByteString.copyFromUtf8(text);
   }
 }
