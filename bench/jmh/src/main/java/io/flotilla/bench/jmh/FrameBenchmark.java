@@ -13,27 +13,12 @@ import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.RefusalLog;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /** Encodes one turn's entries for a follower into a frame, and decodes them. */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 2)
-@Measurement(iterations = 5, time = 2)
-@Fork(1)
-public class FrameBenchmark {
+public class FrameBenchmark extends NanosPerOperation {
   private static final NodeAddress LEADER = new NodeAddress(1, 11, "c1", "p1");
   private static final NodeAddress FOLLOWER = new NodeAddress(2, 22, "c2", "p2");
   private static final GroupId GROUP = new GroupId(1, 1);

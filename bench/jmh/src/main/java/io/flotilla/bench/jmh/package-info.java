@@ -19,6 +19,7 @@
  * ├ RealCluster, RealNode                       three nodes in this process
  * └ RpcHandlers, FirstVoters                    their handlers and their bootstrap
  * (shared)
+ * ├ NanosPerOperation                           the settings of most benchmarks
  * ├ InlineLoop                                  a loop on the benchmark's thread
  * ├ Payloads, Scratch                           keys and values; a temporary directory
  * └ ProcessorTime                               profiler for the CPU time of all threads
