@@ -148,11 +148,6 @@ public final class SimNetwork {
     wires.values().forEach(SimWire::heal);
   }
 
-  /** Whether frames from {@code from} reach {@code to}. */
-  public boolean isOpen(SimNode from, SimNode to) {
-    return !links.isCut(from.ordinal(), to.ordinal());
-  }
-
   // --- for the seam objects ---
 
   Simulation simulation() {

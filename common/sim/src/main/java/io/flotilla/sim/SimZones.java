@@ -38,11 +38,6 @@ public final class SimZones {
         .reduce(0L, Math::max);
   }
 
-  /** The zones that have a server. */
-  public List<String> names() {
-    return List.copyOf(names);
-  }
-
   /**
    * The zone of the machine with this name; empty if there are no zones. A machine that was not
    * placed, such as a client's, is in a zone that follows from its name.

@@ -5,7 +5,6 @@ import java.util.List;
 /** A run that broke an invariant: carries the seed that replays it and the last events. */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1;
-  private final long seed;
   private final String where;
 
   SimulationFailure(
@@ -22,17 +21,11 @@ public final class SimulationFailure extends AssertionError {
             + "\n  "
             + String.join("\n  ", lastEvents),
         cause);
-    this.seed = seed;
     this.where = node;
   }
 
   /** The node whose task failed, or the source of the failed check. */
   public String where() {
     return where;
-  }
-
-  /** The seed of the failed run. */
-  public long seed() {
-    return seed;
   }
 }

@@ -40,11 +40,6 @@ public final class Trace {
     return hash;
   }
 
-  /** How many lines there were. */
-  public long count() {
-    return count;
-  }
-
   /** Also sends every later line to {@code lines}. Slow; meant for debugging. */
   public void sink(Consumer<String> lines) {
     sink = Optional.of(lines);

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  *
  * @param library the client library, with a session
  * @param unary unary calls to a random node
- * @param batched calls without a session on streams to leaders
+ * @param batched calls without a session on streams to the nodes of a group
  */
 record ClientApis(ClientApi library, ClientApi unary, ClientApi batched) {
   /** One in this many calls is made without the client library. */

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Batched streams to the leaders of shards. Requests made at the same instant share a frame. */
+/**
+ * Batched streams to random nodes of a shard's group. Requests made at the same instant share a
+ * frame.
+ */
 final class StreamTransport implements PlainApi.Transport {
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -35,10 +38,6 @@ final class StreamTransport implements PlainApi.Transport {
   private final Supplier<Optional<ShardMap>> maps;
   private final RandomGenerator random;
   private final TreeMap<String, Batches> streams = new TreeMap<>();
-
-  /** The last known leader of each group. */
-  private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
-
   private long calls;
 
   /**
@@ -71,18 +70,14 @@ final class StreamTransport implements PlainApi.Transport {
         .setEpoch(map.get().shard(shard).epoch())
         .setRemainingNanos(TIMEOUT_NANOS);
     streams
-        .computeIfAbsent(leaderOf(owner.get()).client(), Batches::new)
+        .computeIfAbsent(anyNodeOf(owner.get()).client(), Batches::new)
         .add(request.build(), heard);
     loop.schedule(TIMEOUT_NANOS, () -> fail(heard, Code.UNKNOWN_OUTCOME, "timed out"));
     return heard;
   }
 
-  private NodeAddress leaderOf(GroupMembers group) {
-    int known = leaders.getOrDefault(group.gid(), 0);
-    return group.nodes().stream()
-        .filter(node -> node.node() == known)
-        .findFirst()
-        .orElseGet(() -> group.nodes().get(random.nextInt(group.nodes().size())));
+  private NodeAddress anyNodeOf(GroupMembers group) {
+    return group.nodes().get(random.nextInt(group.nodes().size()));
   }
 
   private static void fail(CompletableFuture<?> heard, Code code, String why) {
