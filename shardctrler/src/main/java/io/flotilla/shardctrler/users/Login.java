@@ -106,16 +106,8 @@ public final class Login implements Access, BackupAccess {
         || UserTable.allows(user().orElseThrow(), role, PageKey.ownerOf(prefix))) {
       return refusal;
     }
-    meter.count("flotilla_users_denied_total", 1);
-    return Optional.of(
-        new RpcFailure(
-            Code.PERMISSION_DENIED,
-            "permission denied: user "
-                + userName
-                + " needs the role "
-                + role.name().toLowerCase(Locale.ROOT)
-                + " on "
-                + shown(PageKey.ownerOf(prefix))));
+    String roleName = role.name().toLowerCase(Locale.ROOT);
+    return deny("the role " + roleName + " on " + shown(PageKey.ownerOf(prefix)));
   }
 
   @Override
@@ -138,11 +130,14 @@ public final class Login implements Access, BackupAccess {
         || user().filter(known -> known.getGrantsCount() == 0 && !known.getMayBackUp()).isEmpty()) {
       return refusal;
     }
+    return deny("a role on some keys");
+  }
+
+  private Optional<RpcFailure> deny(String needed) {
     meter.count("flotilla_users_denied_total", 1);
     return Optional.of(
         new RpcFailure(
-            Code.PERMISSION_DENIED,
-            "permission denied: user " + userName + " needs a role on some keys"));
+            Code.PERMISSION_DENIED, "permission denied: user " + userName + " needs " + needed));
   }
 
   @Override

@@ -1,11 +1,11 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.handoff.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -172,8 +172,7 @@ final class Slots {
     }
 
     private static String reason(Throwable failure) {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-      return String.valueOf((cause == null ? failure : cause).getMessage());
+      return String.valueOf(Futures.causeOf(failure).getMessage());
     }
 
     void abandon() {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.handoff.Futures;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.ToIntFunction;
 
 /** The system under load. Any thread; every future completes eventually. */
@@ -42,11 +42,7 @@ public interface Target {
 
   /** Whether a call with this failure may still have taken effect. */
   default boolean isUnknown(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return !(cause instanceof FlotillaException ended)
+    return !(Futures.causeOf(failure) instanceof FlotillaException ended)
         || ended.code() == FlotillaException.Code.UNKNOWN_OUTCOME;
   }
 }

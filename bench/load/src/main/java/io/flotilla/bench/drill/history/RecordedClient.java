@@ -3,6 +3,7 @@ package io.flotilla.bench.drill.history;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.sim.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -184,8 +184,7 @@ final class RecordedClient {
   }
 
   private Operation ended(Operation asked, Throwable failure, long now) {
-    Throwable cause = failure.getCause();
-    Throwable root = failure instanceof CompletionException && cause != null ? cause : failure;
+    Throwable root = Futures.causeOf(failure);
     book.refused(
         root instanceof FlotillaException known
             ? known.code() + ": " + known.getMessage()

@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -71,10 +72,7 @@ final class LinkFaults {
   private List<SimNode> shuffled(RandomGenerator random) {
     List<SimNode> order = new ArrayList<>(servers);
     for (int at = order.size() - 1; at > 0; at--) {
-      int with = random.nextInt(at + 1);
-      SimNode moved = order.get(at);
-      order.set(at, order.get(with));
-      order.set(with, moved);
+      Collections.swap(order, at, random.nextInt(at + 1));
     }
     return order;
   }

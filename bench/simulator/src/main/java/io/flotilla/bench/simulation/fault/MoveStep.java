@@ -7,6 +7,7 @@ import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.state.Stamp;
+import java.util.List;
 
 /**
  * The steps of a move, in the order in which they come: each is an entry of one log. A destination
@@ -88,12 +89,7 @@ public enum MoveStep {
         && piece.last().isPresent() == isLast;
   }
 
-  private static boolean isAbout(Iterable<Stamp> stamps, int shard) {
-    for (Stamp stamp : stamps) {
-      if (stamp.shard() == shard) {
-        return true;
-      }
-    }
-    return false;
+  private static boolean isAbout(List<Stamp> stamps, int shard) {
+    return stamps.stream().anyMatch(stamp -> stamp.shard() == shard);
   }
 }

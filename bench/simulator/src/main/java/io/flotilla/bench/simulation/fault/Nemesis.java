@@ -112,39 +112,35 @@ public final class Nemesis {
   }
 
   private void later() {
-    simulation.at(
+    after(
         random.nextLong(swarm.pauseNanosMax()),
         "nemesis",
         () -> {
-          if (!isOver) {
-            RandomGenerator own = random.split();
-            FaultKind kind = swarm.kinds().get(own.nextInt(swarm.kinds().size()));
-            if (choice.hasStrike(++strikes) && choice.has(kind)) {
-              strike(kind, own);
-            }
-            later();
+          RandomGenerator own = random.split();
+          FaultKind kind = swarm.kinds().get(own.nextInt(swarm.kinds().size()));
+          if (choice.hasStrike(++strikes) && choice.has(kind)) {
+            strike(kind, own);
           }
+          later();
         });
   }
 
   /** Restarts nodes that have died or whose disk has failed, as an operator would. */
   private void watch() {
-    simulation.at(
+    after(
         POLL_NANOS,
         "operator looks",
         () -> {
-          if (!isOver) {
-            bitFlips.look();
-            for (ClusterNode node : cluster.nodes()) {
-              if (node.isLatched() && node.process().isAlive()) {
-                node.process().crash(random.nextBoolean());
-              }
-              if (!node.process().isAlive() && !isComingBack[node.id()]) {
-                bringBack(node);
-              }
+          bitFlips.look();
+          for (ClusterNode node : cluster.nodes()) {
+            if (node.isLatched() && node.process().isAlive()) {
+              node.process().crash(random.nextBoolean());
             }
-            watch();
+            if (!node.process().isAlive() && !isComingBack[node.id()]) {
+              bringBack(node);
+            }
           }
+          watch();
         });
   }
 

@@ -1,10 +1,10 @@
 package io.flotilla.bench.simulation.fault;
 
 import io.flotilla.sim.FaultPlan;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The faults that a seed has selected. Each run omits some kinds, because many faults of one kind
@@ -36,12 +36,7 @@ record Swarm(List<FaultKind> kinds, FaultPlan plan, long pauseNanosMax) {
   }
 
   static Swarm drawn(RandomGenerator random, FaultChoice choice) {
-    List<FaultKind> struck = new ArrayList<>();
-    for (FaultKind kind : FaultKind.values()) {
-      if (kind.isStruck()) {
-        struck.add(kind);
-      }
-    }
+    List<FaultKind> struck = Stream.of(FaultKind.values()).filter(FaultKind::isStruck).toList();
     EnumSet<FaultKind> drawn = EnumSet.noneOf(FaultKind.class);
     drawn.add(struck.get(random.nextInt(struck.size())));
     drawn.add(struck.get(random.nextInt(struck.size())));

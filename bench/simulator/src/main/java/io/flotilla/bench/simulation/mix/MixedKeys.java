@@ -76,6 +76,11 @@ public final class MixedKeys {
     return ByteString.copyFromUtf8(Receipts.KEYS + tag + (char) ('a' + random.nextInt(KEYS_EACH)));
   }
 
+  /** The tag of the home of a transaction on these two keys, which is their higher shard. */
+  public String homeOf(ByteString one, ByteString other) {
+    return tags.get(Math.max(tags.indexOf(tagOf(one)), tags.indexOf(tagOf(other))));
+  }
+
   /** Most values are numbers, so that increments work on them. */
   public ByteString value() {
     int padding = random.nextInt(LARGE_OF) == 0 ? paddingMin + random.nextInt(LARGE_BYTES_MAX) : 0;

@@ -70,12 +70,7 @@ final class SitesJudge implements Site.Listener {
   void endDisaster(Site survivor) {
     if (!survivor.equals(primary)) {
       // An overruled successor has opened last, so the floor is still the survivor's own version.
-      floor =
-          primary.changes().stream()
-              .filter(Change::isOwn)
-              .mapToLong(Change::version)
-              .max()
-              .orElse(0);
+      floor = highestVersion(primary.changes().stream().filter(Change::isOwn).toList());
     }
     standby = other(survivor);
     primary = survivor;
@@ -91,7 +86,7 @@ final class SitesJudge implements Site.Listener {
       primary = site;
       inherited = new Contents(site.changes());
       inherited.forEach(this::served);
-      floor = standby.changes().stream().mapToLong(Change::version).max().orElse(0);
+      floor = highestVersion(standby.changes());
       if (!isDisaster) {
         Contents left = new Contents(standby.changes());
         Check.that(!left.hasLeasedKeys(), "switch-over: %s still has leased keys", standby);
@@ -150,7 +145,7 @@ final class SitesJudge implements Site.Listener {
   void requireDetachedAt(WatchToken fork) {
     Contents copy = new Contents(standby.changes());
     requirePrefix(primary, copy, fork);
-    long highest = primary.changes().stream().mapToLong(Change::version).max().orElse(0);
+    long highest = highestVersion(primary.changes());
     copy.forEach(
         (key, row) ->
             Check.that(
@@ -175,7 +170,7 @@ final class SitesJudge implements Site.Listener {
    * @param replaced the changes of the other site up to that cut
    */
   static void requireAhead(List<Long> counters, List<Change> replaced) {
-    long highest = replaced.stream().mapToLong(Change::version).max().orElse(0);
+    long highest = highestVersion(replaced);
     long reachable = (highest / Epochs.CHANGES + MOVES_BEFORE_A_RECOVERY) * Epochs.CHANGES;
     Check.that(
         Collections.min(counters) > reachable,
@@ -211,6 +206,10 @@ final class SitesJudge implements Site.Listener {
   boolean isUntouched(ByteString key) {
     Optional<Row> row = inherited.get(key).filter(kept -> !Contents.isDue(kept, nowMillis()));
     return row.isPresent() && row.equals(new Contents(primary.changes()).get(key));
+  }
+
+  private static long highestVersion(List<Change> changes) {
+    return changes.stream().mapToLong(Change::version).max().orElse(0);
   }
 
   long nowMillis() {

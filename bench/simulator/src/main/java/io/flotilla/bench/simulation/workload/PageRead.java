@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.workload;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
@@ -60,10 +59,6 @@ public final class PageRead {
   /** Where the next page starts; {@code after} if this page shows nothing. */
   static String lastOf(ScanPage page, String after) {
     List<ScanPage.Row> rows = page.rows();
-    return rows.isEmpty() ? after : utf8(rows.get(rows.size() - 1).key());
-  }
-
-  private static String utf8(ByteString key) {
-    return key.toStringUtf8();
+    return rows.isEmpty() ? after : rows.get(rows.size() - 1).key().toStringUtf8();
   }
 }

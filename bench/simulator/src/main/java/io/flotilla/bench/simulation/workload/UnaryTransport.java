@@ -14,17 +14,11 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
-import io.flotilla.client.request.PublicApi;
-import io.flotilla.v1.AppendResponse;
-import io.flotilla.v1.CompareAndSetResponse;
-import io.flotilla.v1.DeleteResponse;
-import io.flotilla.v1.GetResponse;
+import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import io.flotilla.v1.PutIfVersionResponse;
-import io.flotilla.v1.PutResponse;
-import io.flotilla.v1.ScanResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Sends each request as a unary call to a random node. */
@@ -45,14 +39,14 @@ final class UnaryTransport implements PlainApi.Transport {
   @Override
   public CompletableFuture<Outcome> ask(ByteString key, Operation.Builder request) {
     CompletableFuture<Outcome> heard = new CompletableFuture<>();
-    Unary unary = Unary.of(request);
+    Unary<?> unary = Unary.of(request);
     rpc.ask(
         ClusterNode.clientAddress(1 + random.nextInt(nodes)),
         unary.method.name(),
         unary.request.toByteString(),
         TIMEOUT_NANOS,
         RpcReply.of(
-            response -> heard.complete(outcome(request.getRequestCase(), response)),
+            response -> heard.complete(unary.outcome(request.getRequestCase(), response)),
             failure -> heard.completeExceptionally(failed(failure))));
     return heard;
   }
@@ -63,7 +57,7 @@ final class UnaryTransport implements PlainApi.Transport {
     Caller.direct(rpc)
         .ask(
             ClusterNode.clientAddress(1 + random.nextInt(nodes)),
-            PublicApi.Kv.TRANSACT,
+            Kv.TRANSACT,
             transaction.request(),
             TIMEOUT_NANOS,
             response -> heard.complete(TransactionResult.of(response)),
@@ -77,37 +71,30 @@ final class UnaryTransport implements PlainApi.Transport {
         failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME, failure.message());
   }
 
-  private record Unary(Method<?, ?> method, MessageLite request) {
-    static Unary of(Operation.Builder asked) {
+  private record Unary<R extends MessageLite>(
+      Method<?, R> method, MessageLite request, Function<R, Outcome.Builder> toOutcome) {
+    static Unary<?> of(Operation.Builder asked) {
+      Outcome.Builder outcome = Outcome.newBuilder();
       return switch (asked.getRequestCase()) {
-        case GET -> new Unary(PublicApi.Kv.GET, asked.getGet());
-        case PUT -> new Unary(PublicApi.Kv.PUT, asked.getPut());
-        case APPEND -> new Unary(PublicApi.Kv.APPEND, asked.getAppend());
-        case DELETE -> new Unary(PublicApi.Kv.DELETE, asked.getDelete());
-        case COMPARE_AND_SET -> new Unary(PublicApi.Kv.COMPARE_AND_SET, asked.getCompareAndSet());
-        case PUT_IF_VERSION -> new Unary(PublicApi.Kv.PUT_IF_VERSION, asked.getPutIfVersion());
-        case SCAN -> new Unary(PublicApi.Kv.SCAN, asked.getScan());
+        case GET -> new Unary<>(Kv.GET, asked.getGet(), outcome::setGet);
+        case PUT -> new Unary<>(Kv.PUT, asked.getPut(), outcome::setPut);
+        case APPEND -> new Unary<>(Kv.APPEND, asked.getAppend(), outcome::setAppend);
+        case DELETE -> new Unary<>(Kv.DELETE, asked.getDelete(), outcome::setDelete);
+        case COMPARE_AND_SET ->
+            new Unary<>(Kv.COMPARE_AND_SET, asked.getCompareAndSet(), outcome::setCompareAndSet);
+        case PUT_IF_VERSION ->
+            new Unary<>(Kv.PUT_IF_VERSION, asked.getPutIfVersion(), outcome::setPutIfVersion);
+        case SCAN -> new Unary<>(Kv.SCAN, asked.getScan(), outcome::setScan);
         default -> throw new AssertionError("a request without a unary method");
       };
     }
-  }
 
-  private static Outcome outcome(Operation.RequestCase method, ByteString response) {
-    Outcome.Builder outcome = Outcome.newBuilder();
-    try {
-      switch (method) {
-        case GET -> outcome.setGet(GetResponse.parseFrom(response));
-        case PUT -> outcome.setPut(PutResponse.parseFrom(response));
-        case APPEND -> outcome.setAppend(AppendResponse.parseFrom(response));
-        case DELETE -> outcome.setDelete(DeleteResponse.parseFrom(response));
-        case COMPARE_AND_SET -> outcome.setCompareAndSet(CompareAndSetResponse.parseFrom(response));
-        case PUT_IF_VERSION -> outcome.setPutIfVersion(PutIfVersionResponse.parseFrom(response));
-        case SCAN -> outcome.setScan(ScanResponse.parseFrom(response));
-        default -> throw new AssertionError("a request without a unary method");
+    Outcome outcome(Operation.RequestCase kind, ByteString response) {
+      try {
+        return toOutcome.apply(method.responses().parseFrom(response)).build();
+      } catch (InvalidProtocolBufferException malformed) {
+        throw new AssertionError("malformed response to " + kind, malformed);
       }
-      return outcome.build();
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError("malformed response to " + method, malformed);
     }
   }
 }

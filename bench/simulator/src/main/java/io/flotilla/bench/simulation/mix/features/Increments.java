@@ -49,12 +49,7 @@ record Increments(RandomGenerator random) implements Activity {
             random.nextInt(4) == 0
                 ? Transaction.delete(other)
                 : Transaction.put(other, keys.value()));
-    String home =
-        keys.tags()
-            .get(
-                Math.max(
-                    keys.tags().indexOf(MixedKeys.tagOf(key)),
-                    keys.tags().indexOf(MixedKeys.tagOf(other))));
+    String home = keys.homeOf(key, other);
     return Transactions.withReceipts(
         transaction.report(key).report(other).request().toBuilder(), number, home);
   }

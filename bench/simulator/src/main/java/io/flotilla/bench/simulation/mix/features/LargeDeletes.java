@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.mix.features;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
@@ -63,16 +65,16 @@ final class LargeDeletes implements Activity {
 
   LargeDeletes(RandomGenerator random) {
     this.random = random;
-    this.prefix = bytes(random.nextBoolean() ? PREFIX : TAGGED);
+    this.prefix = copyFromUtf8(random.nextBoolean() ? PREFIX : TAGGED);
   }
 
   @Override
   public void prepare(Run run) {
     Map<ByteString, ByteString> rows = new LinkedHashMap<>();
     for (int number = 0; number < TAGGED_KEYS + SCATTERED_KEYS; number++) {
-      rows.put(bytes((number < TAGGED_KEYS ? TAGGED : PREFIX) + number), ByteString.EMPTY);
+      rows.put(copyFromUtf8((number < TAGGED_KEYS ? TAGGED : PREFIX) + number), ByteString.EMPTY);
     }
-    NEIGHBOURS.forEach(key -> rows.put(bytes(key), ByteString.EMPTY));
+    NEIGHBOURS.forEach(key -> rows.put(copyFromUtf8(key), ByteString.EMPTY));
     run.await(run.cluster.operator().putAll(rows));
   }
 
@@ -137,7 +139,7 @@ final class LargeDeletes implements Activity {
   private void write(Run run, FlotillaClient client) {
     if (isDeleting) {
       run.then(
-          client.put(bytes(TAGGED + random.nextInt(2 * TAGGED_KEYS)), ByteString.EMPTY),
+          client.put(copyFromUtf8(TAGGED + random.nextInt(2 * TAGGED_KEYS)), ByteString.EMPTY),
           any ->
               run.simulation.at(random.nextLong(1_000 * MILLI), "put", () -> write(run, client)));
     }
@@ -189,7 +191,7 @@ final class LargeDeletes implements Activity {
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       Map<ByteString, Change> live = new LinkedHashMap<>();
       for (Change change : run.applied.ledger().of(shard)) {
-        if (change.key().startsWith(bytes("bulk"))) {
+        if (change.key().startsWith(copyFromUtf8("bulk"))) {
           Optional.ofNullable(live.remove(change.key())).ifPresent(put -> judge(put, change));
           change.row().ifPresent(row -> live.put(change.key(), change));
           removed += change.row().isEmpty() ? 1 : 0;
@@ -236,10 +238,6 @@ final class LargeDeletes implements Activity {
   }
 
   private static int shard(Run run) {
-    return KeySlot.shard(bytes(TAGGED), run.cluster.config().shards());
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
+    return KeySlot.shard(copyFromUtf8(TAGGED), run.cluster.config().shards());
   }
 }

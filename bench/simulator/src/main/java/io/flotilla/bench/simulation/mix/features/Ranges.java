@@ -62,11 +62,7 @@ record Ranges(RandomGenerator random) implements Activity {
       case 3 -> request.addOtherwise(Transaction.increment(other, number));
       default -> request.addThen(Transaction.increment(other, number));
     }
-    List<String> tags = keys.tags();
-    String home =
-        tags.get(
-            Math.max(tags.indexOf(MixedKeys.tagOf(key)), tags.indexOf(MixedKeys.tagOf(other))));
-    return Transactions.withReceipts(request, number, home);
+    return Transactions.withReceipts(request, number, keys.homeOf(key, other));
   }
 
   /** The compare that a scan would give now. */

@@ -4,7 +4,6 @@ import io.flotilla.bench.simulation.workload.redis.RedisCollections.Exchange;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.Simulation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,25 +59,15 @@ class RedisClient {
   }
 
   void ask(List<Request> requests, Consumer<List<Reply>> then) {
-    RedisLink used = link;
-    List<Reply> answered = new ArrayList<>();
-    used.send(
+    link.send(
         requests,
+        timeoutNanos,
         replies -> {
-          answered.addAll(replies);
           replies.forEach(this::noteRedirection);
           if (isCluster && areAnswers(replies)) {
             onSituation.accept("redis cluster mode answers");
           }
           then.accept(replies);
-        });
-    world.at(
-        timeoutNanos,
-        "redis timeout",
-        () -> {
-          if (answered.isEmpty()) {
-            used.close();
-          }
         });
   }
 

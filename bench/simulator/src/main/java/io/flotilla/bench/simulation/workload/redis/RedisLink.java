@@ -69,6 +69,25 @@ public final class RedisLink {
     }
   }
 
+  /** The same, but closes the connection unless all replies come within {@code timeoutNanos}. */
+  void send(List<Request> requests, long timeoutNanos, Consumer<List<Reply>> then) {
+    List<Reply> answered = new ArrayList<>();
+    send(
+        requests,
+        replies -> {
+          answered.addAll(replies);
+          then.accept(replies);
+        });
+    simulation.at(
+        timeoutNanos,
+        "redis timeout",
+        () -> {
+          if (answered.isEmpty()) {
+            close();
+          }
+        });
+  }
+
   /** Sends requests for which no reply is awaited. */
   void sendUnanswered(List<Request> requests) {
     if (!isClosed) {

@@ -181,22 +181,12 @@ public final class RedisMessages {
           left--) {
         publish(subscribed.get(random.nextInt(subscribed.size())));
       }
-      RedisLink used = link;
-      List<Reply> answered = new ArrayList<>();
-      used.send(
+      link.send(
           List.of(Request.of("PING")),
+          TIMEOUT_NANOS,
           replies -> {
-            answered.addAll(replies);
             busy--;
             rest();
-          });
-      simulation.at(
-          TIMEOUT_NANOS,
-          "redis timeout",
-          () -> {
-            if (answered.isEmpty()) {
-              used.close();
-            }
           });
     }
 
