@@ -7,7 +7,7 @@
  * <pre>
  * Mirror                              finds the direction, and starts anew after a failure
  * MirrorContext, MirrorListener       what it works with; who observes it
- * SwitchOver                          demotes, applies the last cut, promotes, and turns round
+ * SwitchOver                          exchanges the roles of the two clusters without loss
  * Promotion                           opens a standby, whether or not its primary answers
  * ├ PromotionPlan, PredecessorFinder  what the primary can still give, and how to reach it
  * ├ FinalCatchUp                      gets those writes, or refuses to lose them

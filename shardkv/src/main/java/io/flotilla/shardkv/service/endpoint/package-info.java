@@ -11,7 +11,8 @@
  * ├ PlainDeleteRange             drives unary range deletes
  * └ PlainTransact                coordinates unary transactions
  * StepObserver                   sees the steps of drastic operations
- * ReadResults                    refuses results that have no room
+ * ReadResults                    answers BUSY if the caller's memory is used up
+ * LocalBatches                   passes on the batches of the node's own client without a socket
  * </pre>
  */
 package io.flotilla.shardkv.service.endpoint;

@@ -1,6 +1,6 @@
 /**
- * Converts between the messages of clients and the commands and results of a group. It has no
- * state.
+ * Converts between the messages of clients and the commands and results of a group. Only {@code
+ * Charges}, which counts a connection's operations, has state.
  *
  * <pre>
  * OperationTable        lists the operations

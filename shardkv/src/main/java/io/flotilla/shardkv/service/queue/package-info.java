@@ -6,7 +6,7 @@
  * ├ WaitQueue    holds each WaitingCall until it may go on
  * │ └ FairQueue  the turns of users, and of their connections
  * └ TaskLimiter  limits concurrent tasks
- * Pacer          a rate at which small work passes large
+ * Pacer          limits a rate, and lets small work overtake large work
  * </pre>
  */
 package io.flotilla.shardkv.service.queue;

@@ -8,6 +8,6 @@
  *
  * <p>What they find is only a suspicion: {@code DeadPages} removes the pages of ids that have
  * ended, and {@code OrphanNotes} the loose ones of an id that lives on, both by transactions that
- * hold the proof. {@code PageWrites} makes their writes.
+ * check this again. {@code PageWrites} makes their writes.
  */
 package io.flotilla.shardkv.redis.sweep;

@@ -17,6 +17,7 @@
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
  * └ MappedFile, BadSectors                turn failed reads into signs of damage
  * DamagedTables                           opens tables as far as they can be read
+ * Parity                                  restores damaged pages of a file
  * TableWriter, TableFormat                write a table
  * ├ FilterBuilder                         gathers its keys and their prefixes
  * ├ BlockSink, ValuesSink                 gather its blocks; its large values

@@ -5,6 +5,7 @@
  * LayerWalk                     iterates one layer
  * ├ Slot, StoredRow             a key's entry; a row with a lazily read value
  * ├ MergedWalk, HidingWalk      merge layers; skip overwritten keys
+ * ├ GapWalk                     jumps over ranges that are known to be empty
  * └ NamespacesWalk, WalkCursor  merge shards; skip removed keys
  * </pre>
  */
