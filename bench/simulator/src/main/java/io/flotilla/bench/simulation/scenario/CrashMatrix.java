@@ -54,11 +54,6 @@ final class CrashMatrix implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a crash, cut or pause at every step of a move; 12 seeds cover all cases";
-  }
-
-  @Override
   public int nodes() {
     return 9;
   }

@@ -19,11 +19,6 @@ final class DeadLink implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "two nodes of an idle cluster cannot reach each other";
-  }
-
-  @Override
   public void play(Scene scene) {
     scene.pass(NOTICED_NANOS);
     requireDown(scene, List.of());

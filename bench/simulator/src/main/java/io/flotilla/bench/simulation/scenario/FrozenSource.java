@@ -26,11 +26,6 @@ final class FrozenSource implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "source and destination are cut apart during a freeze, and the source's leader dies";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(60));

@@ -23,11 +23,6 @@ final class GroupGone implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a client with an old map asks the nodes of a group that has left";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));

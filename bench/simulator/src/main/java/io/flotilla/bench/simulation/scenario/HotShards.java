@@ -26,11 +26,6 @@ final class HotShards implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "clients ask for shards of one group only, until a rebalance by load spreads them";
-  }
-
-  @Override
   public void play(Scene scene) {
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));
     List<ByteString> keys = keysOf(scene, BUSY);

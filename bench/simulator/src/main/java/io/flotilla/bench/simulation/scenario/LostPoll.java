@@ -20,11 +20,6 @@ final class LostPoll implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "answers to long polls are lost while a shard moves";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(40));

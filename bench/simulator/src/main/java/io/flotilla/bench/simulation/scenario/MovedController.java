@@ -22,11 +22,6 @@ final class MovedController implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "all controller replicas move to other nodes, and the original nodes stop";
-  }
-
-  @Override
   public void play(Scene scene) {
     scene.load();
     for (int seat = 1; seat < SEATS; seat++) {

@@ -27,11 +27,6 @@ final class NodeWithoutMap implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a source with a frozen shard restarts while no controller can be reached";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(60));

@@ -26,11 +26,6 @@ final class ReturnedNode implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a node leaves its group and comes back while another replica is cut off";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));

@@ -11,11 +11,6 @@ final class Starvation implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a link is down for long, then all nodes starve and the third one stops";
-  }
-
-  @Override
   public int nodes() {
     return 3;
   }

@@ -25,11 +25,6 @@ final class WipedNode implements Scenario {
   }
 
   @Override
-  public String about() {
-    return "a node comes back with an empty disk, must not vote as the old one, and is filled again";
-  }
-
-  @Override
   public void play(Scene scene) {
     int shard = KeySlot.shard(KEY, scene.shards());
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));

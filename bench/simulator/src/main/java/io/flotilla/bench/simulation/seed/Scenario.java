@@ -5,9 +5,6 @@ public interface Scenario {
   /** The name on the command line. */
   String name();
 
-  /** A one-sentence description. */
-  String about();
-
   /** How many nodes it needs; group n lives on node n and the two after it. */
   default int nodes() {
     return 6;
