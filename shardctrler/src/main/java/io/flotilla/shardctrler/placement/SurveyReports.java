@@ -7,6 +7,7 @@ import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
+import io.flotilla.shardctrler.planner.ClusterLoad;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,6 +41,11 @@ public record SurveyReports(
           .forEach(each -> found.put(node, each));
     }
     return found;
+  }
+
+  /** The load of the shards and nodes. */
+  public ClusterLoad load(ShardMap map) {
+    return LoadSum.of(map, replicas);
   }
 
   /** Whether every group that owns shards is known to store no row. */
