@@ -155,13 +155,17 @@ final class FactsBuilder {
         leader,
         change.map(live -> new GroupFacts.Change(live.from(), live.to())),
         replicas.values().stream().mapToLong(ReplicaStatus::getLiveBytes).max().orElse(0),
-        replicas.values().stream()
-            .mapToLong(each -> Math.max(each.getLiveBytes(), each.getFileBytes()))
-            .max()
-            .orElse(0),
+        replicas.values().stream().mapToLong(FactsBuilder::fileBytes).max().orElse(0),
         operations.getOrDefault(gid, 0L),
         state.placement().isManual(gid) || state.leaving().contains(gid),
         state.placement().isManualLeader(gid, leader));
+  }
+
+  /** A node up to release 0.6 does not say how many of its rows are only in its log. */
+  private static long fileBytes(ReplicaStatus replica) {
+    return replica.hasUnflushedBytes()
+        ? replica.getFileBytes() + replica.getUnflushedBytes()
+        : Math.max(replica.getFileBytes(), replica.getLiveBytes());
   }
 
   /** False only if the node itself reports a fault. The group's leader judges a silent node. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param live the nodes whose replicas work. A node that only the group's leader reaches is one.
  * @param leader 0 if there is none
  * @param bytes of its keys and values
- * @param fileBytes the size of its largest replica on disk; at least {@code bytes}
+ * @param fileBytes the size of its largest replica on disk, where values are compressed
  * @param operations of clients, in about the last minute
  * @param isManual whether an operator chose its nodes
  * @param isLeaderManual whether an operator chose its present leader
@@ -29,6 +29,11 @@ public record GroupFacts(
     boolean isLeaderManual) {
   /** A replacement in progress. {@code from} equals {@code to} while an empty disk is refilled. */
   public record Change(int from, int to) {}
+
+  /** The space that a merge of its files needs beside them. It writes only the live rows. */
+  long mergeBytes() {
+    return Math.min(bytes, fileBytes);
+  }
 
   boolean isController() {
     return gid == Seats.GID;

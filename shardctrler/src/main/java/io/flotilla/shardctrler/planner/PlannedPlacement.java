@@ -20,7 +20,7 @@ final class PlannedPlacement {
   private final TreeMap<Integer, Usage> usage = new TreeMap<>();
   private final List<PlacementStep> steps = new ArrayList<>();
 
-  /** The groups on one node, and what its data groups use. */
+  /** The groups on one node, and what its data groups use on its disk. */
   private static final class Usage {
     final TreeMap<Integer, GroupFacts> groups = new TreeMap<>();
     int replicas;
@@ -86,7 +86,7 @@ final class PlannedPlacement {
   /** Whether the node stays clear of {@link #isAtQuota}. */
   boolean fitsClearly(GroupFacts group, int node) {
     return fitsTightly(group, node)
-        && freeBytes(node) - group.fileBytes() > (usageOf(node).bytes + group.bytes()) / 16;
+        && freeBytes(node) - group.fileBytes() > (usageOf(node).bytes + group.fileBytes()) / 16;
   }
 
   /** Whether the node stays below its quota, so that it need not pass the replica on. */
@@ -94,14 +94,19 @@ final class PlannedPlacement {
     return freeBytes(node) > group.fileBytes() + group.fileBytes() / 4;
   }
 
-  /** A merge of the replica's files needs its size a second time. */
   boolean fits(GroupFacts group, int node) {
-    return freeBytes(node) > 2 * group.bytes();
+    return missingBytes(group, node) <= 0;
+  }
+
+  /** How much more space the node needs to take the replica, and to merge its files. */
+  long missingBytes(GroupFacts group, int node) {
+    return group.fileBytes() + group.mergeBytes() + 1 - freeBytes(node);
   }
 
   /** Far from {@link #isLowOnDisk}, so that a replica does not move back and forth. */
   boolean fitsEasily(GroupFacts group, int node) {
-    return freeBytes(node) - 3 * group.bytes() > (usageOf(node).bytes + group.bytes()) / 4;
+    return freeBytes(node) - group.fileBytes() - 2 * group.mergeBytes()
+        > (usageOf(node).bytes + group.fileBytes()) / 4;
   }
 
   /**
@@ -116,7 +121,8 @@ final class PlannedPlacement {
     return others(group, leaving).filter(node -> usesReserve || fits(group, node));
   }
 
-  private Stream<Integer> others(GroupFacts group, int leaving) {
+  /** The nodes that could take a replica of the group if they had space. */
+  Stream<Integer> others(GroupFacts group, int leaving) {
     List<Integer> members = nodesOf(group);
     // Only replicas whose processes were merged afterwards share one.
     int siblings = leaving == 0 ? 0 : siblingsIn(members, leaving, leaving);
@@ -180,13 +186,13 @@ final class PlannedPlacement {
 
   private void count(GroupFacts group, int node, int replicas) {
     usageOf(node).replicas += replicas;
-    usageOf(node).bytes += replicas * group.bytes();
+    usageOf(node).bytes += replicas * group.fileBytes();
     bytes.count(group, node, replicas);
   }
 
   private void copy(GroupFacts group, int from, int to) {
-    usageOf(from).addedBytes -= group.bytes();
-    usageOf(to).addedBytes += group.bytes();
+    usageOf(from).addedBytes -= group.fileBytes();
+    usageOf(to).addedBytes += group.fileBytes();
   }
 
   private Usage usageOf(int node) {

@@ -47,7 +47,7 @@ final class ReplicaRepair {
             .filter(
                 group -> group.change().isEmpty() && group.nodes().equals(layout.nodesOf(group)))
             .filter(group -> group.bytes() > 0)
-            .sorted(Comparator.comparingLong(GroupFacts::bytes).reversed())
+            .sorted(Comparator.comparingLong(GroupFacts::fileBytes).reversed())
             .toList();
     if (!moveOne(largestFirst, from, layout::fitsClearly) && layout.isAboveQuota(from)) {
       moveOne(largestFirst, from, layout::fitsTightly);

@@ -12,10 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Describes the weaknesses of a placement. Each line names the cause and what to do next. */
 public final class Warnings {
   private static final int NAMED_GROUPS_MAX = 12;
+  private static final double MIB = 1 << 20;
 
   private final ClusterFacts facts;
   private final PlannedPlacement layout;
@@ -69,8 +71,10 @@ public final class Warnings {
     boolean isEmpty = layout.groupsOn(id).isEmpty();
     if ((node.isDrained() || !node.responds()) && isIrreplaceable(id)) {
       add(
-          "node %d is %s, and no other node can take its replicas; start or add a node",
-          id, node.isDrained() ? "drained" : "silent");
+          "node %d is %s, and no other node can take its replicas; %s",
+          id,
+          node.isDrained() ? "drained" : "silent",
+          missingSpace(layout.groupsOn(id).stream(), id).orElse("start or add a node"));
     } else if (!node.responds() && isEmpty) {
       add(
           "node %d is silent and holds nothing; check its log and its advertise.client, or run 'ctl nodes forget %d'",
@@ -97,6 +101,30 @@ public final class Warnings {
         .anyMatch(group -> layout.candidates(group, node).findAny().isEmpty());
   }
 
+  /** Names the space that the largest of these replicas lacks, if only space holds it up. */
+  private Optional<String> missingSpace(Stream<GroupFacts> groups, int leaving) {
+    return groups
+        .filter(group -> layout.candidates(group, leaving).findAny().isEmpty())
+        .sorted(Comparator.comparingLong(GroupFacts::fileBytes).reversed())
+        .flatMap(
+            group ->
+                layout
+                    .others(group, leaving)
+                    .max(Comparator.comparingLong(layout::freeBytes))
+                    .map(node -> missingSpace(group, node))
+                    .stream())
+        .findFirst();
+  }
+
+  private String missingSpace(GroupFacts group, int node) {
+    return String.format(
+        Locale.ROOT,
+        "node %d needs at least %.0f MiB more for group %d, so free space there or add a node",
+        node,
+        Math.ceil(layout.missingBytes(group, node) / MIB),
+        group.gid());
+  }
+
   private void checkGroups() {
     if (isAutomatic && facts.isMassOutage()) {
       lines.add(
@@ -117,7 +145,11 @@ public final class Warnings {
     String advice =
         facts.processes(facts.dataNodes().stream()) < Math.max(3, facts.replicas())
             ? "add a node" + (hasSiblings() ? " in another process" : "")
-            : "see 'ctl placement'";
+            : missingSpace(
+                    facts.dataGroups().stream()
+                        .filter(group -> group.nodes().size() < facts.replicas()),
+                    0)
+                .orElse("see 'ctl placement'");
     warn(
         group -> group.nodes().size() == 2,
         "2 replicas survive no failure; "

@@ -25,6 +25,9 @@ final class ModelCluster {
   long wantedGroupBytes = Sizes.GROUP_BYTES;
   long groupBytes = GROUP_BYTES;
 
+  /** The values have so many times the bytes that they take on disk. */
+  int compression = 1;
+
   static final class Machine {
     int process;
     FailureDomain domain;
@@ -146,7 +149,7 @@ final class ModelCluster {
                   live,
                   group.leader,
                   group.change,
-                  groupBytes + group.moreBytes,
+                  compression * (groupBytes + group.moreBytes),
                   2 * groupBytes + group.moreBytes,
                   group.operations,
                   group.isManual,

@@ -140,6 +140,44 @@ final class PlannerTest {
   }
 
   @Test
+  void compressedReplicasNeedOnlyTheSpaceOfTheirFiles() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.compression = 10_000;
+    cluster.add("", "new");
+    cluster.converge();
+    assertThat(cluster.replicasOn(4)).isEqualTo(cluster.replicasOn(1));
+
+    cluster.machines.get(1).isDrained = true;
+    cluster.converge();
+    assertThat(cluster.replicasOn(1)).isZero();
+
+    cluster.machines.get(2).health = Health.LOST;
+    cluster.add("", "spare");
+    cluster.converge();
+    assertThat(cluster.replicasOn(2)).isZero();
+  }
+
+  @Test
+  void aStallNamesTheMissingBytes() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.groups.get(2).moreBytes = 10 << 20;
+    ModelCluster.Machine small = cluster.add("", "small");
+    small.diskBytes = 15 << 20;
+    String missing = "node 4 needs at least 6 MiB more for group 2";
+    cluster.replicas = 4;
+    assertThat(warnings(cluster)).contains("fewer than 4 replicas; " + missing);
+
+    cluster.replicas = 3;
+    cluster.machines.get(1).isDrained = true;
+    cluster.converge();
+    assertThat(warnings(cluster)).contains("no other node can take its replicas; " + missing);
+
+    small.diskBytes += 6 << 20;
+    cluster.converge();
+    assertThat(cluster.replicasOn(1)).isZero();
+  }
+
+  @Test
   void nodesAboveTheirQuotaUseATightFitEvenWhileShardsMove() {
     ModelCluster cluster = ModelCluster.of(3);
     long full = 2 * ModelCluster.GROUP_BYTES * cluster.replicasOn(1);
