@@ -27,8 +27,11 @@ public final class FeatureLevel {
   /** Release 0.6.0: the commands that docs/run/upgrades.md lists for this level. */
   public static final int SIXTH = 6;
 
+  /** Release 0.7.0: the commands that docs/run/upgrades.md lists for this level. */
+  public static final int SEVENTH = 7;
+
   /** The highest level of this release. */
-  public static final int LATEST = SIXTH;
+  public static final int LATEST = SEVENTH;
 
   /** What to do about a refusal for a level that is too low. */
   public static final String ADVICE = "upgrade all nodes, and run 'ctl upgrade finish'";

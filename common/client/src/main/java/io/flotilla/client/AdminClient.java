@@ -47,6 +47,7 @@ import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
+import io.flotilla.v1.SteerPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
 import io.flotilla.v1.UserChange;
@@ -226,6 +227,11 @@ public final class AdminClient {
   public CompletableFuture<ChangeResponse> setLeaderZones(List<String> zones) {
     return call(
         Controller.SET_LEADER_ZONES, SetLeaderZonesRequest.newBuilder().addAllZones(zones).build());
+  }
+
+  /** Pauses or resumes placement, or changes its settings. It needs feature level 7. */
+  public CompletableFuture<ChangeResponse> steerPlacement(SteerPlacementRequest request) {
+    return call(Controller.STEER_PLACEMENT, request);
   }
 
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */

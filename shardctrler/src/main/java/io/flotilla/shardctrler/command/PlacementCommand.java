@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.command;
 
 import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.v1.SteerPlacementRequest;
 import java.util.List;
 
 /** The commands of automatic placement. They need {@code PlacementState.FEATURE_LEVEL}. */
@@ -35,6 +36,9 @@ public sealed interface PlacementCommand {
 
   /** Names the zones of the leaders. It needs feature level 6, and works while placement is off. */
   record SetLeaderZones(LeaderZones zones) implements PlacementCommand {}
+
+  /** Changes the settings that are present. It needs feature level 7. */
+  record Steer(SteerPlacementRequest settings) implements PlacementCommand {}
 
   /** Removes a node that holds no replica. */
   record ForgetNode(int node) implements PlacementCommand {}

@@ -168,6 +168,7 @@ public final class ControllerRebuild {
     return SeatMessages.encode(
             state.cluster(), state.map().shardCount(), state.newFeatureLevel(), state.seats())
         .toBuilder()
+        .setCopyRate(state.orders().getPlacement().getCopyRate())
         .addAllLeaderZones(state.orders().getPlacement().getLeaderZonesList());
   }
 

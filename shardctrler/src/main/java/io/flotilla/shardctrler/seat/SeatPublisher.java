@@ -97,6 +97,7 @@ public final class SeatPublisher {
         update.node().client(),
         InternalApi.Node.SEATS,
         SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats).toBuilder()
+            .setCopyRate(now.placement().copyRate())
             .addAllLeaderZones(now.placement().leaderZones().names())
             .build(),
         ASK_NANOS,

@@ -98,6 +98,7 @@ final class ControllerService implements ControllerBackend {
           changes(Controller.TRANSFER_LEADER, at -> at.placement::transferLeader),
           changes(Controller.SET_PLACEMENT, at -> at.placement::set),
           changes(Controller.SET_LEADER_ZONES, at -> at.placement::setLeaderZones),
+          changes(Controller.STEER_PLACEMENT, at -> at.placement::steer),
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
           changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),

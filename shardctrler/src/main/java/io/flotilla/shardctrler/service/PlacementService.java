@@ -32,6 +32,7 @@ import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.SteerPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
 import java.util.List;
@@ -123,6 +124,11 @@ final class PlacementService {
                     () -> changes.change(command, reply)));
   }
 
+  void steer(SteerPlacementRequest request, Reply<ChangeResponse> reply) {
+    CtrlCommand command = new PlacementCommand.Steer(request).entry();
+    levels.require(FeatureLevel.SEVENTH, "this needs", reply, () -> changes.change(command, reply));
+  }
+
   void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {
     atFeatureLevel(reply, () -> forget(request.getNode(), reply));
   }
@@ -154,7 +160,7 @@ final class PlacementService {
         driver.map(running -> running.facts(reports)).orElseGet(() -> preview(reports));
     return PlacementView.of(
         facts,
-        state.get().placement().isEnabled(),
+        state.get().placement(),
         driver.map(PlacementDriver::pausing).orElse(List.of()),
         id -> driver.filter(running -> running.isSteady(id)).isPresent());
   }

@@ -8,6 +8,7 @@ import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.Plan;
 import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Warnings;
+import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.v1.PlacementResponse;
 import java.util.ArrayList;
@@ -25,17 +26,20 @@ final class PlacementView {
    * A new leader plans as if all nodes were starting, but those that are steady are shown as up.
    */
   static PlacementResponse of(
-      ClusterFacts facts, boolean isEnabled, List<Integer> pausing, IntPredicate isSteady) {
+      ClusterFacts facts, PlacementState settings, List<Integer> pausing, IntPredicate isSteady) {
     Plan plan = Planner.plan(facts);
     PlacementResponse.Builder response =
         PlacementResponse.newBuilder()
-            .setEnabled(isEnabled)
+            .setEnabled(settings.isEnabled())
+            .setPaused(settings.isPaused())
+            .setFollowLoad(settings.followLoad().label())
+            .setCopyRate(settings.copyRate())
             .addAllPausedBy(pausing)
             .setReplicas(facts.replicas())
             .addAllLeaderZones(facts.leaderZones().names())
             .setBalanced(plan.isBalanced())
             .addAllWaiting(plan.waiting())
-            .addAllWarnings(Warnings.of(facts, isEnabled));
+            .addAllWarnings(Warnings.of(facts, settings.isEnabled()));
     facts.groups().stream()
         .filter(GroupFacts::isManual)
         .forEach(group -> response.addManualGroups(group.gid()));

@@ -260,7 +260,7 @@ public final class ControllerState {
     return placement().leaderZones().rank(zones.getOrDefault(node, ""));
   }
 
-  /** Nodes learn the level and the leader zones with the seats, so the seats get a new version. */
+  /** Nodes learn the level, the leader zones and the copy rate from a new version of the seats. */
   void renewSeats() {
     seats = seats.map(known -> new Seats(known.version() + 1, known.members()));
   }

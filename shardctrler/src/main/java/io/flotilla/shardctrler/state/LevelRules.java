@@ -73,6 +73,9 @@ public final class LevelRules {
     if (behind.isPresent()) {
       return new Refused(outdated(behind.get()));
     }
+    if (isNew(state) && raise.level() >= FeatureLevel.SEVENTH) {
+      state.placement().followLoad = FollowLoad.ALL;
+    }
     if (raise.level() > state.featureLevel()) {
       state.raise(raise.level(), outdated);
     }

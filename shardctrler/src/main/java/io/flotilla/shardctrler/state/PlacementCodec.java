@@ -6,6 +6,7 @@ import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.ControllerEntry;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.PlacementCommand;
+import io.flotilla.v1.SteerPlacementRequest;
 
 /** Encodes the commands and the state of automatic placement. */
 final class PlacementCodec {
@@ -27,6 +28,8 @@ final class PlacementCodec {
       entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
     } else if (command instanceof PlacementCommand.SetLeaderZones set) {
       entry.getLeaderZonesBuilder().addAllNames(set.zones().names());
+    } else if (command instanceof PlacementCommand.Steer steer) {
+      entry.setSteer(steer.settings().toByteString());
     } else {
       entry.setForgetNode(((PlacementCommand.ForgetNode) command).node());
     }
@@ -53,6 +56,7 @@ final class PlacementCodec {
       case LEADER_ZONES ->
           new PlacementCommand.SetLeaderZones(
               new LeaderZones(entry.getLeaderZones().getNamesList()));
+      case STEER -> new PlacementCommand.Steer(SteerPlacementRequest.parseFrom(entry.getSteer()));
       case FORGET_NODE -> new PlacementCommand.ForgetNode(entry.getForgetNode());
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no placement command");
     };
@@ -63,6 +67,9 @@ final class PlacementCodec {
     ControllerBlob.Placement.Builder saved =
         ControllerBlob.Placement.newBuilder()
             .setEnabled(state.isEnabled)
+            .setPaused(state.isPaused)
+            .setFollowLoad(state.followLoad == FollowLoad.LEADERS ? "" : state.followLoad.label())
+            .setCopyRate(state.copyRate)
             .setReplicas(state.replicas)
             .setGroupsMade(state.groupsMade)
             .addAllLeaderZones(state.leaderZones.names())
@@ -81,6 +88,9 @@ final class PlacementCodec {
 
   static void restore(ControllerBlob.Placement saved, PlacementState state) {
     state.isEnabled = saved.getEnabled();
+    state.isPaused = saved.getPaused();
+    state.followLoad = FollowLoad.of(saved.getFollowLoad()).orElse(FollowLoad.LEADERS);
+    state.copyRate = saved.getCopyRate();
     state.replicas = saved.getReplicas();
     state.groupsMade = saved.getGroupsMade();
     state.leaderZones = new LeaderZones(saved.getLeaderZonesList());

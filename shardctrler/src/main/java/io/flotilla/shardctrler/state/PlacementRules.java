@@ -10,16 +10,21 @@ import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.CtrlResult.Changed;
 import io.flotilla.shardctrler.command.CtrlResult.Refused;
 import io.flotilla.shardctrler.command.PlacementCommand;
+import io.flotilla.v1.SteerPlacementRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** Applies the commands of automatic placement. A refused command changes nothing. */
 public final class PlacementRules {
   private static final int REPLICAS_DEFAULT = 3;
+
+  /** In bytes a second. A lower rate would stop the repairs in effect. */
+  private static final long COPY_RATE_MIN = 64 << 10;
 
   private final ControllerState state;
   private final PlacementState placement;
@@ -77,6 +82,8 @@ public final class PlacementRules {
       return forget(forget.node());
     } else if (command instanceof PlacementCommand.SetLeaderZones set) {
       return setLeaderZones(set.zones());
+    } else if (command instanceof PlacementCommand.Steer steer) {
+      return steer(steer.settings());
     } else if (command instanceof PlacementCommand.TakeOver takeOver) {
       return takeOver(takeOver.join());
     } else if (command instanceof PlacementCommand.KeepLeader keep) {
@@ -138,6 +145,26 @@ public final class PlacementRules {
       state.renewSeats();
     }
     return shards.changed(zones.absentFrom(state.zones.values()));
+  }
+
+  private CtrlResult steer(SteerPlacementRequest settings) {
+    Optional<FollowLoad> followLoad = FollowLoad.of(settings.getFollowLoad());
+    if (settings.hasFollowLoad() && followLoad.isEmpty()) {
+      return new Refused("follow-load must be off, leaders or all");
+    }
+    if (settings.getCopyRate() != 0 && settings.getCopyRate() < COPY_RATE_MIN) {
+      return new Refused(
+          "the copy rate must be at least 64KiB; 'ctl placement pause' holds a change");
+    }
+    placement.followLoad = followLoad.orElse(placement.followLoad);
+    if (settings.hasCopyRate()) {
+      placement.copyRate = settings.getCopyRate();
+      state.renewSeats();
+    }
+    if (settings.hasPaused()) {
+      placement.isPaused = settings.getPaused();
+    }
+    return shards.changed();
   }
 
   private CtrlResult forget(int node) {

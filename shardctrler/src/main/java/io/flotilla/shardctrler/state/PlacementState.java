@@ -26,13 +26,31 @@ public final class PlacementState {
   final TreeMap<Integer, Integer> successors = new TreeMap<>();
 
   LeaderZones leaderZones = LeaderZones.NONE;
+  FollowLoad followLoad = FollowLoad.LEADERS;
   boolean isEnabled;
+  boolean isPaused;
+  long copyRate;
   int replicas;
   int groupsMade;
 
   /** Whether {@code init} or an operator has turned placement on. */
   public boolean isEnabled() {
     return isEnabled;
+  }
+
+  /** Whether an operator holds all changes that are not repairs. */
+  public boolean isPaused() {
+    return isPaused;
+  }
+
+  /** An upgraded cluster moves only leaders, until an operator allows more. */
+  public FollowLoad followLoad() {
+    return followLoad;
+  }
+
+  /** The bytes a second that each node may send in copies; 0 for no limit. */
+  public long copyRate() {
+    return copyRate;
   }
 
   /** Where the leaders should be. */

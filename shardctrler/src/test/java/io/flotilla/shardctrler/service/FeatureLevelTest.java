@@ -137,7 +137,7 @@ final class FeatureLevelTest {
     cluster.servers.get(3).process().crash(false);
     upgrade(cluster.servers.subList(0, 1));
     assertThat(finish())
-        .contains("nodes 2,3 do not support feature level 6", "node 4 does not answer");
+        .contains("nodes 2,3 do not support feature level 7", "node 4 does not answer");
 
     upgrade(cluster.servers.subList(1, 3));
     assertThat(finish()).isEqualTo("node 4 does not answer (start or drain it)");
@@ -212,7 +212,7 @@ final class FeatureLevelTest {
     cluster.simulation.runFor(5 * SECOND);
     assertThat(first.failures())
         .containsExactly(
-            "the cluster uses feature level 6, and this release understands 1: install a newer"
+            "the cluster uses feature level 7, and this release understands 1: install a newer"
                 + " one");
   }
 

@@ -35,6 +35,7 @@ import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
 import io.flotilla.shardctrler.command.MoveStats;
 import io.flotilla.shardctrler.command.PlacementCommand;
 import io.flotilla.v1.SiteRecord;
+import io.flotilla.v1.SteerPlacementRequest;
 import io.flotilla.v1.UserChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,7 @@ final class CodecTest {
           new PlacementCommand.KeepLeader(1, 2),
           new PlacementCommand.SetLeaderZones(new LeaderZones(List.of("b", "a"))),
           new PlacementCommand.SetLeaderZones(LeaderZones.NONE),
+          new PlacementCommand.Steer(SteerPlacementRequest.newBuilder().setPaused(false).build()),
           new PlacementCommand.ForgetNode(3));
 
   @Test // Java 17 does not check that a chain of instanceof is complete

@@ -81,6 +81,7 @@ import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SitesRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
+import io.flotilla.v1.SteerPlacementRequest;
 import io.flotilla.v1.TouchRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
@@ -157,6 +158,12 @@ public final class PublicApi {
         once(
             "Controller/SetLeaderZones",
             SetLeaderZonesRequest.parser(),
+            ChangeResponse.parser(),
+            ADMIN);
+    Method<SteerPlacementRequest, ChangeResponse> STEER_PLACEMENT =
+        once(
+            "Controller/SteerPlacement",
+            SteerPlacementRequest.parser(),
             ChangeResponse.parser(),
             ADMIN);
     Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =

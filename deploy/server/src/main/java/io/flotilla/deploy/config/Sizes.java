@@ -2,6 +2,7 @@ package io.flotilla.deploy.config;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -20,11 +21,20 @@ public final class Sizes {
   /** A decimal number without a sign. */
   public static final String NUMBER = "(?:[0-9]{1,20}(?:\\.[0-9]{1,20})?|\\.[0-9]{1,20})";
 
+  private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
   private static final String PREFIXES = "kmgt";
   private static final Pattern SIZE =
       Pattern.compile("(" + NUMBER + ")\\h*(?:b|bytes?|([" + PREFIXES + "])(b|ib?))");
 
   private Sizes() {}
+
+  /** The size for a reader, such as {@code 1.5 GiB}. */
+  public static String text(long bytes) {
+    int unit = Math.min(UNITS.size(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    return unit == 0
+        ? bytes + " B"
+        : String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit - 1));
+  }
 
   /** The bytes, rounded down; empty if {@code text} is invalid. */
   public static OptionalLong parse(String text) {

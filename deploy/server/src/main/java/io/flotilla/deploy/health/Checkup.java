@@ -246,6 +246,12 @@ public final class Checkup implements JsonText {
     } else if (placement.getPausedByCount() > 0) {
       add(Urgency.NOTE, off, "set placement.auto on nodes " + placement.getPausedByList());
     }
+    if (placement.getPaused()) {
+      add(
+          Urgency.NOTE,
+          "placement is paused, so balancing and drains wait",
+          "flotilla ctl placement resume");
+    }
     checkUpgrade(controller);
     for (String warning : controller.status().getWarningsList()) {
       // The controller repeats what a slow node has reported itself.

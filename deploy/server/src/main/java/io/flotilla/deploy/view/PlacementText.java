@@ -1,5 +1,6 @@
 package io.flotilla.deploy.view;
 
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.PlannedStep;
@@ -16,6 +17,11 @@ public final class PlacementText {
 
   /** Whether placement runs, and if not, how to start it. */
   public static String headline(PlacementResponse placement) {
+    if (placement.getPaused()) {
+      return "placement is "
+          + (placement.getEnabled() ? "" : "off and ")
+          + "paused, so balancing and drains wait; 'ctl placement resume' continues them";
+    }
     if (!placement.getEnabled()) {
       return "placement is off; 'ctl placement enable' turns it on";
     }
@@ -64,6 +70,12 @@ public final class PlacementText {
   public static void print(PrintStream out, PlacementResponse placement) throws IOException {
     out.println(headline(placement));
     leaderZones(placement.getLeaderZonesList()).ifPresent(out::println);
+    // A controller before release 0.7.0 has neither setting.
+    if (!placement.getFollowLoad().isEmpty()) {
+      long rate = placement.getCopyRate();
+      String limit = rate == 0 ? "unlimited" : Sizes.text(rate) + "/s for each node";
+      out.println("follow load: " + placement.getFollowLoad() + "; copy rate: " + limit);
+    }
     nodes(placement).print(out, Table.Format.TABLE);
     if (placement.getStepsCount() > 0) {
       out.println();
@@ -88,6 +100,9 @@ public final class PlacementText {
           json.writeBooleanField("enabled", placement.getEnabled());
           json.writeBooleanField("balanced", placement.getBalanced());
           json.writeNumberField("replicas", placement.getReplicas());
+          json.writeBooleanField("paused", placement.getPaused());
+          json.writeStringField("follow_load", placement.getFollowLoad());
+          json.writeNumberField("copy_rate", placement.getCopyRate());
           JsonText.array(json, "leader_zones", placement.getLeaderZonesList());
           JsonText.array(json, "paused_by", placement.getPausedByList());
           JsonText.array(json, "manual_groups", placement.getManualGroupsList());

@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl.inspect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.text.KeyText;
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.shardkv.usage.UsageReport;
@@ -9,7 +10,6 @@ import io.flotilla.shardkv.usage.UsageReport.Line;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * What {@code ctl usage} prints.
@@ -18,7 +18,6 @@ import java.util.Locale;
  * @param problems why keys are missing
  */
 record UsageTables(UsageReport report, int limit, List<String> problems) implements JsonText {
-  private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
   void print(PrintStream out) throws IOException {
     Table prefixes = new Table("size", "percent", "keys", "prefix");
@@ -35,7 +34,8 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
       Table values = new Table("value", "key");
       report
           .largest()
-          .forEach(each -> values.row(size(UsageReport.bytesOf(each)), KeyText.of(each.getKey())));
+          .forEach(
+              each -> values.row(Sizes.text(UsageReport.bytesOf(each)), KeyText.of(each.getKey())));
       out.println();
       values.print(out, Table.Format.TABLE);
     }
@@ -90,13 +90,6 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
 
   private void add(Table table, Line line, String name) {
     double percent = 100.0 * line.bytes() / Math.max(1, report.total().bytes());
-    table.row(size(line.bytes()), percent, line.keys(), name);
-  }
-
-  private static String size(long bytes) {
-    int unit = Math.min(UNITS.size(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
-    return unit == 0
-        ? bytes + " B"
-        : String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, unit), UNITS.get(unit - 1));
+    table.row(Sizes.text(line.bytes()), percent, line.keys(), name);
   }
 }

@@ -9,9 +9,11 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.SteerPlacementRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +27,9 @@ import picocli.CommandLine.Option;
 /** Shows the placement and its plan. */
 @Command(
     name = "placement",
-    header = "Show automatic placement, or turn it on or off.",
+    header = "Show and steer automatic placement.",
     description =
-        "Show how replicas and leaders are spread, with warnings and the planned steps. Changes nothing without --leader-zones.")
+        "Show how replicas and leaders are spread, with warnings and the planned steps. Only --leader-zones, --follow-load and --copy-rate change anything.")
 public final class PlacementCommand extends ListingCommand {
   private static final long POLL_MILLIS = 500;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -47,6 +49,19 @@ public final class PlacementCommand extends ListingCommand {
       description = "With --wait: first wait until these nodes have registered and respond.")
   private List<Integer> expected = new ArrayList<>();
 
+  @Option(
+      names = "--follow-load",
+      paramLabel = "WHAT",
+      description = "What may move to even out the load: off, leaders or all.")
+  private Optional<String> followLoad = Optional.empty();
+
+  @Option(
+      names = "--copy-rate",
+      paramLabel = "SIZE",
+      description =
+          "What each node may send in a second for copies, such as 20MiB, or 'unlimited'. Running copies obey it too.")
+  private Optional<String> copyRate = Optional.empty();
+
   @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
 
   private PlacementCommand(Shell shell) {
@@ -57,7 +72,9 @@ public final class PlacementCommand extends ListingCommand {
   public static CommandLine line(Shell shell) {
     return new CommandLine(new PlacementCommand(shell))
         .addSubcommand(new EnablePlacementCommand(shell))
-        .addSubcommand(new DisablePlacementCommand(shell));
+        .addSubcommand(new DisablePlacementCommand(shell))
+        .addSubcommand(new PausePlacementCommand(shell))
+        .addSubcommand(new ResumePlacementCommand(shell));
   }
 
   @Override
@@ -67,6 +84,12 @@ public final class PlacementCommand extends ListingCommand {
     }
     expected.forEach(node -> CommandFailure.requirePositive("--node", node));
     Optional<List<String>> zones = leaderZones.names();
+    if (followLoad.isPresent() || copyRate.isPresent()) {
+      SteerPlacementRequest.Builder settings = SteerPlacementRequest.newBuilder();
+      followLoad.ifPresent(settings::setFollowLoad);
+      copyRate.map(PlacementCommand::bytesPerSecond).ifPresent(settings::setCopyRate);
+      awaitController(client.admin().steerPlacement(settings.build()));
+    }
     zones.ifPresent(names -> awaitController(client.admin().setLeaderZones(names)));
     PlacementResponse placement = awaitController(client.admin().placement());
     if (wait) {
@@ -79,6 +102,19 @@ public final class PlacementCommand extends ListingCommand {
       PlacementText.print(shell().out(), placement);
     }
     return Exit.DONE;
+  }
+
+  /** Zero is refused, because some would mean "stop" by it, and others "no limit". */
+  private static long bytesPerSecond(String rate) {
+    if (rate.equals("unlimited")) {
+      return 0;
+    }
+    long bytes = Sizes.parse(rate.replaceFirst("/s$", "")).orElse(0);
+    if (bytes == 0) {
+      throw CommandFailure.usage(
+          "--copy-rate needs a size above zero, such as 20MiB, or 'unlimited'; 'ctl placement pause' holds a change");
+    }
+    return bytes;
   }
 
   /** Whoever waits expects work. If there is none, the new node may not have registered yet. */
@@ -101,7 +137,7 @@ public final class PlacementCommand extends ListingCommand {
     long reportedNanos = System.nanoTime();
     PlacementResponse placement = first;
     while (!placement.getBalanced() || absence(placement).isPresent()) {
-      if (!placement.getEnabled() || placement.getPausedByCount() > 0) {
+      if (!placement.getEnabled() || placement.getPaused() || placement.getPausedByCount() > 0) {
         throw CommandFailure.of(Exit.NO, "%s", PlacementText.headline(placement));
       }
       if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {

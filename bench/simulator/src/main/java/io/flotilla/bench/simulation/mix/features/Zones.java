@@ -1,12 +1,12 @@
 package io.flotilla.bench.simulation.mix.features;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.ZoneLeaders;
 import io.flotilla.bench.simulation.mix.Activity;
-import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.sim.SimNetwork;
@@ -52,11 +52,12 @@ final class Zones implements Activity {
   @Override
   public void prepare(Run run) {
     if (random.nextInt(6) != 0) {
+      int level = run.truth.controller().orElseThrow().featureLevel();
       CompletableFuture<?> set = change(run);
       run.await("the leader zones are set or refused", set::isDone);
       Check.that(
-          set.isCompletedExceptionally() == run.has(Feature.OLD_LEVEL),
-          "leader zones: they need the newest feature level, and nothing else: %s",
+          set.isCompletedExceptionally() == (level < FeatureLevel.SIXTH),
+          "leader zones: they need feature level 6, and nothing else: %s",
           set);
       run.simulation.runFor(random.nextLong(15 * SECOND));
     }
