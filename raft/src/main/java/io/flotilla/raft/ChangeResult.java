@@ -27,7 +27,8 @@ public sealed interface ChangeResult {
 
   /**
    * Aborted before the voters changed: these new voters did not catch up. They stay learners, so a
-   * retry continues where this change stopped.
+   * retry continues where this change stopped. If voters were only to be removed, these are the
+   * remaining ones that lag.
    */
   record NotCaughtUp(List<Integer> nodes) implements ChangeResult {
     public NotCaughtUp {

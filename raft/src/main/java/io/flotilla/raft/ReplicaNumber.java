@@ -28,6 +28,11 @@ public final class ReplicaNumber {
     return (admission << NODE_BITS) | node;
   }
 
+  /** A number without a node, for a change of the members that admits no replica. */
+  public static int vacant(int admission) {
+    return admission << NODE_BITS;
+  }
+
   /** The node of a replica; 0 for the number 0, which means no replica. */
   public static int node(int replica) {
     return replica & NODE_MAX;

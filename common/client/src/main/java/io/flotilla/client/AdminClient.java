@@ -40,6 +40,7 @@ import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SiteList;
@@ -159,7 +160,8 @@ public final class AdminClient {
   }
 
   /**
-   * Lets a drained node hold replicas again. Its former replicas do not move back automatically.
+   * Lets a drained node hold replicas again, and from feature level 7 on cancels the unfinished
+   * copies of its drain.
    */
   public CompletableFuture<ChangeResponse> undrain(int node) {
     return drain(node, true);
@@ -232,6 +234,11 @@ public final class AdminClient {
   /** Pauses or resumes placement, or changes its settings. It needs feature level 7. */
   public CompletableFuture<ChangeResponse> steerPlacement(SteerPlacementRequest request) {
     return call(Controller.STEER_PLACEMENT, request);
+  }
+
+  /** Drains nodes or changes the replication factor. A dry run only returns the plan. */
+  public CompletableFuture<ChangeResponse> resize(ResizeRequest request) {
+    return call(Controller.RESIZE, request);
   }
 
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */

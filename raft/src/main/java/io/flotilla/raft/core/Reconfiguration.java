@@ -100,7 +100,7 @@ final class Reconfiguration {
       learners.addAll(newcomers);
       return enter(new Membership(now.voters(), List.of(), learners, target.decision()));
     }
-    return haveCaughtUp(newcomers)
+    return (newcomers.isEmpty() ? canShrinkTo(target.voters()) : haveCaughtUp(newcomers))
         && enter(
             new Membership(target.voters(), now.voters(), target.learners(), target.decision()));
   }
@@ -124,9 +124,6 @@ final class Reconfiguration {
    */
   private boolean haveCaughtUp(List<Integer> newcomers) {
     long now = replica.nowNanos();
-    if (newcomers.isEmpty()) {
-      return true;
-    }
     if (round == 0) {
       beginRound(now);
     }
@@ -145,6 +142,32 @@ final class Reconfiguration {
       end(new ChangeResult.NotCaughtUp(late));
     }
     return false;
+  }
+
+  /** Whether a majority of the remaining voters responds, and has caught up. */
+  private boolean canShrinkTo(List<Integer> voters) {
+    long now = replica.nowNanos();
+    if (round == 0) {
+      beginRound(now);
+    }
+    List<Integer> late = voters.stream().filter(node -> !isCurrent(node, now)).toList();
+    // SAFETY shrinks-keep-a-majority: the joint membership would stop a group that serves now
+    if (2 * late.size() < voters.size()) {
+      return true;
+    }
+    if (now - roundBeganNanos >= SILENCE_ELECTIONS * replica.config().electionMaxNanos()) {
+      end(new ChangeResult.NotCaughtUp(late));
+    }
+    return false;
+  }
+
+  private boolean isCurrent(int node, long now) {
+    return node == replica.self()
+        || peers
+            .find(node)
+            .filter(peer -> peer.match() >= roundEnd)
+            .filter(peer -> now - peer.contactNanos() <= replica.config().electionMinNanos())
+            .isPresent();
   }
 
   private void beginRound(long now) {

@@ -20,7 +20,9 @@ public final class VoterChanges {
   /** Asks {@code group} for the voters of {@code request}, and returns how the change stands. */
   public GroupMembersResponse ask(RaftGroup<?> group, GroupMembersRequest request) {
     GroupMembersResponse.Builder response = GroupMembersResponse.newBuilder();
-    if (group.status().membership().isVoter(request.getUnless())) {
+    Membership now = group.status().membership();
+    int needed = request.getUnlessGone();
+    if (now.isVoter(request.getUnless()) || (needed != 0 && !now.voters().contains(needed))) {
       return response.setVotes(true).build();
     }
     boolean isLate = late.remove(group.id(), request.getDecision());

@@ -67,10 +67,28 @@ class MembershipChangeTest {
     assertThat(one.core().changeMembers(OTHERS)).get().isInstanceOf(ChangeResult.Busy.class);
 
     one.step(2, AppendReply.accepted(1, 1));
+    one.step(3, AppendReply.accepted(1, 1));
 
     assertThat(one.core().changeMembers(OTHERS)).isEmpty();
     assertThat(one.core().status().membership())
         .isEqualTo(new Membership(OTHERS.voters(), THREE.voters(), List.of()));
+  }
+
+  @Test
+  void noVoterIsRemovedWhileTheOthersLackAMajority() {
+    CoreCluster cluster = withSpares(0);
+    CoreNode leader = cluster.electLeader();
+    cluster.runMillis(200);
+    int silent = leader.id() % 3 + 1;
+    cluster.block((from, out) -> from == silent);
+    cluster.runMillis(1_000);
+
+    leader.change(Membership.of(List.of(leader.id(), silent)));
+    cluster.runMillis(10_000);
+
+    assertThat(leader.changes()).containsExactly(new ChangeResult.NotCaughtUp(List.of(silent)));
+    assertThat(leader.core().status().membership()).isEqualTo(THREE);
+    assertThat(leader.leads()).isTrue();
   }
 
   @Test
@@ -117,6 +135,7 @@ class MembershipChangeTest {
   @Test // 6: the leader manages a group that it is no part of
   void aRemovedLeaderDoesNotCountItselfAndStepsDownOnceItsRemovalIsCommitted() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.step(3, AppendReply.accepted(1, 1));
     one.core().changeMembers(OTHERS);
     one.readyAndPersist();
     one.step(2, AppendReply.accepted(1, 2));

@@ -107,8 +107,13 @@ public sealed interface CtrlCommand {
   /** Replaces a group's replica on one node with a new replica on another. */
   record Replace(int gid, int from, int to) implements CtrlCommand {}
 
-  /** Moves all replicas off a node and keeps new ones off it, or ends the drain. */
-  record Drain(int node, boolean drained) implements CtrlCommand {}
+  /** Moves all replicas off these nodes and keeps new ones off them, or ends their drain. */
+  record Drain(List<Integer> nodes, boolean drained) implements CtrlCommand {
+    /** Below feature level 7, a drain names one node. */
+    public Drain(int node, boolean drained) {
+      this(List.of(node), drained);
+    }
+  }
 
   /** Records a group's committed voters, with no membership change in progress. */
   record Settle(long replacement, List<Integer> voters) implements CtrlCommand {

@@ -19,13 +19,19 @@ public sealed interface PlacementCommand {
    */
   record Enable(int replicas, boolean isInitial) implements PlacementCommand {}
 
+  /** Lowers the replication factor, and has the surplus removed. It needs feature level 7. */
+  record Shrink(int replicas) implements PlacementCommand {}
+
   /** Turns placement off. Replacements in progress continue. */
   record Disable() implements PlacementCommand {}
 
   /** Creates planned groups and gives them their share of the shards. */
   record AddGroups(List<CtrlCommand.NewGroup> groups) implements PlacementCommand {}
 
-  /** Starts a planned replacement, or adds a replica if {@code from} is 0. */
+  /**
+   * Starts a planned replacement. It only adds if {@code from} is 0, and only removes if {@code to}
+   * is.
+   */
   record PlaceReplica(int gid, int from, int to) implements PlacementCommand {}
 
   /** An operator's join that replaces the groups of {@code init} and turns placement off. */

@@ -18,11 +18,14 @@ import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.rebalance.MovePlanner;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
+import io.flotilla.shardctrler.state.PlacementRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -249,12 +252,14 @@ public final class MoveDriver {
   private void start(long now) {
     List<ActiveMove> live =
         trackers.values().stream().map(tracker -> tracker.route(now, STALL_NANOS)).toList();
+    SortedSet<Integer> resting = new TreeSet<>(shardBackoff.now(now));
+    resting.addAll(PlacementRules.heldShards(state.get()));
     List<Integer> shards =
         MovePlanner.plan(
             state.get().map(),
             live,
             state.get().leaving(),
-            shardBackoff.now(now),
+            resting,
             limits.get().scaledTo(state.get().nodes().size()));
     if (!isStarting && !shards.isEmpty()) {
       isStarting = true;

@@ -15,6 +15,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.FailureDomain;
 import io.flotilla.shardctrler.state.PlacementRules;
 import io.flotilla.shardctrler.state.Replacement;
+import io.flotilla.shardctrler.state.ReplicaGoals;
 import io.flotilla.shardctrler.state.Seats;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ final class FactsBuilder {
     return new ClusterFacts(
         nodes,
         groups,
-        PlacementRules.replicasWanted(state),
+        ReplicaGoals.of(state),
         state.map().shardCount(),
         state.placement().isEnabled()
             ? state.placement().groupsMade()

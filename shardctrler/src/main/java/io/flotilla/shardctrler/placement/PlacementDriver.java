@@ -40,6 +40,7 @@ public final class PlacementDriver {
   private final long groupBytes;
   private final NodeObservations nodes;
   private final RecentLeaders leaders;
+  private final CopyTracker copies;
   private final Alarm idle;
   private Optional<SurveyReports> latest = Optional.empty();
   private List<Replacement> ended;
@@ -58,7 +59,9 @@ public final class PlacementDriver {
       PlacementConfig config,
       Supplier<ControllerState> state,
       CommandProposer proposer,
-      Cluster cluster) {
+      Cluster cluster,
+      CopyTracker copies) {
+    this.copies = copies;
     this.node = node;
     this.loop = new Scope(node.seams().loop());
     this.idle = new Alarm(loop, this::round);
@@ -100,14 +103,14 @@ public final class PlacementDriver {
     }
   }
 
-  /** The planner's input for this survey. */
-  public ClusterFacts facts(SurveyReports reports) {
-    return factsOf(reports).cluster();
+  /** The planner's input for this survey, and for the present state or that of a dry run. */
+  public ClusterFacts facts(ControllerState assumed, SurveyReports reports) {
+    return factsOf(assumed, reports).cluster();
   }
 
   /** The planner's input for the survey of the latest round. */
   public Optional<ClusterFacts> latestFacts() {
-    return latest.map(this::facts);
+    return latest.map(reports -> facts(state.get(), reports));
   }
 
   /** The nodes whose configuration pauses placement. */
@@ -128,12 +131,15 @@ public final class PlacementDriver {
     if (loop.isClosed()) {
       return;
     }
-    FactsBuilder surveyed = factsOf(reports);
+    FactsBuilder surveyed = factsOf(state.get(), reports);
     record(reports, surveyed.groups());
     ClusterFacts facts = surveyed.cluster();
     reportSizeWarnings(Sizes.warnings(facts, true).size());
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
-    if (pausing().isEmpty()) {
+    copies.observe(state.get(), reports, facts, plan, loop.nanoTime());
+    if (state.get().placement().isPaused()) {
+      plan = Planner.planPaused(facts, pausing().isEmpty());
+    } else if (pausing().isEmpty()) {
       WarmUp.groupsToHold(facts, plan.steps()).forEach(this::hold);
     }
     List<PlacementStep> next =
@@ -150,9 +156,9 @@ public final class PlacementDriver {
     }
   }
 
-  private FactsBuilder factsOf(SurveyReports reports) {
+  private FactsBuilder factsOf(ControllerState assumed, SurveyReports reports) {
     return new FactsBuilder(
-        state.get(), reports, Optional.of(nodes), node.identity().node(), groupBytes);
+        assumed, reports, Optional.of(nodes), node.identity().node(), groupBytes);
   }
 
   private void record(SurveyReports reports, List<GroupFacts> groups) {
@@ -165,7 +171,7 @@ public final class PlacementDriver {
                 nodes.backOff(
                     failed, "did not keep a leadership; unless it was slow then, " + ADVICE));
     for (Replacement each : state.get().replacements().ended()) {
-      if (each.isGivenUp() && !ended.contains(each)) {
+      if (each.hasFailed() && !ended.contains(each)) {
         nodes.backOff(each.to(), "did not take a replica (" + each.reason() + "); " + ADVICE);
       }
     }

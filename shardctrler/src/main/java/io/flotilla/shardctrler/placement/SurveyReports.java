@@ -48,6 +48,17 @@ public record SurveyReports(
     return LoadSum.of(map, replicas);
   }
 
+  /** How much of a group has arrived on a node. */
+  long bytesOn(int node, int gid) {
+    return replicas
+        .getOrDefault(node, ReplicasResponse.getDefaultInstance())
+        .getReplicasList()
+        .stream()
+        .filter(each -> each.getGid() == gid)
+        .mapToLong(each -> Math.max(each.getReceivedBytes(), each.getFileBytes()))
+        .sum();
+  }
+
   /** Whether every group that owns shards is known to store no row. */
   public boolean showNoData(ShardMap map) {
     return map.groups().values().stream()

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +12,6 @@ import java.util.stream.Stream;
 /**
  * The planner's input.
  *
- * @param replicas how many a group should have
  * @param groupsMade how many groups placement has created or adopted, including those that have
  *     left
  * @param nextGid this gid and all above it are unused
@@ -21,13 +21,23 @@ import java.util.stream.Stream;
 public record ClusterFacts(
     SortedMap<Integer, NodeFacts> nodes,
     List<GroupFacts> groups,
-    int replicas,
+    ReplicaGoals goals,
     int shards,
     int groupsMade,
     int nextGid,
     int movingShards,
     Sizes sizes,
     LeaderZones leaderZones) {
+  /** The replication factor. */
+  public int replicas() {
+    return goals.replicas();
+  }
+
+  /** Whether a data group has more replicas than the replication factor. */
+  public boolean hasSurplus(GroupFacts group) {
+    return !group.isController() && group.nodes().size() > replicas();
+  }
+
   NodeFacts node(int id) {
     return Objects.requireNonNull(nodes.get(id));
   }

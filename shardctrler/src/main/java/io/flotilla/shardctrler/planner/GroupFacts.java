@@ -49,7 +49,7 @@ public record GroupFacts(
   }
 
   /** The old replica votes until the new one has caught up. */
-  private boolean isLive(int node) {
+  boolean isLive(int node) {
     return live.contains(node)
         || change
             .filter(c -> c.to() == node && (c.from() == 0 || live.contains(c.from())))

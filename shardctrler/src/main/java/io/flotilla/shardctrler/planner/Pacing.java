@@ -52,7 +52,8 @@ final class Pacing {
     facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is silent"));
     Warnings.aboutGroups(facts, group -> !group.isHealthy(), "a replica or the leader is missing")
         .ifPresent(lines::add);
-    Warnings.aboutGroups(facts, group -> group.change().isPresent(), "a replica is being copied")
+    Warnings.aboutGroups(
+            facts, group -> group.change().isPresent(), "a replica is being copied or removed")
         .ifPresent(lines::add);
     Warnings.aboutGroups(
             facts,
@@ -110,11 +111,15 @@ final class Pacing {
     return next;
   }
 
+  private boolean canReceive(int node) {
+    return Collections.frequency(receivers, node) < perNode
+        && facts.node(node).health() == Health.UP;
+  }
+
   private boolean admit(PlacementStep step) {
     if (receivers.size() >= CopyLimits.replicas(facts.nodes().size())
         || busyGroups.contains(step.gid())
-        || Collections.frequency(receivers, step.target()) >= perNode
-        || facts.node(step.target()).health() != Health.UP) {
+        || (step.action() != Action.REMOVE_REPLICA && !canReceive(step.target()))) {
       return false;
     }
     busyGroups.add(step.gid());

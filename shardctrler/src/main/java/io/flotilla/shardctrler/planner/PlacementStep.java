@@ -6,19 +6,21 @@ import java.util.List;
  * One change of the placement.
  *
  * @param from the node that gives up a replica or the leadership; 0 for none
- * @param to the node that takes it, or the nodes of a new group
+ * @param to the node that takes it, which is 0 for a removal, or the nodes of a new group
  */
 public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
   /** What a step does. */
   public enum Action {
     CREATE_GROUP,
     ADD_REPLICA,
+    REMOVE_REPLICA,
     MOVE_REPLICA,
     MOVE_LEADER
   }
 
   /** Why a step is needed. */
   public enum Cause {
+    SURPLUS,
     LOST_NODE,
     DRAIN,
     FEW_REPLICAS,
@@ -36,6 +38,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
   public Action action() {
     return switch (cause) {
       case FEW_GROUPS -> Action.CREATE_GROUP;
+      case SURPLUS -> Action.REMOVE_REPLICA;
       case FEW_REPLICAS -> Action.ADD_REPLICA;
       case LOST_NODE, DRAIN, AT_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_BYTES, REPLICA_COUNT ->
           Action.MOVE_REPLICA;
@@ -54,6 +57,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     return switch (cause) {
       case LOST_NODE -> source + " has been silent for placement.replace-after";
       case DRAIN -> source + " is drained";
+      case SURPLUS -> "the group has more replicas than it needs";
       case FEW_REPLICAS -> "the group has too few replicas";
       case FEW_GROUPS -> "the cluster has too few groups for its nodes";
       case SHARED_DOMAIN -> source + " shares a host or zone with another replica";
@@ -73,6 +77,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
         switch (action()) {
           case CREATE_GROUP -> "creates group " + gid + " on nodes " + to;
           case ADD_REPLICA -> "adds a replica of group " + gid + " on node " + target();
+          case REMOVE_REPLICA -> "removes the replica of group " + gid + " on node " + from;
           case MOVE_REPLICA -> "moves the replica" + route;
           case MOVE_LEADER -> "moves the leader" + route;
         };
@@ -81,6 +86,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
 
   boolean isRepair() {
     return cause == Cause.LOST_NODE
+        || cause == Cause.SURPLUS
         || cause == Cause.DRAIN
         || cause == Cause.FEW_REPLICAS
         || cause == Cause.AT_QUOTA;

@@ -10,6 +10,11 @@ import java.util.List;
  * @param waiting what has to end before the placement is final, one line each
  */
 public record Plan(List<PlacementStep> steps, List<PlacementStep> next, List<String> waiting) {
+  /** Whether more steps may follow than one plan holds. */
+  public boolean isCutOff() {
+    return steps.size() >= PlannedPlacement.STEPS_MAX;
+  }
+
   /** Whether nothing is left to do. Load changes all the time, so steps for it do not count. */
   public boolean isBalanced() {
     return waiting.isEmpty()

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The placement as it will be after the steps planned so far. */
 final class PlannedPlacement {
   /** Bounds the time that one plan takes on the loop. The next plan continues. */
-  private static final int STEPS_MAX = 64;
+  static final int STEPS_MAX = 64;
 
   private final ClusterFacts facts;
   private final ByteBalance bytes;
@@ -161,10 +161,14 @@ final class PlannedPlacement {
         .thenComparingInt(node -> node);
   }
 
-  /** Plans to move a replica, or to add one if {@code from} is 0. */
+  /**
+   * Plans to move a replica, to add one if {@code from} is 0, or to remove one if {@code to} is.
+   */
   void move(Cause cause, GroupFacts group, int from, int to) {
     nodesOf(group).removeIf(node -> node == from);
-    nodesOf(group).add(to);
+    if (to != 0) {
+      nodesOf(group).add(to);
+    }
     usageOf(from).groups.remove(group.gid());
     usageOf(to).groups.put(group.gid(), group);
     if (!group.isController()) {

@@ -7,9 +7,9 @@ import java.util.List;
  * Plans the steps from the present placement to a balanced one.
  *
  * <p>Each step improves one of these measures and worsens none before it, so plans cannot cycle:
- * replicas on lost and drained nodes, missing replicas, nodes at their quota, missing groups,
- * shared hosts, shared zones, replicas on full disks, uneven bytes, uneven replica counts, uneven
- * leader counts, uneven load.
+ * surplus replicas, replicas on lost and drained nodes, missing replicas, nodes at their quota,
+ * missing groups, shared hosts, shared zones, replicas on full disks, uneven bytes, uneven replica
+ * counts, uneven leader counts, uneven load.
  */
 public final class Planner {
   private Planner() {}
@@ -17,7 +17,7 @@ public final class Planner {
   /** The plan for these facts. */
   public static Plan plan(ClusterFacts facts) {
     PlannedPlacement layout = new PlannedPlacement(facts);
-    new ReplicaRepair(facts, layout).plan();
+    new ReplicaRepair(facts, layout, false).plan();
     // Moves that balance around a silent node would be undone when it returns.
     if (facts.isHealthy()) {
       NewGroups.plan(facts, layout);
@@ -27,10 +27,22 @@ public final class Planner {
     return paced(facts, layout);
   }
 
-  /** The plan while placement is paused. A drain is an operator's order, so it continues. */
+  /** The plan without {@code placement.auto}. A drain is an operator's order, so it continues. */
   public static Plan planDrains(ClusterFacts facts) {
     PlannedPlacement layout = new PlannedPlacement(facts);
-    new ReplicaRepair(facts, layout).planDrains();
+    new ReplicaRepair(facts, layout, false).planDrains();
+    return paced(facts, layout);
+  }
+
+  /** The repairs that go on during an operator's pause. The drain of a dead node is one. */
+  public static Plan planPaused(ClusterFacts facts, boolean isAuto) {
+    PlannedPlacement layout = new PlannedPlacement(facts);
+    ReplicaRepair repair = new ReplicaRepair(facts, layout, true);
+    if (isAuto) {
+      repair.plan();
+    } else {
+      repair.planDrains();
+    }
     return paced(facts, layout);
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -8,22 +9,30 @@ import java.util.function.BiPredicate;
 
 /** Gives each group a full set of replicas on nodes that stay and have room. */
 final class ReplicaRepair {
-  private static final int CONTROLLER_REPLICAS = 3;
 
   private final ClusterFacts facts;
   private final PlannedPlacement layout;
+  private final ReplicaRemoval removal;
+  private final boolean isPaused;
 
-  ReplicaRepair(ClusterFacts facts, PlannedPlacement layout) {
+  /**
+   * @param isPaused whether to plan only what protects the data or keeps it writable
+   */
+  ReplicaRepair(ClusterFacts facts, PlannedPlacement layout, boolean isPaused) {
+    this.removal = new ReplicaRemoval(facts, layout);
+    this.isPaused = isPaused;
     this.facts = facts;
     this.layout = layout;
   }
 
   void planDrains() {
+    removeSurplus(false);
     serving().forEach(this::drain);
   }
 
   void plan() {
     List<GroupFacts> serving = serving();
+    removeSurplus(facts.goals().isShrinking() && !facts.isMassOutage());
     if (!facts.isMassOutage()) {
       serving.forEach(this::replaceLost);
     }
@@ -77,8 +86,14 @@ final class ReplicaRepair {
     return facts.groups().stream().filter(GroupFacts::isServing).toList();
   }
 
+  private void removeSurplus(boolean isShrinking) {
+    if (!isPaused) {
+      serving().forEach(group -> removal.plan(group, isShrinking && !group.isManual()));
+    }
+  }
+
   private void replaceLost(GroupFacts group) {
-    for (int node : group.nodes()) {
+    for (int node : List.copyOf(layout.nodesOf(group))) {
       NodeFacts member = facts.node(node);
       if (member.health() == NodeFacts.Health.LOST
           && !member.isDrained()
@@ -91,21 +106,24 @@ final class ReplicaRepair {
   private void drain(GroupFacts group) {
     layout.nodesOf(group).stream()
         .filter(node -> facts.node(node).isDrained())
+        .filter(node -> !isPaused || !group.live().contains(node))
         .sorted(Comparator.comparing(group.live()::contains))
         .toList()
         .forEach(node -> place(Cause.DRAIN, group, node));
   }
 
   private void grow(GroupFacts group) {
-    int missing =
-        (group.isController() ? CONTROLLER_REPLICAS : facts.replicas()) - group.nodes().size();
-    // A controller of two stops when either node does, so it grows only if it can reach three.
-    if (group.isController()
-        && (facts.replicas() < CONTROLLER_REPLICAS
-            || facts.processes(layout.candidates(group, 0)) < missing)) {
-      return;
+    int size = group.nodes().size();
+    int wanted = Math.min(facts.goals().wanted(group.gid()), facts.replicas());
+    if (isPaused) {
+      wanted = Math.min(wanted, ReplicaGoals.FAULT_TOLERANT);
     }
-    for (int i = 0; i < missing; i++) {
+    if (group.isController()) {
+      // An even number of voters survives no more failures than one voter fewer.
+      int reachable = (int) Math.min(wanted, size + facts.processes(layout.candidates(group, 0)));
+      wanted = reachable % 2 == 0 ? reachable - 1 : reachable;
+    }
+    for (int i = size; i < wanted; i++) {
       place(Cause.FEW_REPLICAS, group, 0);
     }
   }

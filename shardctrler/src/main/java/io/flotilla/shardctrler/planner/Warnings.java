@@ -35,6 +35,7 @@ public final class Warnings {
     Warnings warnings = new Warnings(facts, isAutomatic);
     facts.nodes().values().forEach(warnings::checkNode);
     warnings.checkGroups();
+    warnings.checkSurplus();
     warnings.checkZoneNames();
     warnings.lines.addAll(ZonedLeaders.warnings(facts));
     warnings.checkDomains();
@@ -98,6 +99,7 @@ public final class Warnings {
 
   private boolean isIrreplaceable(int node) {
     return layout.groupsOn(node).stream()
+        .filter(group -> !facts.goals().allows(group.gid(), group.nodes().size() - 1L))
         .anyMatch(group -> layout.candidates(group, node).findAny().isEmpty());
   }
 
@@ -162,6 +164,27 @@ public final class Warnings {
                 && group.nodes().size() != 2
                 && group.nodes().size() < facts.replicas(),
         "fewer than " + facts.replicas() + " replicas; " + advice);
+  }
+
+  private void checkSurplus() {
+    String surplus = "more than " + facts.replicas() + " replicas; ";
+    if (facts.goals().isShrinking()) {
+      warn(
+          group -> facts.hasSurplus(group) && group.isManual(),
+          surplus
+              + "a shrink spares what was placed by hand, so run 'ctl placement enable' before it");
+      warn(
+          group -> facts.hasSurplus(group) && !group.isHealthy(),
+          surplus
+              + "no working one is removed while another is down, so start or drain its node if the shrink waits");
+    } else if (isAutomatic) {
+      warn(
+          group -> facts.hasSurplus(group) && !group.isManual(),
+          surplus
+              + "'ctl placement shrink --replicas "
+              + facts.replicas()
+              + "' removes the surplus");
+    }
   }
 
   private void checkZoneNames() {

@@ -14,9 +14,10 @@ final class GroupVoters {
   /**
    * The voters that {@code group} should have. Decision numbers order a replacement after all
    * earlier ones, and its rollback after it. So a delayed request cannot restore an old membership.
-   * A rollback has no effect if the new replica already votes.
+   * A rollback has no effect if the new replica already votes, or if the replica of a removal votes
+   * no more.
    *
-   * @param isTooLate whether the new replica is known to vote, which rules out a rollback
+   * @param isTooLate whether the voters are known to have changed, which rules out a rollback
    */
   static GroupMembersRequest request(
       GroupMembers group, Replacement replacement, boolean isTooLate) {
@@ -27,6 +28,7 @@ final class GroupVoters {
         .setIncarnation(group.incarnation())
         .addAllVoters(group.replicas().stream().filter(replica -> replica != gone).toList())
         .setUnless(isBack ? replacement.coming() : 0)
+        .setUnlessGone(isBack && replacement.isRemoval() ? replacement.leaving() : 0)
         .setDecision(2 * ReplicaNumber.admission(replacement.coming()) + (isBack ? 1 : 0))
         .build();
   }

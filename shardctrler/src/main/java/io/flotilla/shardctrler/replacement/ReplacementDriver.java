@@ -139,6 +139,10 @@ public final class ReplacementDriver {
           track, new CtrlCommand.Settle(replacement.id(), response.getMembers().getVotersList()));
     } else if (response.hasVotes()) {
       track.isTooLate = true;
+    } else if (response.getUnderWay().getLate() && replacement.isRemoval()) {
+      // The group cannot spare the replica now, and the removal must not block its repair.
+      track.isTooLate = false;
+      propose(track, new CtrlCommand.GiveUp(replacement.id(), "too few others have caught up"));
     } else if (response.getUnderWay().getLate() && isGivenUp(replacement, track)) {
       String why = "node " + replacement.to() + " did not catch up";
       propose(track, new CtrlCommand.GiveUp(replacement.id(), why));

@@ -94,7 +94,8 @@ final class ControllerService implements ControllerBackend {
           changes(Controller.MOVE, at -> at.assignments::move),
           changes(Controller.REPLACE, at -> at.assignments::replace),
           changes(Controller.REBALANCE, at -> at.rebalancing::serve),
-          changes(Controller.DRAIN, at -> at.placement::drainToWhereThereIsRoom),
+          changes(Controller.DRAIN, at -> at.resizes::drain),
+          changes(Controller.RESIZE, at -> at.resizes::resize),
           changes(Controller.TRANSFER_LEADER, at -> at.placement::transferLeader),
           changes(Controller.SET_PLACEMENT, at -> at.placement::set),
           changes(Controller.SET_LEADER_ZONES, at -> at.placement::setLeaderZones),
@@ -129,6 +130,7 @@ final class ControllerService implements ControllerBackend {
   private final AssignmentService assignments;
   private final RebalanceService rebalancing;
   private final PlacementService placement;
+  private final ResizeService resizes;
   private final LevelService levels;
   private final UserService users;
   private final SiteService sites;
@@ -156,6 +158,7 @@ final class ControllerService implements ControllerBackend {
     this.assignments = new AssignmentService(loop, log, machine, survey, changes);
     this.rebalancing = new RebalanceService(loop, log, machine, survey);
     this.placement = placement;
+    this.resizes = new ResizeService(machine::state, log, levels, survey, placement);
     this.levels = levels;
     this.users = new UserService(loop, cluster, machine::state, log, levels);
     this.sites = new SiteService(loop, cluster, machine::state, log);

@@ -7,16 +7,17 @@ import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.command.CtrlCommand;
-import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.PlacementCommand;
+import io.flotilla.shardctrler.placement.CopyTracker;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.placement.PlacementDriver;
 import io.flotilla.shardctrler.placement.SurveyReports;
 import io.flotilla.shardctrler.planner.ClusterFacts;
+import io.flotilla.shardctrler.planner.Plan;
+import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.DrainPlan;
 import io.flotilla.shardctrler.state.PlacementRules;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
@@ -24,7 +25,6 @@ import io.flotilla.shardctrler.survey.DownLinks;
 import io.flotilla.shardctrler.survey.ShardLoads;
 import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.ChangeResponse;
-import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.PlacementRequest;
@@ -39,6 +39,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -54,6 +56,7 @@ final class PlacementService {
   private final PlacementCalls calls;
   private final ChangeService changes;
   private Optional<PlacementDriver> driver = Optional.empty();
+  private final CopyTracker copies = new CopyTracker();
   private boolean isLeading;
 
   PlacementService(
@@ -92,13 +95,18 @@ final class PlacementService {
     } else if (driver.isPresent()) {
       driver.get().onApplied();
     } else {
-      driver = Optional.of(new PlacementDriver(node, config, state, log, calls));
+      driver = Optional.of(new PlacementDriver(node, config, state, log, calls, copies));
       driver.get().start();
     }
   }
 
   void dryRun(PlacementRequest request, Reply<PlacementResponse> reply) {
-    log.read(reply, () -> calls.survey(reports -> reply.answer(dryRun(reports))));
+    log.read(reply, () -> calls.survey(reports -> reply.answer(view(state.get(), reports, false))));
+  }
+
+  /** The placement and its plan for the state of a dry run. */
+  void preview(ControllerState assumed, Consumer<PlacementResponse> then) {
+    calls.survey(reports -> then.accept(view(assumed, reports, true)));
   }
 
   void set(SetPlacementRequest request, Reply<ChangeResponse> reply) {
@@ -147,22 +155,39 @@ final class PlacementService {
         driver
             .flatMap(PlacementDriver::latestFacts)
             .orElseGet(
-                () -> preview(new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
+                () ->
+                    factsOf(
+                        state.get(),
+                        new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
         state.get().placement().isEnabled());
   }
 
-  private ClusterFacts preview(SurveyReports reports) {
-    return PlacementDriver.preview(state.get(), reports, node.identity().node(), config);
+  /** The rules accept a drain if another node is registered, but that node may be silent. */
+  List<String> drainWarnings(int id) {
+    return driver
+        .flatMap(PlacementDriver::latestFacts)
+        .map(facts -> Warnings.ofDrain(facts, id))
+        .orElse(List.of());
   }
 
-  private PlacementResponse dryRun(SurveyReports reports) {
-    ClusterFacts facts =
-        driver.map(running -> running.facts(reports)).orElseGet(() -> preview(reports));
-    return PlacementView.of(
-        facts,
-        state.get().placement(),
-        driver.map(PlacementDriver::pausing).orElse(List.of()),
-        id -> driver.filter(running -> running.isSteady(id)).isPresent());
+  private ClusterFacts factsOf(ControllerState assumed, SurveyReports reports) {
+    return driver
+        .map(running -> running.facts(assumed, reports))
+        .orElseGet(() -> PlacementDriver.preview(assumed, reports, node.identity().node(), config));
+  }
+
+  /** While placement is off, the status shows what it would do, but only drains copy anything. */
+  private PlacementResponse view(ControllerState assumed, SurveyReports reports, boolean isDry) {
+    ClusterFacts facts = factsOf(assumed, reports);
+    List<Integer> pausing = driver.map(PlacementDriver::pausing).orElse(List.of());
+    boolean isAutomatic = assumed.placement().isEnabled() && pausing.isEmpty();
+    Plan due = isAutomatic ? Planner.plan(facts) : Planner.planDrains(facts);
+    Plan shown = isAutomatic || isDry ? due : Planner.plan(facts);
+    CopyTracker tracker = isDry ? new CopyTracker() : copies;
+    IntPredicate isSteady = id -> driver.filter(running -> running.isSteady(id)).isPresent();
+    return PlacementView.of(facts, shown, assumed.placement(), pausing, isSteady).toBuilder()
+        .setProgress(tracker.observe(assumed, reports, facts, due, node.seams().loop().nanoTime()))
+        .build();
   }
 
   /** Creates groups, unless one of their nodes is above its quota. A repeated join creates none. */
@@ -199,45 +224,6 @@ final class PlacementService {
     } else {
       changes.change(join, reply);
     }
-  }
-
-  /** With placement on, the planner chooses the targets, and it knows their disks. */
-  void drainToWhereThereIsRoom(DrainRequest request, Reply<ChangeResponse> reply) {
-    int id = request.getNode();
-    if (request.getUndo() || state.get().placement().isEnabled()) {
-      drain(request, reply);
-      return;
-    }
-    survey
-        .before(reply.call())
-        .replicas(
-            state.get().nodes().values().stream().filter(each -> each.node() != id).toList(),
-            replicas -> {
-              DrainPlan plan = new DrainPlan(state.get(), id, ShardLoads.shortages(replicas));
-              if (plan.obstacle().isPresent()) {
-                reply.fail(Failures.invalid(plan.obstacle().get()));
-              } else {
-                // All in one turn, so that no other command comes between them.
-                plan.replacements().forEach(command -> log.propose(command, isApplied -> {}));
-                drain(request, reply);
-              }
-            });
-  }
-
-  /** The rules accept a drain if another node is registered, but that node may be silent. */
-  private void drain(DrainRequest request, Reply<ChangeResponse> reply) {
-    int id = request.getNode();
-    log.change(
-        new CtrlCommand.Drain(id, !request.getUndo()),
-        reply::fail,
-        result -> {
-          ChangeResponse.Builder response =
-              ChangeResponse.newBuilder().setVersion(((CtrlResult.Changed) result).version());
-          driver
-              .flatMap(PlacementDriver::latestFacts)
-              .ifPresent(facts -> response.addAllWarnings(Warnings.ofDrain(facts, id)));
-          reply.answer(response.build());
-        });
   }
 
   private void transfer(TransferLeaderRequest request, Reply<TransferLeaderResponse> reply) {

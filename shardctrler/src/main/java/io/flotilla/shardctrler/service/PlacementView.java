@@ -1,12 +1,12 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.shardctrler.placement.CopyTracker;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.NodeFacts;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.Plan;
-import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
@@ -26,8 +26,11 @@ final class PlacementView {
    * A new leader plans as if all nodes were starting, but those that are steady are shown as up.
    */
   static PlacementResponse of(
-      ClusterFacts facts, PlacementState settings, List<Integer> pausing, IntPredicate isSteady) {
-    Plan plan = Planner.plan(facts);
+      ClusterFacts facts,
+      Plan plan,
+      PlacementState settings,
+      List<Integer> pausing,
+      IntPredicate isSteady) {
     PlacementResponse.Builder response =
         PlacementResponse.newBuilder()
             .setEnabled(settings.isEnabled())
@@ -43,13 +46,19 @@ final class PlacementView {
     facts.groups().stream()
         .filter(GroupFacts::isManual)
         .forEach(group -> response.addManualGroups(group.gid()));
+    response.setSurplusGroups(
+        (int)
+            facts.groups().stream()
+                .filter(each -> facts.hasSurplus(each) && !each.isManual())
+                .count());
     for (PlacementStep step : plan.steps()) {
       response
           .addStepsBuilder()
           .setAction(name(step.action()))
           .setGid(step.gid())
           .setFrom(step.from())
-          .addAllTo(step.to())
+          .addAllTo(step.target() == 0 ? List.of() : step.to())
+          .setBytes(CopyTracker.bytesOf(step, plan, facts))
           .setReason(step.reason());
     }
     Map<Integer, List<GroupFacts>> byNode = new TreeMap<>();

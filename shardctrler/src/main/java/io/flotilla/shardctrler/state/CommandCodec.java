@@ -33,6 +33,7 @@ import io.flotilla.shardctrler.command.CtrlCommand.Settle;
 import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.UserChange;
+import java.util.stream.Stream;
 
 /** Encodes commands for the log and decodes them. */
 public final class CommandCodec {
@@ -152,7 +153,7 @@ public final class CommandCodec {
               entry.getReplace().getGid(),
               entry.getReplace().getFrom(),
               entry.getReplace().getTo());
-      case DRAIN -> new Drain(entry.getDrain().getNode(), entry.getDrain().getDrained());
+      case DRAIN -> drain(entry.getDrain());
       case SETTLE ->
           new Settle(entry.getSettle().getReplacement(), entry.getSettle().getVotersList());
       case FOUND -> found(entry.getFound());
@@ -183,7 +184,11 @@ public final class CommandCodec {
     if (command instanceof Replace replace) {
       entry.getReplaceBuilder().setGid(replace.gid()).setFrom(replace.from()).setTo(replace.to());
     } else if (command instanceof Drain drain) {
-      entry.getDrainBuilder().setNode(drain.node()).setDrained(drain.drained());
+      entry
+          .getDrainBuilder()
+          .setNode(drain.nodes().get(0))
+          .addAllMore(drain.nodes().stream().skip(1).toList())
+          .setDrained(drain.drained());
     } else if (command instanceof Settle settle) {
       entry.getSettleBuilder().setReplacement(settle.replacement()).addAllVoters(settle.voters());
     } else if (command instanceof Found found) {
@@ -232,6 +237,12 @@ public final class CommandCodec {
     } else {
       throw new AssertionError("no encoding for " + command);
     }
+  }
+
+  private static Drain drain(ControllerEntry.Drain drain) {
+    return new Drain(
+        Stream.concat(Stream.of(drain.getNode()), drain.getMoreList().stream()).toList(),
+        drain.getDrained());
   }
 
   static void encodeJoin(Join join, ControllerEntry.Join.Builder entry) {

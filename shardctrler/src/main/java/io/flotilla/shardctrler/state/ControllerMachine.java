@@ -30,6 +30,14 @@ public final class ControllerMachine {
     this.state = new ControllerState(shardCount, new SessionBlocks(SessionBlocks.firstOf(cluster)));
   }
 
+  /** A copy of {@code state}, on which a dry run can apply its commands. */
+  public static ControllerMachine copyOf(ControllerState state) {
+    ControllerMachine copy =
+        new ControllerMachine("", state.map().shardCount(), state.featureLevel());
+    copy.decode(StateCodec.encode(state));
+    return copy;
+  }
+
   /** The state now; another object after {@link #decode}. */
   public ControllerState state() {
     return state;

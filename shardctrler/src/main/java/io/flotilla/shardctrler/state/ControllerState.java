@@ -120,9 +120,11 @@ public final class ControllerState {
     return placement.processes.getOrDefault(node, node);
   }
 
-  /** The node, and the other nodes of its process if it is the first one. */
-  List<Integer> withSiblings(int node) {
-    return nodes.keySet().stream().filter(each -> each == node || processOf(each) == node).toList();
+  /** These nodes, and the other nodes of each process whose first node is among them. */
+  List<Integer> withSiblings(List<Integer> named) {
+    return nodes.keySet().stream()
+        .filter(each -> named.contains(each) || named.contains(processOf(each)))
+        .toList();
   }
 
   /** Whether a node has the data role. */

@@ -22,13 +22,13 @@ public final class DrainPlan {
   private final List<String> obstacles = new ArrayList<>();
 
   /**
-   * Plans the drain of {@code node}.
+   * Plans the drain of these nodes.
    *
    * @param shortages names the disk of each node that is above its quota
    */
-  public DrainPlan(ControllerState state, int node, Map<Integer, String> shortages) {
+  public DrainPlan(ControllerState state, List<Integer> drained, Map<Integer, String> shortages) {
     this.state = state;
-    List<Integer> nodes = state.withSiblings(node);
+    List<Integer> nodes = state.withSiblings(drained);
     this.targets = new ReplicaTargets(state, nodes);
     this.shortages = shortages;
     // The rules refuse a drain with a stuck group, and then no replica may have begun to move.
@@ -68,7 +68,9 @@ public final class DrainPlan {
             .candidates(group, node)
             .filter(each -> !shortages.containsKey(each))
             .min(targets.ranking(group, node, this::plannedFor));
-    if (live == null && target.isPresent()) {
+    boolean isBusy =
+        live != null || replacements.stream().anyMatch(each -> each.gid() == group.gid());
+    if (!isBusy && target.isPresent()) {
       replacements.add(new Replace(group.gid(), node, target.get()));
     } else if (group.gid() != Seats.GID) { // The controller is small enough for any node.
       obstacles.add(
@@ -79,7 +81,7 @@ public final class DrainPlan {
               node,
               shortage.get(),
               target.isPresent()
-                  ? "wait until the group's current replacement has ended"
+                  ? "wait until the group's current replacement has ended, and drain one node at a time"
                   : "free space there, or add a node"));
     }
   }

@@ -44,6 +44,8 @@ public final class OperatorSettings {
 
   static void restore(OrdersReport orders, ControllerState state) {
     PlacementCodec.restore(orders.getPlacement(), state.placement());
+    // The survivor may have missed that the replication factor was raised again.
+    state.placement().isShrinking = false;
     if (state.placement().isEnabled) {
       state.placement().replicas = PlacementRules.replicasWanted(state);
     }

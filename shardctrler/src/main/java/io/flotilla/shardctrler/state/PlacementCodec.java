@@ -28,6 +28,8 @@ final class PlacementCodec {
       entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
     } else if (command instanceof PlacementCommand.SetLeaderZones set) {
       entry.getLeaderZonesBuilder().addAllNames(set.zones().names());
+    } else if (command instanceof PlacementCommand.Shrink shrink) {
+      entry.setShrink(shrink.replicas());
     } else if (command instanceof PlacementCommand.Steer steer) {
       entry.setSteer(steer.settings().toByteString());
     } else {
@@ -56,6 +58,7 @@ final class PlacementCodec {
       case LEADER_ZONES ->
           new PlacementCommand.SetLeaderZones(
               new LeaderZones(entry.getLeaderZones().getNamesList()));
+      case SHRINK -> new PlacementCommand.Shrink(entry.getShrink());
       case STEER -> new PlacementCommand.Steer(SteerPlacementRequest.parseFrom(entry.getSteer()));
       case FORGET_NODE -> new PlacementCommand.ForgetNode(entry.getForgetNode());
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no placement command");
@@ -67,6 +70,7 @@ final class PlacementCodec {
     ControllerBlob.Placement.Builder saved =
         ControllerBlob.Placement.newBuilder()
             .setEnabled(state.isEnabled)
+            .setShrinking(state.isShrinking)
             .setPaused(state.isPaused)
             .setFollowLoad(state.followLoad == FollowLoad.LEADERS ? "" : state.followLoad.label())
             .setCopyRate(state.copyRate)
@@ -88,6 +92,7 @@ final class PlacementCodec {
 
   static void restore(ControllerBlob.Placement saved, PlacementState state) {
     state.isEnabled = saved.getEnabled();
+    state.isShrinking = saved.getShrinking();
     state.isPaused = saved.getPaused();
     state.followLoad = FollowLoad.of(saved.getFollowLoad()).orElse(FollowLoad.LEADERS);
     state.copyRate = saved.getCopyRate();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Applies the commands of automatic placement. A refused command changes nothing. */
 public final class PlacementRules {
@@ -51,7 +52,7 @@ public final class PlacementRules {
   }
 
   /** During a replacement the map lists both the old and the new node. */
-  private static int settledSize(ControllerState state, GroupMembers group) {
+  static int settledSize(ControllerState state, GroupMembers group) {
     Replacement live = state.replacements.live.get(group.gid());
     return group.nodeIds().size() - (live != null && live.freedNode() != 0 ? 1 : 0);
   }
@@ -63,6 +64,19 @@ public final class PlacementRules {
       next = used - next < GroupRules.GROUPS_MAX ? used + 1 : next;
     }
     return next;
+  }
+
+  /** The shards whose moves a pause holds. Those of {@code ctl move} and {@code leave} go on. */
+  public static List<Integer> heldShards(ControllerState state) {
+    PlacementState placement = state.placement();
+    if (!placement.isPaused || !placement.isEnabled) {
+      return List.of();
+    }
+    return IntStream.range(0, state.map().shardCount())
+        .filter(shard -> state.isStaying(state.entry(shard).owner()))
+        .filter(shard -> !placement.manualShards.contains(shard))
+        .boxed()
+        .toList();
   }
 
   /** Whether placement is on and has created all groups. */
@@ -82,6 +96,8 @@ public final class PlacementRules {
       return forget(forget.node());
     } else if (command instanceof PlacementCommand.SetLeaderZones set) {
       return setLeaderZones(set.zones());
+    } else if (command instanceof PlacementCommand.Shrink shrink) {
+      return shrink(shrink.replicas());
     } else if (command instanceof PlacementCommand.Steer steer) {
       return steer(steer.settings());
     } else if (command instanceof PlacementCommand.TakeOver takeOver) {
@@ -127,12 +143,42 @@ public final class PlacementRules {
       placement.replicas = enable.replicas() > 0 ? enable.replicas() : replicasWanted(state);
       placement.groupsMade = state.staying().size();
       placement.isEnabled = true;
+      endShrink();
       placement.clearManual();
     }
     return shards.changed();
   }
 
+  private CtrlResult shrink(int factor) {
+    if (!placement.isEnabled) {
+      return new Refused("only placement removes replicas; run 'ctl placement enable' first");
+    }
+    if (factor < 1 || factor > placement.replicas) {
+      return new Refused(
+          "a shrink leaves 1 to "
+              + placement.replicas
+              + " replicas; 'ctl placement enable --replicas' raises the replication factor");
+    }
+    placement.replicas = factor;
+    placement.isShrinking = true;
+    ReplicaGoals goals = ReplicaGoals.of(state);
+    state.replacements.withdraw(
+        live ->
+            live.leaving() == 0
+                && state.group(live.gid()).orElseThrow().nodes().size() > goals.wanted(live.gid()));
+    return shards.changed(
+        factor < ReplicaGoals.FAULT_TOLERANT
+            ? List.of("a group with fewer than 3 replicas survives no failure")
+            : List.of());
+  }
+
+  private void endShrink() {
+    placement.isShrinking = false;
+    state.replacements.withdraw(Replacement::isRemoval);
+  }
+
   private void disable() {
+    endShrink();
     placement.isEnabled = false;
     placement.clearManual();
     // From now on the rules continue a drain, not the planner.
@@ -163,6 +209,11 @@ public final class PlacementRules {
     }
     if (settings.hasPaused()) {
       placement.isPaused = settings.getPaused();
+      if (placement.isPaused && !placement.isEnabled) {
+        // Without the planner, a drain begins all its copies at once.
+        state.replacements.withdraw(live -> state.replacements.drained.contains(live.from()));
+      }
+      replicas.tend();
     }
     return shards.changed();
   }
@@ -171,7 +222,7 @@ public final class PlacementRules {
     if (!state.nodes.containsKey(node)) {
       return new Refused("there is no node " + node + "; 'ctl nodes' lists the nodes");
     }
-    List<Integer> gone = state.withSiblings(node);
+    List<Integer> gone = state.withSiblings(List.of(node));
     if (state.groups().stream().anyMatch(group -> gone.stream().anyMatch(group::isOn))) {
       return new Refused(
           "node " + node + " still has replicas; run 'ctl drain " + node + " --wait' first");

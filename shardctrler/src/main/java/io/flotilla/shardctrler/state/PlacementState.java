@@ -29,6 +29,7 @@ public final class PlacementState {
   FollowLoad followLoad = FollowLoad.LEADERS;
   boolean isEnabled;
   boolean isPaused;
+  boolean isShrinking;
   long copyRate;
   int replicas;
   int groupsMade;

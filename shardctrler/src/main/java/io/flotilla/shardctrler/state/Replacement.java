@@ -9,12 +9,16 @@ import io.flotilla.raft.ReplicaNumber;
  * @param id unique among replacements and moves
  * @param gid the group
  * @param leaving number of the old replica; 0 if the group grows
- * @param coming number of the new replica
+ * @param coming number of the new replica. If the group shrinks, its node is 0, and its admission
+ *     only orders the change among the others.
  * @param isGivenUp whether it is being rolled back or, once ended, was rolled back
  * @param reason why it was aborted; empty otherwise
  */
 public record Replacement(
     long id, int gid, int leaving, int coming, boolean isGivenUp, String reason) {
+  /** The reason of a copy that an operator's later order has made needless. From level 7 on. */
+  static final String WITHDRAWN = "withdrawn";
+
   /** The node of the old replica. */
   public int from() {
     return ReplicaNumber.node(leaving);
@@ -23,6 +27,16 @@ public record Replacement(
   /** The node of the new replica. */
   public int to() {
     return ReplicaNumber.node(coming);
+  }
+
+  /** Whether no replica takes the place of the old one. */
+  public boolean isRemoval() {
+    return to() == 0;
+  }
+
+  /** Whether its abort counts against the node of the new replica. */
+  public boolean hasFailed() {
+    return isGivenUp && !reason.equals(WITHDRAWN);
   }
 
   /** Whether it restores a replica from a lost disk. Such a replacement cannot be cancelled. */

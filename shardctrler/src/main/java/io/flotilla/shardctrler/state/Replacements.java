@@ -3,11 +3,13 @@ package io.flotilla.shardctrler.state;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The controller's replica replacements. Each group has at most one in progress. */
 public final class Replacements {
@@ -50,6 +52,15 @@ public final class Replacements {
     }
   }
 
+  /** Rolls back the unfinished changes that pass {@code test}, except the refills of lost disks. */
+  void withdraw(Predicate<Replacement> test) {
+    for (Replacement each : List.copyOf(live.values())) {
+      if (!each.isGivenUp() && !each.isOfLostDisk() && test.test(each)) {
+        live.put(each.gid(), each.givenUp(Replacement.WITHDRAWN));
+      }
+    }
+  }
+
   /** Drops the replacement and the admission count of a removed group. */
   void forget(int gid) {
     live.remove(gid);
@@ -58,6 +69,6 @@ public final class Replacements {
 
   /** How many recent replacements to {@code node} were aborted. */
   public long failuresOf(int node) {
-    return ended.stream().filter(each -> each.isGivenUp() && each.to() == node).count();
+    return ended.stream().filter(each -> each.hasFailed() && each.to() == node).count();
   }
 }

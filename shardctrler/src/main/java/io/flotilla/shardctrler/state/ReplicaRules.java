@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.ReplicaNumber;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Rules about which nodes hold the replicas of a group.
@@ -23,7 +25,8 @@ import java.util.Optional;
  * <p>A replacement first adds the new replica to the map, and its node creates it empty. The group
  * then swaps the replicas by joint consensus. Only after the group confirms this does the old
  * replica leave the map, and its node deletes it. So after any crash the group still has all
- * members it counts on.
+ * members it counts on. A group grows or shrinks by the same steps, without an old or a new
+ * replica.
  */
 final class ReplicaRules {
   private final ControllerState state;
@@ -74,7 +77,7 @@ final class ReplicaRules {
                 .filter(group -> group.nodes().size() < state.placement().replicas)
                 .isPresent();
     Replace replace = new Replace(gid, step.from(), step.to());
-    Optional<String> fault = isGrowth ? targetFault(replace) : replaceFault(replace);
+    Optional<String> fault = isGrowth ? targetFault(replace) : stepFault(replace);
     if (fault.isPresent()) {
       return new Refused(fault.get());
     }
@@ -103,29 +106,47 @@ final class ReplicaRules {
   }
 
   CtrlResult drain(Drain drain) {
-    int node = drain.node();
-    if (!state.nodes.containsKey(node)) {
-      return new Refused(neverRegistered(node));
+    for (int node : drain.nodes()) {
+      if (!state.nodes.containsKey(node)) {
+        return new Refused(neverRegistered(node));
+      }
     }
     // The first node stands for its process, because the process cannot run without it.
-    List<Integer> nodes = state.withSiblings(node);
+    List<Integer> nodes = state.withSiblings(drain.nodes());
     if (!drain.drained()) {
-      state.replacements.drained.removeAll(nodes);
-      return shards.changed();
+      return undrain(nodes.stream().filter(state.replacements.drained::contains).toList());
     }
     ReplicaTargets outside = new ReplicaTargets(state, nodes);
     for (GroupMembers group : state.groups()) {
-      if (nodes.stream().anyMatch(each -> group.isOn(each) && outside.isStuck(group, each))) {
-        return new Refused(
-            String.format(
-                Locale.ROOT,
-                "%s has nowhere to go from node %d: no other node can take it; add a node first",
-                nameOf(group.gid()),
-                node));
+      for (int node : nodes) {
+        if (group.isOn(node) && outside.isStuck(group, node)) {
+          return new Refused(
+              String.format(
+                  Locale.ROOT,
+                  "%s has nowhere to go from node %d: no other node can take it; add a node first, or keep fewer replicas with 'ctl placement shrink'",
+                  nameOf(group.gid()),
+                  node));
+        }
       }
     }
     state.replacements.drained.addAll(nodes);
+    if (state.featureLevel() >= FeatureLevel.SEVENTH) {
+      state.replacements.withdraw(live -> nodes.contains(live.to()));
+    }
     tend();
+    return shards.changed();
+  }
+
+  private CtrlResult undrain(List<Integer> nodes) {
+    state.replacements.drained.removeAll(nodes);
+    Predicate<Replacement> isOfDrain = live -> nodes.contains(live.from());
+    if (state.featureLevel() >= FeatureLevel.SEVENTH) {
+      state.replacements.withdraw(isOfDrain);
+    } else if (state.replacements.live.values().stream().anyMatch(isOfDrain)) {
+      return shards.changed(
+          List.of(
+              "below feature level 7, the copies in 'ctl moves --replicas' go on; 'ctl cancel' stops each"));
+    }
     return shards.changed();
   }
 
@@ -134,8 +155,9 @@ final class ReplicaRules {
     Optional<Replacement> found = state.replacements.find(settle.replacement());
     if (found.isPresent()) {
       Replacement replacement = found.get();
-      boolean hasCome = settle.voters().contains(replacement.coming());
       boolean hasLeft = !settle.voters().contains(replacement.leaving());
+      boolean hasCome =
+          replacement.isRemoval() ? hasLeft : settle.voters().contains(replacement.coming());
       // Not earlier: a node deletes a replica that is not in the map, and a voter must keep its
       // state.
       if (hasCome && hasLeft) {
@@ -159,7 +181,18 @@ final class ReplicaRules {
               found.get().gid()));
     }
     found.ifPresent(live -> state.replacements.live.put(live.gid(), live.givenUp(giveUp.reason())));
-    return shards.changed();
+    return shards.changed(
+        found.map(Replacement::from).filter(state.replacements.drained::contains).stream()
+            .map(ReplicaRules::stillDrained)
+            .toList());
+  }
+
+  private static String stillDrained(int node) {
+    return String.format(
+        Locale.ROOT,
+        "node %d is still drained, so its replica will leave anew; to keep it there, run 'ctl drain %d --undo' or 'ctl placement pause'",
+        node,
+        node);
   }
 
   /**
@@ -210,8 +243,8 @@ final class ReplicaRules {
         return;
       }
     }
-    if (state.placement().isEnabled()) {
-      // The planner drains nodes: it knows which targets respond and have space.
+    // While placement is on, the planner drains nodes: it knows which targets have space.
+    if (state.placement().isEnabled() || state.placement().isPaused()) {
       return;
     }
     for (NodeAddress member : group.nodes()) {
@@ -239,12 +272,14 @@ final class ReplicaRules {
   private void admit(GroupMembers group, int leaving, int to) {
     int admission = state.replacements.admissions.merge(group.gid(), 1, Integer::sum);
 
-    int coming = ReplicaNumber.of(to, admission);
-    List<NodeAddress> nodes = new ArrayList<>(group.nodes());
-    List<Integer> replicas = new ArrayList<>(group.replicas());
-    nodes.add(address(to));
-    replicas.add(coming);
-    state.put(group.with(nodes, replicas));
+    int coming = to == 0 ? ReplicaNumber.vacant(admission) : ReplicaNumber.of(to, admission);
+    if (to != 0) {
+      List<NodeAddress> nodes = new ArrayList<>(group.nodes());
+      List<Integer> replicas = new ArrayList<>(group.replicas());
+      nodes.add(address(to));
+      replicas.add(coming);
+      state.put(group.with(nodes, replicas));
+    }
     state.replacements.live.put(
         group.gid(), new Replacement(state.takeMoveId(), group.gid(), leaving, coming, false, ""));
   }
@@ -263,18 +298,41 @@ final class ReplicaRules {
     Integer successor = state.placement().successors.remove(over.gid());
     if (successor != null
         && over.isOfLostDisk()
-        && replaceFault(new Replace(over.gid(), over.from(), successor)).isEmpty()) {
+        && stepFault(new Replace(over.gid(), over.from(), successor)).isEmpty()) {
       begin(group(over.gid()), over.from(), successor);
     }
     tend();
   }
 
+  /** Only a step of the planner may lack a target. */
+  private Optional<String> stepFault(Replace step) {
+    return step.to() == 0 ? sourceFault(step).or(() -> removalFault(step)) : replaceFault(step);
+  }
+
+  private Optional<String> removalFault(Replace step) {
+    ReplicaGoals goals = ReplicaGoals.of(state);
+    boolean isOrdered = goals.isShrinking() || state.replacements.drained.contains(step.from());
+    // SAFETY removals-are-ordered: a step that was planned before the orders changed would delete a
+    // replica that the operator wants to keep
+    if (!isOrdered || !goals.allows(step.gid(), group(step.gid()).nodes().size() - 1L)) {
+      return fault("%s has no replica to spare", nameOf(step.gid()));
+    }
+    return numberFault(step.gid());
+  }
+
   private Optional<String> replaceFault(Replace replace) {
+    return sourceFault(replace).or(() -> targetFault(replace));
+  }
+
+  private Optional<String> sourceFault(Replace replace) {
     int gid = replace.gid();
     if (state.group(gid).isEmpty()) {
       return fault("there is no group %d", gid);
     }
     Replacement live = state.replacements.live.get(gid);
+    if (live != null && live.isRemoval()) {
+      return fault("%s is removing its replica on node %d; wait for it", nameOf(gid), live.from());
+    }
     if (live != null && live.isGivenUp()) {
       return fault(
           "the new replica of group %d on node %d is being given up; wait until it has gone",
@@ -289,7 +347,7 @@ final class ReplicaRules {
     if (!group(gid).isOn(replace.from())) {
       return fault("node %d has no replica of %s", replace.from(), nameOf(gid));
     }
-    return targetFault(replace);
+    return Optional.empty();
   }
 
   private Optional<String> targetFault(Replace replace) {
@@ -313,6 +371,10 @@ final class ReplicaRules {
     if (!targets.canHold(gid, replace.to())) {
       return fault("node %d holds no data, only the controller", replace.to());
     }
+    return numberFault(gid);
+  }
+
+  private Optional<String> numberFault(int gid) {
     return hasNumbersLeft(gid)
         ? Optional.empty()
         : fault("%s has had too many replicas; let it leave and join again", nameOf(gid));

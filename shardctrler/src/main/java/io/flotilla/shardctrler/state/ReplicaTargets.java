@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import java.util.Comparator;
@@ -27,9 +28,7 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
   Stream<Integer> candidates(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
         .filter(node -> node != from && !group.isOn(node))
-        .filter(node -> !state.replacements.drained.contains(node) && !draining.contains(node))
-        .filter(node -> !crowds(group, from, node))
-        .filter(node -> !state.outdated.contains(node) && canHold(group.gid(), node));
+        .filter(node -> isEligible(group, node) && !crowds(group, from, node));
   }
 
   /**
@@ -47,7 +46,26 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
 
   /** Whether no node can take the replica on {@code drained}, now or after a live replacement. */
   boolean isStuck(GroupMembers group, int drained) {
-    return best(group, drained).isEmpty() && !willFreeANode(group, drained);
+    boolean hasNoTarget = best(group, drained).isEmpty() && !willFreeANode(group, drained);
+    if (state.featureLevel() < FeatureLevel.SEVENTH) {
+      return hasNoTarget;
+    }
+    // Several replicas may count on the same target, and a surplus one needs none.
+    long left = processes(state.nodes.keySet().stream().filter(node -> isEligible(group, node)));
+    long needed =
+        Math.min(PlacementRules.settledSize(state, group), processes(group.nodeIds().stream()));
+    return left < needed ? !ReplicaGoals.of(state).allows(group.gid(), left) : hasNoTarget;
+  }
+
+  private boolean isEligible(GroupMembers group, int node) {
+    return !state.replacements.drained.contains(node)
+        && !draining.contains(node)
+        && !state.outdated.contains(node)
+        && canHold(group.gid(), node);
+  }
+
+  private long processes(Stream<Integer> nodes) {
+    return nodes.map(state::processOf).distinct().count();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.state.FailureDomain;
+import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class ModelCluster {
   final SplittableRandom random;
   final TreeMap<Integer, Long> shardBytes = new TreeMap<>();
   int replicas = 3;
+  boolean isShrinking;
   long wantedGroupBytes = Sizes.GROUP_BYTES;
   long groupBytes = GROUP_BYTES;
 
@@ -158,7 +160,7 @@ final class ModelCluster {
     return new ClusterFacts(
         nodes,
         all,
-        replicas,
+        new ReplicaGoals(replicas, true, isShrinking),
         256,
         groups.size(),
         groups.size() + 1,
@@ -168,6 +170,12 @@ final class ModelCluster {
   }
 
   private void start(PlacementStep step) {
+    if (step.action() == Action.REMOVE_REPLICA) {
+      Group shrunk = groups.get(step.gid());
+      assertThat(shrunk.nodes.remove((Integer) step.from())).isTrue();
+      assertThat(shrunk.nodes.size()).isBetween(replicas, 2 * live(shrunk).size() - 1);
+      return;
+    }
     assertThat(step.to())
         .allMatch(node -> machines.get(node).health == Health.UP && !machines.get(node).isDrained);
     Group group = groups.computeIfAbsent(step.gid(), gid -> new Group());

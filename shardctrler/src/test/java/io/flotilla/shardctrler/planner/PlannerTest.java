@@ -6,6 +6,7 @@ import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.state.FailureDomain;
+import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -188,7 +189,7 @@ final class PlannerTest {
         new ClusterFacts(
             idle.nodes(),
             idle.groups(),
-            3,
+            new ReplicaGoals(3, true, false),
             idle.shards(),
             idle.groupsMade(),
             idle.nextGid(),

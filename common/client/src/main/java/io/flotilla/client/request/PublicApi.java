@@ -72,6 +72,7 @@ import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.SetLeaderZonesRequest;
@@ -166,6 +167,8 @@ public final class PublicApi {
             SteerPlacementRequest.parser(),
             ChangeResponse.parser(),
             ADMIN);
+    Method<ResizeRequest, ChangeResponse> RESIZE =
+        once("Controller/Resize", ResizeRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =
         once("Controller/ForgetNode", ForgetNodeRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<RaiseEpochsRequest, ChangeResponse> RAISE_EPOCHS =

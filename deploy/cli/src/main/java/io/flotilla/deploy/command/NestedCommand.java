@@ -2,6 +2,7 @@ package io.flotilla.deploy.command;
 
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
+import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -15,13 +16,13 @@ public abstract class NestedCommand extends ClientCommand {
     super(shell);
   }
 
-  protected abstract void change(AdminClient admin);
+  protected abstract void change(AdminClient admin) throws IOException;
 
   /** Throws if the change should not be made. */
   protected void check(FlotillaClient client) {}
 
   @Override
-  protected final int run(FlotillaClient client) {
+  protected final int run(FlotillaClient client) throws IOException {
     // The listing would take an earlier --endpoints, and the change would go to another cluster.
     List<OptionSpec> misplaced = spec.parent().commandLine().getParseResult().matchedOptions();
     if (!misplaced.isEmpty()) {

@@ -4,10 +4,13 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.copies.CopySeams;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** A terminal line with the progress, rate and remaining time of a long command. */
 public final class Progress implements CopySeams.Display {
   private static final long DRAW_NANOS = 200_000_000L;
+  private static final long REPORT_NANOS = 1_000_000_000L;
+  private static final long PIPE_NANOS = 5_000_000_000L;
   private static final double NANOS = 1e9;
 
   private final Shell shell;
@@ -59,12 +62,35 @@ public final class Progress implements CopySeams.Display {
     shell.err().flush();
   }
 
+  /** Shows a line that the caller words: each second on a terminal, and less often in a pipe. */
+  public synchronized void report(Supplier<String> line) {
+    if (System.nanoTime() - drawnNanos < (shell.terminal() ? REPORT_NANOS : PIPE_NANOS)) {
+      return;
+    }
+    String text = line.get();
+    drawnNanos = System.nanoTime();
+    if (shell.terminal()) {
+      drawn = true;
+      // A line that wraps could not be redrawn, so wrapping is off meanwhile.
+      shell.err().print("\r\u001b[K\u001b[?7l" + text + "\u001b[?7h");
+      shell.err().flush();
+    } else {
+      shell.say("still waiting: %s", text);
+    }
+  }
+
+  /** Removes the line from the terminal. */
+  public synchronized void clear() {
+    if (drawn) {
+      shell.err().print("\r\u001b[K");
+      shell.err().flush();
+    }
+  }
+
   /** Replaces the line with a summary. */
   @Override
   public synchronized void end(String verb, long done) {
-    if (drawn) {
-      shell.err().print("\r\u001b[K");
-    }
+    clear();
     double seconds = Math.max(1e-9, (System.nanoTime() - startNanos) / NANOS);
     String things = Plural.of(done, what.replaceFirst("s\\b", ""), what);
     shell.say("%s %s in %.1f s (%.0f/s)", verb, things, seconds, done / seconds);

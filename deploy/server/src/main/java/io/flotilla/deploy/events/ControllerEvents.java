@@ -212,6 +212,9 @@ public final class ControllerEvents {
 
   private static String describe(Replacement change) {
     String group = Event.groupName(change.gid());
+    if (change.isRemoval()) {
+      return "removing node " + change.from() + " from " + group;
+    }
     return change.leaving() == 0
         ? "adding node " + change.to() + " to " + group
         : "replacing node " + change.from() + " by node " + change.to() + " in " + group;

@@ -1,6 +1,8 @@
 package io.flotilla.deploy.view;
 
+import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.config.Sizes;
+import io.flotilla.v1.CopyProgress;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.PlannedStep;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The placement and its plan, as text or JSON. */
 public final class PlacementText {
@@ -38,6 +41,11 @@ public final class PlacementText {
     if (!placement.getBalanced()) {
       return ", not balanced yet";
     }
+    if (placement.getSurplusGroups() > 0) {
+      return ", but groups have more replicas; 'ctl placement shrink --replicas "
+          + placement.getReplicas()
+          + "' removes them";
+    }
     IntSummaryStatistics counts =
         placement.getNodesList().stream()
             .filter(node -> node.getHoldsData() && !node.getState().equals("drained"))
@@ -55,9 +63,63 @@ public final class PlacementText {
         : Optional.of("leader zones: " + String.join(",", zones));
   }
 
+  /** What is left to copy and to remove, and how long that will take; empty if nothing is. */
+  public static Optional<String> progress(PlacementResponse placement) {
+    CopyProgress copies = placement.getProgress();
+    String bound = copies.getPartial() ? "at least " : "";
+    List<String> parts = new ArrayList<>();
+    long removals =
+        allSteps(placement).stream()
+            .filter(step -> step.getAction().equals("remove-replica"))
+            .count();
+    if (removals > 0) {
+      parts.add(bound + Plural.of(removals, "replica", "replicas") + " to remove");
+    }
+    if (removals > 0 || copies.getCopiesLeft() > 0) {
+      parts.add(
+          bound
+              + Sizes.text(copies.getBytesLeft())
+              + " to copy in "
+              + Plural.of(copies.getCopiesLeft(), "copy", "copies"));
+    }
+    if (copies.getBytesDone() > 0) {
+      parts.add(Sizes.text(copies.getBytesDone()) + " done");
+    }
+    long seconds = copies.getSecondsLeft();
+    if (seconds > 0) {
+      parts.add(Sizes.text(copies.getBytesPerSecond()) + "/s");
+      parts.add(bound + (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " left");
+    }
+    String pause = placement.getPaused() ? "; paused until 'ctl placement resume'" : "";
+    return parts.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", parts) + pause);
+  }
+
+  /** Prints what follows from a new replication factor. */
+  public static void printSummary(PrintStream out, PlacementResponse placement) {
+    out.println(headline(placement));
+    progress(placement).ifPresent(out::println);
+    placement.getWarningsList().forEach(line -> out.println("warning: " + line));
+  }
+
+  /** Prints the answer to a dry run. */
+  public static void printPreview(PrintStream out, PlacementResponse preview) throws IOException {
+    if (!allSteps(preview).isEmpty()) {
+      steps(allSteps(preview)).print(out, Table.Format.TABLE);
+    }
+    out.println("dry run: " + progress(preview).orElse("nothing to copy or remove now"));
+    preview.getWarningsList().forEach(line -> out.println("warning: " + line));
+  }
+
+  private static List<PlannedStep> allSteps(PlacementResponse placement) {
+    return Stream.concat(
+            placement.getProgress().getRunningList().stream(), placement.getStepsList().stream())
+        .toList();
+  }
+
   /** What is left to do, in one line. */
   public static String remaining(PlacementResponse placement) {
-    List<String> parts = new ArrayList<>(placement.getWaitingList());
+    List<String> parts = new ArrayList<>(progress(placement).stream().toList());
+    parts.addAll(placement.getWaitingList());
     if (placement.getStepsCount() > 0) {
       parts.add("steps planned: " + placement.getStepsCount());
     } else {
@@ -77,10 +139,11 @@ public final class PlacementText {
       out.println("follow load: " + placement.getFollowLoad() + "; copy rate: " + limit);
     }
     nodes(placement).print(out, Table.Format.TABLE);
-    if (placement.getStepsCount() > 0) {
+    if (!allSteps(placement).isEmpty()) {
       out.println();
-      steps(placement).print(out, Table.Format.TABLE);
+      steps(allSteps(placement)).print(out, Table.Format.TABLE);
     }
+    progress(placement).ifPresent(out::println);
     if (placement.getManualGroupsCount() > 0) {
       out.println(
           "groups placed by hand: "
@@ -107,7 +170,14 @@ public final class PlacementText {
           JsonText.array(json, "paused_by", placement.getPausedByList());
           JsonText.array(json, "manual_groups", placement.getManualGroupsList());
           nodes(placement).writeField(json, "nodes");
-          steps(placement).writeField(json, "steps");
+          steps(placement.getStepsList()).writeField(json, "steps");
+          CopyProgress copies = placement.getProgress();
+          steps(copies.getRunningList()).writeField(json, "running");
+          json.writeNumberField("copies_left", copies.getCopiesLeft());
+          json.writeNumberField("bytes_left", copies.getBytesLeft());
+          json.writeNumberField("bytes_done", copies.getBytesDone());
+          json.writeNumberField("seconds_left", copies.getSecondsLeft());
+          json.writeBooleanField("partial", copies.getPartial());
           JsonText.array(json, "waiting", placement.getWaitingList());
           JsonText.array(json, "warnings", placement.getWarningsList());
           json.writeEndObject();
@@ -126,12 +196,13 @@ public final class PlacementText {
         .column("ops_min", PlacedNode::getOperations);
   }
 
-  private static Table steps(PlacementResponse placement) {
-    return Table.of(placement.getStepsList())
+  private static Table steps(List<PlannedStep> steps) {
+    return Table.of(steps)
         .column("action", PlannedStep::getAction)
         .column("group", PlannedStep::getGid)
         .column("from", PlannedStep::getFrom)
         .column("to", PlannedStep::getToList)
+        .column("bytes", PlannedStep::getBytes)
         .column("reason", PlannedStep::getReason);
   }
 

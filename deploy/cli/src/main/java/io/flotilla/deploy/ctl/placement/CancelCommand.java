@@ -4,14 +4,15 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.ChangeResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Cancels an uncommitted move. */
 @Command(
     name = "cancel",
-    header = "Cancel the move of a shard.",
-    description = "Cancel a move that is not committed; its shard stays where it is.")
+    header = "Cancel the move of a shard or replica.",
+    description = "Cancel a move that is not committed; its shard or replica stays where it is.")
 public final class CancelCommand extends ClientCommand {
   @Parameters(paramLabel = "MOVE")
   private long move;
@@ -22,7 +23,9 @@ public final class CancelCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    shell().out().println("map version " + await(client.admin().cancel(move)).getVersion());
+    ChangeResponse change = await(client.admin().cancel(move));
+    change.getWarningsList().forEach(line -> shell().say("warning: %s", line));
+    shell().out().println("map version " + change.getVersion());
     return Exit.DONE;
   }
 }

@@ -4,41 +4,55 @@ import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.MapWatch;
 import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.maintenance.StopCalls;
 import io.flotilla.internal.v1.DescribeNodeResponse;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
+import io.flotilla.v1.ResizeRequest;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Moves all replicas off a node. */
+/** Moves all replicas off some nodes. */
 @Command(
     name = "drain",
     header = "Move every replica away from a node.",
     description =
         "Move every replica from NODE to other nodes, that of the controller too, and give it no"
-            + " new ones. The first node of a process stands for all its nodes. With --wait, it returns when NODE may be stopped for good.")
+            + " new ones. Name several nodes together, so that no replica is copied twice. The first node of a process stands for all its nodes. With --wait, it returns when NODE may be stopped for good.")
 public final class DrainCommand extends WaitingCommand {
   private static final long POLL_MILLIS = 100;
 
   /** A node whose disk has failed deletes nothing, and its drain must end too. */
   private static final Duration DELETION_MAX = Duration.ofSeconds(60);
 
-  @Option(names = "--undo", description = "Allow replicas on NODE again.")
+  @Option(
+      names = "--undo",
+      description = "Allow replicas on NODE again, and cancel the unfinished copies.")
   private boolean undo;
 
-  @Parameters(paramLabel = "NODE")
-  private int node;
+  @Mixin private final DryRunOption dryRun = new DryRunOption();
 
-  /** The node and its siblings, at the last poll. */
+  @Parameters(paramLabel = "NODE", index = "0", arity = "1", split = ",")
+  private List<Integer> nodes = new ArrayList<>();
+
+  /** The nodes and their siblings, at the last poll. */
   private List<NodeStatus> drained = List.of();
 
   public DrainCommand(Shell shell) {
@@ -46,16 +60,20 @@ public final class DrainCommand extends WaitingCommand {
   }
 
   @Override
-  protected int run(FlotillaClient client) {
+  protected int run(FlotillaClient client) throws IOException {
+    ResizeRequest request =
+        ResizeRequest.newBuilder()
+            .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(nodes).setUndo(undo))
+            .build();
+    if (dryRun.previews(request, client.admin(), shell())) {
+      return Exit.DONE;
+    }
+    long version = versionOf(await(send(client.admin(), request)));
     if (undo) {
-      changedReplicas(
-          client, await(client.admin().undrain(node)).getVersion(), "replicas moved", () -> 0);
+      changedReplicas(client, version, "copies cancelled", () -> leaving(client));
     } else {
-      changedReplicas(
-          client,
-          versionOf(await(client.admin().drain(node))),
-          "replicas moved",
-          () -> left(client));
+      announce(client);
+      changedReplicas(client, version, "replicas moved", () -> left(client));
       if (isWaiting()) {
         awaitDeparture();
       }
@@ -63,11 +81,39 @@ public final class DrainCommand extends WaitingCommand {
     return Exit.DONE;
   }
 
+  /** Nodes before release 0.7.0 know only the calls for one node. */
+  private CompletableFuture<ChangeResponse> send(AdminClient admin, ResizeRequest request) {
+    if (nodes.size() != 1) {
+      return admin.resize(request);
+    }
+    return undo ? admin.undrain(nodes.get(0)) : admin.drain(nodes.get(0));
+  }
+
+  /** The drain has begun, so the command must not fail for want of its plan. */
+  private void announce(FlotillaClient client) {
+    try {
+      copies(client).ifPresent(line -> shell().say("%s", line));
+    } catch (FlotillaException failure) {
+      shell().say("the drain has begun, but its plan is not known: %s", Reasons.of(failure));
+    }
+  }
+
+  private long leaving(FlotillaClient client) {
+    return await(client.admin().moves(false)).getReplacementsList().stream()
+        .filter(each -> nodes.contains(each.getFrom()) && !each.getReason().isEmpty())
+        .count();
+  }
+
   private long left(FlotillaClient client) {
     drained =
         await(client.admin().nodes()).getNodesList().stream()
-            .filter(each -> each.getNode().getNode() == node || each.getProcess() == node)
+            .filter(
+                each ->
+                    nodes.contains(each.getNode().getNode()) || nodes.contains(each.getProcess()))
             .toList();
+    if (!drained.stream().allMatch(NodeStatus::getDrained)) {
+      throw CommandFailure.of(Exit.NO, "the drain was undone; keep the nodes running");
+    }
     return drained.stream()
         .mapToLong(each -> each.getGroupsCount() + (each.getController() ? 1 : 0))
         .sum();

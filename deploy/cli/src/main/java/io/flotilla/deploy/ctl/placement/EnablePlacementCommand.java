@@ -5,9 +5,12 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.PlacementText;
+import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetPlacementRequest;
+import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Turns automatic placement on. */
@@ -23,19 +26,27 @@ final class EnablePlacementCommand extends NestedCommand {
       description = "Replicas of a group (default: unchanged, or those of the smallest group).")
   private Optional<Integer> replicas = Optional.empty();
 
+  @Mixin private final DryRunOption dryRun = new DryRunOption();
+
   EnablePlacementCommand(Shell shell) {
     super(shell);
   }
 
   @Override
-  protected void change(AdminClient admin) {
+  protected void change(AdminClient admin) throws IOException {
     replicas.ifPresent(count -> CommandFailure.requirePositive("--replicas", count));
+    ResizeRequest request =
+        ResizeRequest.newBuilder().setEnableReplicas(replicas.orElse(0)).build();
+    if (dryRun.previews(request, admin, shell())) {
+      return;
+    }
+    // Nodes before release 0.7.0 know only this call.
     await(
         admin.setPlacement(
             SetPlacementRequest.newBuilder()
                 .setEnabled(true)
                 .setReplicas(replicas.orElse(0))
                 .build()));
-    shell().out().println(PlacementText.headline(await(admin.placement())));
+    PlacementText.printSummary(shell().out(), await(admin.placement()));
   }
 }

@@ -8,6 +8,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.view.PlacementText;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Option;
         "Show how replicas and leaders are spread, with warnings and the planned steps. Only --leader-zones, --follow-load and --copy-rate change anything.")
 public final class PlacementCommand extends ListingCommand {
   private static final long POLL_MILLIS = 500;
-  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** A server that has just been started registers within this time. */
   private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -73,6 +73,7 @@ public final class PlacementCommand extends ListingCommand {
     return new CommandLine(new PlacementCommand(shell))
         .addSubcommand(new EnablePlacementCommand(shell))
         .addSubcommand(new DisablePlacementCommand(shell))
+        .addSubcommand(new ShrinkCommand(shell))
         .addSubcommand(new PausePlacementCommand(shell))
         .addSubcommand(new ResumePlacementCommand(shell));
   }
@@ -134,20 +135,18 @@ public final class PlacementCommand extends ListingCommand {
   }
 
   private PlacementResponse awaitBalance(FlotillaClient client, PlacementResponse first) {
-    long reportedNanos = System.nanoTime();
+    Progress progress = new Progress(shell(), "steps");
     PlacementResponse placement = first;
     while (!placement.getBalanced() || absence(placement).isPresent()) {
       if (!placement.getEnabled() || placement.getPaused() || placement.getPausedByCount() > 0) {
+        progress.clear();
         throw CommandFailure.of(Exit.NO, "%s", PlacementText.headline(placement));
       }
-      if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
-        reportedNanos = System.nanoTime();
-        shell()
-            .say(
-                "still waiting: %s", absence(placement).orElse(PlacementText.remaining(placement)));
-      }
+      String line = absence(placement).orElse(PlacementText.remaining(placement));
+      progress.report(() -> line);
       placement = poll(client).orElse(placement);
     }
+    progress.clear();
     return placement;
   }
 

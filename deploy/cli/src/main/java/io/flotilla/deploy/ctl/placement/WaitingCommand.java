@@ -9,7 +9,9 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.WaitOption;
+import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.v1.ChangeResponse;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -81,6 +83,7 @@ abstract class WaitingCommand extends ClientCommand {
 
   /** Follows one change, and shows its progress. */
   private final class Settling {
+    private final FlotillaClient client;
     private final long version;
     private final Supplier<Rest> rest;
     private final Progress progress;
@@ -88,6 +91,7 @@ abstract class WaitingCommand extends ClientCommand {
     private long most;
 
     Settling(FlotillaClient client, long version, String what, Supplier<Rest> rest) {
+      this.client = client;
       this.version = version;
       this.rest = rest;
       this.progress = new Progress(shell(), what);
@@ -99,8 +103,8 @@ abstract class WaitingCommand extends ClientCommand {
       try {
         Rest now = rest.get();
         most = Math.max(most, now.left());
-        progress.at(most - now.left(), most == 0 ? 0 : (double) (most - now.left()) / most);
         if (!now.isNone()) {
+          progress.report(() -> copies(client).orElse(now.left() + " of " + most + " left"));
           stalls.look();
         }
         return now.isNone();
@@ -116,6 +120,11 @@ abstract class WaitingCommand extends ClientCommand {
     void end() {
       progress.end("settled:", most);
     }
+  }
+
+  /** What the cluster has left to copy, if anything. */
+  final Optional<String> copies(FlotillaClient client) {
+    return PlacementText.progress(await(client.admin().placement()));
   }
 
   private static long onTheirWay(ShardMap map) {

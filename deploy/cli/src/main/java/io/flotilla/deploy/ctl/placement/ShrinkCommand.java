@@ -1,0 +1,45 @@
+package io.flotilla.deploy.ctl.placement;
+
+import io.flotilla.client.AdminClient;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.NestedCommand;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.PlacementText;
+import io.flotilla.v1.ResizeRequest;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Lowers the replication factor, and has the surplus replicas removed. */
+@Command(
+    name = "shrink",
+    header = "Keep fewer replicas of each group.",
+    description =
+        "Lower the replication factor, and remove the surplus replicas of each group one at a time. 'ctl placement --wait' follows that, and 'ctl placement enable' ends it.")
+final class ShrinkCommand extends NestedCommand {
+  @Option(
+      names = "--replicas",
+      required = true,
+      paramLabel = "R",
+      description = "The replicas that each group keeps.")
+  private int replicas;
+
+  @Mixin private final DryRunOption dryRun = new DryRunOption();
+
+  ShrinkCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected void change(AdminClient admin) throws IOException {
+    CommandFailure.requirePositive("--replicas", replicas);
+    ResizeRequest request = ResizeRequest.newBuilder().setShrinkReplicas(replicas).build();
+    if (!dryRun.previews(request, admin, shell())) {
+      await(admin.resize(request))
+          .getWarningsList()
+          .forEach(line -> shell().say("warning: %s", line));
+      PlacementText.printSummary(shell().out(), await(admin.placement()));
+    }
+  }
+}

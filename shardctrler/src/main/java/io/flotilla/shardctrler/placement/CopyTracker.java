@@ -1,0 +1,144 @@
+package io.flotilla.shardctrler.placement;
+
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.shardctrler.planner.ClusterFacts;
+import io.flotilla.shardctrler.planner.GroupFacts;
+import io.flotilla.shardctrler.planner.PlacementStep;
+import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import io.flotilla.shardctrler.planner.Plan;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.Move;
+import io.flotilla.shardctrler.state.PlacementState;
+import io.flotilla.shardctrler.state.Replacement;
+import io.flotilla.v1.CopyProgress;
+import io.flotilla.v1.PlannedStep;
+import java.util.ArrayDeque;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Adds up what is left to copy, and measures how fast that goes. What is left follows from the
+ * state and the plan, so a new leader of the controller forgets only what is done. Owned by the
+ * loop.
+ */
+public final class CopyTracker {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long WINDOW_NANOS = 60 * SECOND;
+
+  /** At most one for each second of the window. */
+  private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+
+  private Set<Long> counted = new TreeSet<>();
+  private long finishedBytes;
+  private long copyRate;
+
+  private record Sample(long nanos, long doneBytes) {}
+
+  /** The bytes that a step of {@code plan} will copy. A new group takes an even share. */
+  public static long bytesOf(PlacementStep step, Plan plan, ClusterFacts facts) {
+    return switch (step.action()) {
+      case MOVE_LEADER, REMOVE_REPLICA -> 0;
+      case ADD_REPLICA, MOVE_REPLICA -> groupBytes(facts, step.gid());
+      case CREATE_GROUP -> {
+        long added = plan.steps().stream().filter(each -> each.action() == step.action()).count();
+        yield facts.groups().stream().mapToLong(GroupFacts::bytes).sum()
+            / (facts.groupsMade() + added);
+      }
+    };
+  }
+
+  /** The progress after a survey; {@code plan} has the steps that the controller will take. */
+  public CopyProgress observe(
+      ControllerState state, SurveyReports reports, ClusterFacts facts, Plan plan, long nowNanos) {
+    CopyProgress.Builder progress = CopyProgress.newBuilder().setPartial(plan.isCutOff());
+    state.replacements().live().values().stream()
+        .filter(live -> !live.isGivenUp())
+        .forEach(live -> addRunning(progress, live, groupBytes(facts, live.gid()), reports));
+    for (int shard = 0; shard < state.map().shardCount(); shard++) {
+      ShardEntry entry = state.map().shard(shard);
+      if (entry.owner() != entry.target()) {
+        addCopy(progress, shardBytes(facts, shard));
+      }
+    }
+    plan.steps().stream()
+        .filter(
+            step -> step.action() != Action.MOVE_LEADER && step.action() != Action.REMOVE_REPLICA)
+        .forEach(step -> addCopy(progress, bytesOf(step, plan, facts)));
+    countFinished(state, facts);
+    samples.removeIf(sample -> nowNanos - sample.nanos() > WINDOW_NANOS);
+    // Without samples, the finished copies may belong to an earlier change.
+    if (progress.getCopiesLeft() == 0 || samples.isEmpty()) {
+      finishedBytes = 0;
+    }
+    progress.setBytesDone(progress.getBytesDone() + finishedBytes);
+    measure(progress, state.placement(), nowNanos);
+    return progress.build();
+  }
+
+  private static void addRunning(
+      CopyProgress.Builder progress, Replacement live, long bytes, SurveyReports reports) {
+    PlannedStep.Builder step =
+        progress.addRunningBuilder().setGid(live.gid()).setFrom(live.from()).setReason("under way");
+    if (live.isRemoval()) {
+      step.setAction("remove-replica");
+      return;
+    }
+    long arrived = Math.min(bytes, reports.bytesOn(live.to(), live.gid()));
+    step.setAction(live.from() == 0 ? "add-replica" : "move-replica")
+        .addTo(live.to())
+        .setBytes(bytes - arrived);
+    addCopy(progress, bytes - arrived);
+    progress.setBytesDone(progress.getBytesDone() + arrived);
+  }
+
+  private static void addCopy(CopyProgress.Builder progress, long bytes) {
+    progress
+        .setCopiesLeft(progress.getCopiesLeft() + 1)
+        .setBytesLeft(progress.getBytesLeft() + bytes);
+  }
+
+  private void countFinished(ControllerState state, ClusterFacts facts) {
+    Set<Long> before = counted;
+    counted = new TreeSet<>();
+    for (Replacement ended : state.replacements().ended()) {
+      counted.add(ended.id());
+      if (!before.contains(ended.id()) && !ended.isGivenUp() && !ended.isRemoval()) {
+        finishedBytes += groupBytes(facts, ended.gid());
+      }
+    }
+    for (Move move : state.finished()) {
+      counted.add(move.id());
+      if (!before.contains(move.id()) && move.phase() != Move.Phase.ABORTED) {
+        finishedBytes += shardBytes(facts, move.shard());
+      }
+    }
+  }
+
+  /** The past says nothing about the speed after a rest, a pause or a new copy rate. */
+  private void measure(CopyProgress.Builder progress, PlacementState settings, long nowNanos) {
+    if (progress.getCopiesLeft() == 0 || settings.isPaused() || settings.copyRate() != copyRate) {
+      samples.clear();
+    }
+    copyRate = settings.copyRate();
+    if (samples.isEmpty() || nowNanos - samples.getLast().nanos() >= SECOND) {
+      samples.add(new Sample(nowNanos, progress.getBytesDone()));
+    }
+    double seconds = (double) (nowNanos - samples.getFirst().nanos()) / SECOND;
+    long bytes = progress.getBytesDone() - samples.getFirst().doneBytes();
+    if (seconds >= 1 && bytes > 0) {
+      progress.setBytesPerSecond(Math.round(bytes / seconds));
+      progress.setSecondsLeft((long) Math.ceil(seconds * progress.getBytesLeft() / bytes));
+    }
+  }
+
+  private static long groupBytes(ClusterFacts facts, int gid) {
+    return facts.groups().stream()
+        .filter(group -> group.gid() == gid)
+        .mapToLong(GroupFacts::fileBytes)
+        .sum();
+  }
+
+  private static long shardBytes(ClusterFacts facts, int shard) {
+    return facts.sizes().shardBytes().getOrDefault(shard, 0L);
+  }
+}

@@ -1,0 +1,133 @@
+package io.flotilla.shardctrler.service;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.call.Reply;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.CtrlResult;
+import io.flotilla.shardctrler.command.PlacementCommand;
+import io.flotilla.shardctrler.routing.Failures;
+import io.flotilla.shardctrler.state.CommandCodec;
+import io.flotilla.shardctrler.state.ControllerMachine;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.DrainPlan;
+import io.flotilla.shardctrler.state.PlacementState;
+import io.flotilla.shardctrler.survey.ShardLoads;
+import io.flotilla.shardctrler.survey.Survey;
+import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.DrainRequest;
+import io.flotilla.v1.ResizeRequest;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Serves drains and changes of the replication factor. A dry run applies the same commands to a
+ * copy of the state, and plans from there. Owned by the loop.
+ */
+final class ResizeService {
+  private final Supplier<ControllerState> state;
+  private final ControllerLog log;
+  private final LevelService levels;
+  private final Survey survey;
+  private final PlacementService placement;
+
+  ResizeService(
+      Supplier<ControllerState> state,
+      ControllerLog log,
+      LevelService levels,
+      Survey survey,
+      PlacementService placement) {
+    this.state = state;
+    this.log = log;
+    this.levels = levels;
+    this.survey = survey;
+    this.placement = placement;
+  }
+
+  void resize(ResizeRequest request, Reply<ChangeResponse> reply) {
+    boolean isDry = request.getDryRun();
+    List<Integer> nodes = request.getDrain().getNodesList().stream().distinct().toList();
+    if (request.hasShrinkReplicas()) {
+      CtrlCommand shrink = new PlacementCommand.Shrink(request.getShrinkReplicas()).entry();
+      levels.require(
+          FeatureLevel.SEVENTH,
+          "a shrink needs",
+          reply,
+          () -> run(List.of(), shrink, isDry, reply));
+    } else if (request.hasEnableReplicas()) {
+      CtrlCommand enable = new PlacementCommand.Enable(request.getEnableReplicas(), false).entry();
+      levels.require(
+          PlacementState.FEATURE_LEVEL,
+          "this needs",
+          reply,
+          () -> run(List.of(), enable, isDry, reply));
+    } else if (nodes.isEmpty()) {
+      reply.fail(Failures.invalid("name the nodes to drain, or a replication factor"));
+    } else {
+      CtrlCommand.Drain drain = new CtrlCommand.Drain(nodes, !request.getDrain().getUndo());
+      int level = nodes.size() > 1 ? FeatureLevel.SEVENTH : FeatureLevel.FIRST;
+      levels.require(level, "several nodes need", reply, () -> drain(drain, isDry, reply));
+    }
+  }
+
+  void drain(DrainRequest request, Reply<ChangeResponse> reply) {
+    drain(new CtrlCommand.Drain(request.getNode(), !request.getUndo()), false, reply);
+  }
+
+  /** With placement on, the planner chooses the targets, and it knows their disks. */
+  private void drain(CtrlCommand.Drain drain, boolean isDry, Reply<ChangeResponse> reply) {
+    PlacementState settings = state.get().placement();
+    if (!drain.drained() || settings.isEnabled() || settings.isPaused()) {
+      run(List.of(), drain, isDry, reply);
+      return;
+    }
+    survey
+        .before(reply.call())
+        .replicas(
+            state.get().nodes().values().stream()
+                .filter(each -> !drain.nodes().contains(each.node()))
+                .toList(),
+            replicas -> {
+              DrainPlan plan =
+                  new DrainPlan(state.get(), drain.nodes(), ShardLoads.shortages(replicas));
+              if (plan.obstacle().isPresent()) {
+                reply.fail(Failures.invalid(plan.obstacle().get()));
+              } else {
+                run(plan.replacements(), drain, isDry, reply);
+              }
+            });
+  }
+
+  private void run(
+      List<CtrlCommand.Replace> before,
+      CtrlCommand command,
+      boolean isDry,
+      Reply<ChangeResponse> reply) {
+    if (!isDry) {
+      // All in one turn, so that no other command comes between them.
+      before.forEach(each -> log.propose(each, isApplied -> {}));
+      log.change(command, reply::fail, result -> reply.answer(response(command, result).build()));
+      return;
+    }
+    ControllerMachine trial = ControllerMachine.copyOf(state.get());
+    before.forEach(each -> trial.apply(CommandCodec.encode(each)));
+    CtrlResult result = trial.apply(CommandCodec.encode(command));
+    if (result instanceof CtrlResult.Refused refused) {
+      reply.fail(Failures.invalid(refused.reason()));
+    } else {
+      ChangeResponse.Builder response = response(command, result).clearVersion();
+      placement.preview(trial.state(), view -> reply.answer(response.setPreview(view).build()));
+    }
+  }
+
+  private ChangeResponse.Builder response(CtrlCommand command, CtrlResult result) {
+    CtrlResult.Changed changed = (CtrlResult.Changed) result;
+    ChangeResponse.Builder response =
+        ChangeResponse.newBuilder()
+            .setVersion(changed.version())
+            .addAllWarnings(changed.warnings());
+    if (command instanceof CtrlCommand.Drain drain && drain.drained()) {
+      drain.nodes().forEach(node -> response.addAllWarnings(placement.drainWarnings(node)));
+    }
+    return response;
+  }
+}
