@@ -177,7 +177,7 @@ public final class LocalSeat {
   private String tooNew(int level) {
     return String.format(
         Locale.ROOT,
-        "the cluster uses feature level %d, and this release understands %d: install a newer one",
+        "the cluster uses feature level %d, and this node supports %d: install a newer release, or remove the setting upgrade.feature-level",
         level,
         node.config().featureLevel());
   }

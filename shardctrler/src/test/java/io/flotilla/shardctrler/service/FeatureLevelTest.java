@@ -212,8 +212,8 @@ final class FeatureLevelTest {
     cluster.simulation.runFor(5 * SECOND);
     assertThat(first.failures())
         .containsExactly(
-            "the cluster uses feature level 7, and this release understands 1: install a newer"
-                + " one");
+            "the cluster uses feature level 7, and this node supports 1: install a newer"
+                + " release, or remove the setting upgrade.feature-level");
   }
 
   /** Returns the refusal, if there is one. */

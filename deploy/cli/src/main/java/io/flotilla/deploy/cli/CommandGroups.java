@@ -40,7 +40,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
             "Running a cluster",
             "setup certs config server init ctl archive mirror train"),
         new Group("flotilla", "Checking and measuring", "doctor log bench drill check sim"),
-        new Group("ctl", "Inspecting", "health status events top usage verify bundle"),
+        new Group("ctl", "Inspecting", "health status settings events top usage verify bundle"),
         new Group(
             "ctl", "Nodes and replicas", "nodes placement replace drain may-stop transfer-leader"),
         new Group(

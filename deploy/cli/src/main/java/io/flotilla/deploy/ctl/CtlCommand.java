@@ -9,6 +9,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.inspect.BundleCommand;
 import io.flotilla.deploy.ctl.inspect.EventsCommand;
 import io.flotilla.deploy.ctl.inspect.HealthCommand;
+import io.flotilla.deploy.ctl.inspect.SettingsCommand;
 import io.flotilla.deploy.ctl.inspect.StatusCommand;
 import io.flotilla.deploy.ctl.inspect.TopCommand;
 import io.flotilla.deploy.ctl.inspect.UsageCommand;
@@ -56,6 +57,7 @@ public final class CtlCommand extends FlotillaCommand {
             new HealthCommand(shell),
             new StatusCommand(shell),
             new EventsCommand(shell),
+            new SettingsCommand(shell),
             NodesCommand.line(shell),
             PlacementCommand.line(shell),
             UserCommand.line(shell),

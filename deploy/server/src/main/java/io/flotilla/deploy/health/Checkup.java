@@ -92,6 +92,7 @@ public final class Checkup implements JsonText {
     reports.byNode().values().forEach(this::checkSpace);
     reports.byNode().values().forEach(this::checkConnections);
     reports.byNode().values().forEach(this::checkEarlierDamage);
+    problems.addAll(SettingsComparison.of(reports).problems());
     checkQuotas();
     checkBackups();
     controller.ifPresent(this::check);

@@ -10,6 +10,7 @@ import io.flotilla.base.call.InternalApi.Node;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.events.Timeline;
 import io.flotilla.internal.v1.BackupTakenRequest;
 import io.flotilla.internal.v1.BundleFileRequest;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** Calls the Monitor service of the nodes. Any thread. */
 public final class MonitorClient {
@@ -41,6 +43,7 @@ public final class MonitorClient {
   private final Caller caller;
   private final Duration timeout;
   private volatile Optional<RpcFailure> denial = Optional.empty();
+  private volatile boolean hasTlsFailed;
 
   public MonitorClient(Rpc rpc, Duration timeout) {
     this.caller = Caller.direct(rpc).whenConnected();
@@ -69,6 +72,15 @@ public final class MonitorClient {
     return askEach(reports, Node.REPLICAS, ReplicasRequest.getDefaultInstance());
   }
 
+  /** All settings, by the nodes that gave a report. Never fails. */
+  public CompletableFuture<Map<Integer, NodeSettings>> settings(NodeReports reports) {
+    BundleFileRequest request = BundleFileRequest.newBuilder().setName("config.txt").build();
+    Function<BundleFileResponse, NodeSettings> parse =
+        file -> NodeSettings.parse(file.getContent().toStringUtf8());
+    return askEach(reports, Monitor.BUNDLE_FILE, request)
+        .thenApply(files -> new TreeMap<>(Maps.transformValues(files, parse::apply)));
+  }
+
   /** Reports a drastic operation. The result is the failure, if the node has not noted it. */
   public CompletableFuture<Optional<RpcFailure>> note(String address, JournalPart note) {
     return ask(address, Journal.NOTE, note).thenApply(Caller.Result::failure);
@@ -77,6 +89,11 @@ public final class MonitorClient {
   /** The last refusal of the caller's credentials or rights, if any. */
   public Optional<RpcFailure> denial() {
     return denial;
+  }
+
+  /** Whether a node has accepted a connection, but seemed to lack TLS or to require it. */
+  public boolean hasTlsFailed() {
+    return hasTlsFailed;
   }
 
   /** One file for a bundle; empty if the node does not deliver it. */
@@ -110,6 +127,9 @@ public final class MonitorClient {
         .failure()
         .filter(RpcFailure::isDenial)
         .ifPresent(failure -> denial = Optional.of(failure));
+    if (answer.failure().filter(failure -> failure.message().contains(" TLS")).isPresent()) {
+      hasTlsFailed = true;
+    }
     return answer;
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.monitor;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.deploy.config.NodeSettings;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The files that a node contributes to a bundle. Blocks.
@@ -19,7 +18,7 @@ import java.util.stream.Collectors;
  * @param logs the node's log directory
  * @param settings its configuration, without secrets
  */
-public record BundleFiles(Path logs, Map<String, String> settings, PrometheusRegistry registry) {
+public record BundleFiles(Path logs, NodeSettings settings, PrometheusRegistry registry) {
   /** No other file can be requested. */
   public static final List<String> NAMES =
       List.of(
@@ -39,7 +38,7 @@ public record BundleFiles(Path logs, Map<String, String> settings, PrometheusReg
   /** The content, or the end of a long log. Empty for an unknown name or a missing log. */
   public ByteString read(String name) throws IOException {
     return switch (name) {
-      case "config.txt" -> config();
+      case "config.txt" -> ByteString.copyFromUtf8(settings.text());
       case "metrics.txt" -> metrics();
       case "threads.txt" -> threads();
       default -> NAMES.contains(name) ? tail(logs.resolve(name), FILE_BYTES_MAX) : ByteString.EMPTY;
@@ -54,13 +53,6 @@ public record BundleFiles(Path logs, Map<String, String> settings, PrometheusReg
     } catch (NoSuchFileException absent) {
       return ByteString.EMPTY;
     }
-  }
-
-  private ByteString config() {
-    return ByteString.copyFromUtf8(
-        settings.entrySet().stream()
-            .map(each -> each.getKey() + "=" + each.getValue() + "\n")
-            .collect(Collectors.joining()));
   }
 
   private ByteString metrics() throws IOException {

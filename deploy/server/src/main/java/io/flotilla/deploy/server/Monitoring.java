@@ -7,7 +7,7 @@ import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.audit.AuditLog;
 import io.flotilla.deploy.audit.JournalLines;
-import io.flotilla.deploy.config.ConfigReference;
+import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -99,6 +99,7 @@ final class Monitoring implements AutoCloseable {
         "flotilla_backup_tls_expiry_timestamp_seconds",
         "When the certificate of the backups or the archiver expires; NaN unless one has reported to this node within 25 hours.",
         backupCertificates::firstEndSeconds);
+    NodeSettings settings = NodeSettings.of(config);
     StopService stops = new StopService(seams.loop());
     stops.bind(seams, config.controllers().keySet());
     service.bind(
@@ -106,11 +107,12 @@ final class Monitoring implements AutoCloseable {
         seams.loop(),
         version ->
             report(version).toBuilder()
+                .putAllSettings(settings.shared().values())
                 .setStopReserved(stops.isReserved())
                 .setPortFull(clients.shortage().orElse(""))
                 .build(),
         events,
-        new BundleFiles(logs, ConfigReference.effective(config), registry),
+        new BundleFiles(logs, settings, registry),
         seams.meter(),
         times -> seams.loop().execute(() -> share(seams, times)));
   }

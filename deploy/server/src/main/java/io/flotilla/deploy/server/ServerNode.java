@@ -127,13 +127,17 @@ public final class ServerNode implements AutoCloseable {
 
   void startWithoutAdmin() throws IOException {
     try {
-      begin();
+      FileDisk disk = disks.open(config, loop::nanoTime);
+      SettingsGuard settings = new SettingsGuard(config, tls);
+      settings.check(disk);
+      begin(disk);
       Optional<IOException> problem = accepted.get();
       if (problem.isPresent()) {
         throw problem.get();
       }
       monitoring.running();
       openPorts();
+      settings.started();
     } catch (DiskException | ExecutionException failure) {
       close();
       throw new IOException(failure.getMessage(), failure);
@@ -238,8 +242,7 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  private void begin() throws DiskException {
-    FileDisk disk = disks.open(config, loop::nanoTime);
+  private void begin(FileDisk disk) {
     GrpcRpc rpc = open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls));
     Seams seams =
         new Seams(

@@ -1,0 +1,57 @@
+package io.flotilla.deploy.health;
+
+import com.google.common.collect.Maps;
+import io.flotilla.deploy.config.Keys;
+import io.flotilla.deploy.config.NodeSettings;
+import io.flotilla.deploy.health.Problem.Urgency;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Where the settings of the nodes differ. Pure. */
+public record SettingsComparison(Map<Integer, NodeSettings> byNode) {
+  /** Compares the shared settings in the reports. Release 0.6.1 reports none. */
+  static SettingsComparison of(NodeReports reports) {
+    return new SettingsComparison(
+        Maps.transformValues(
+            Maps.filterValues(reports.byNode(), report -> report.getSettingsCount() > 0),
+            report -> new NodeSettings(report.getSettingsMap())));
+  }
+
+  /** The values of a setting, each with the nodes that have it. */
+  public Map<String, List<Integer>> nodesByValue(Keys key) {
+    Map<String, List<Integer>> nodes = new LinkedHashMap<>();
+    byNode.forEach(
+        (node, its) -> nodes.computeIfAbsent(its.get(key), any -> new ArrayList<>()).add(node));
+    return nodes;
+  }
+
+  /** Whether the nodes differ in a setting, and should not. */
+  public boolean isMismatch(Keys key) {
+    return NodeSettings.SHARED.contains(key) && nodesByValue(key).size() > 1;
+  }
+
+  /** A mismatch is only a note, because every rolling change passes through one. */
+  List<Problem> problems() {
+    String remedy =
+        "give all nodes the same value, and restart them in turn; see: flotilla ctl settings";
+    List<Problem> problems = new ArrayList<>();
+    List<NodeSettings> kinds = byNode.values().stream().distinct().toList();
+    if (!kinds.stream().allMatch(one -> kinds.stream().allMatch(one::fitsTimingOf))) {
+      String text = "raft.heartbeat of one node is too long for raft.election of another";
+      problems.add(new Problem(Urgency.WARNING, text, remedy));
+    }
+    NodeSettings.SHARED.stream()
+        .filter(this::isMismatch)
+        .forEach(key -> problems.add(new Problem(Urgency.NOTE, describe(key), remedy)));
+    return problems;
+  }
+
+  private String describe(Keys key) {
+    return nodesByValue(key).entrySet().stream()
+        .map(value -> value.getKey() + " on nodes " + value.getValue())
+        .collect(Collectors.joining(", and ", key.path() + " is ", ""));
+  }
+}

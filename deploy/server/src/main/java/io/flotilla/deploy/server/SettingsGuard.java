@@ -1,0 +1,106 @@
+package io.flotilla.deploy.server;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.deploy.config.Keys;
+import io.flotilla.deploy.config.NodeSettings;
+import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.shardkv.node.DataNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses a start with changed settings that the running cluster cannot take in one step, and names
+ * the steps. Blocks.
+ *
+ * <p>A node with the shared settings of its last run asks nobody. So another node's mistake cannot
+ * keep it from returning after a crash. If the whole cluster was stopped, no node objects.
+ */
+record SettingsGuard(ServerConfig config, Tls tls) {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingsGuard.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  void check(Disk disk) throws IOException {
+    if (!config.holdsData() && !DataNode.groupsOn(disk).isEmpty()) {
+      throw refusal(
+          "node %1$d has replicas, but not the role data; restore node.roles, and run 'ctl drain %1$d --wait' first",
+          config.node());
+    }
+    NodeSettings now = NodeSettings.of(config).shared();
+    Optional<NodeSettings> before = lastRun();
+    if (!before.equals(Optional.of(now)) && ServerProcess.hasReplicas(disk)) {
+      try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
+        compareWithOthers(before.orElse(now), now, new MonitorClient(rpc, TIMEOUT));
+      }
+    }
+  }
+
+  /** Notes the settings for the next start. Call it once the directory is locked. */
+  void started() {
+    try {
+      Files.writeString(file(), NodeSettings.of(config).shared().text());
+    } catch (IOException refused) {
+      LOG.warn("cannot write {}: {}", file(), refused.toString());
+    }
+  }
+
+  private void compareWithOthers(NodeSettings before, NodeSettings now, MonitorClient monitor)
+      throws IOException {
+    NodeReports reports = monitor.reports(config.controllerAddresses()).join();
+    Map<Integer, NodeHealth> others = reports.byNode();
+    config.process().nodes().forEach(own -> others.remove(own.id()));
+    if (others.isEmpty()
+        && monitor.hasTlsFailed()
+        && !before.get(Keys.TLS_MODE).equals(now.get(Keys.TLS_MODE))) {
+      throw refusal(
+          "with tls.mode %s, this node reaches none of the running nodes; first restart all nodes in turn with 'tls.mode: both'",
+          now.get(Keys.TLS_MODE));
+    }
+    Map<Integer, NodeSettings> settings = monitor.settings(reports).join();
+    for (NodeHealth other : others.values()) {
+      NodeSettings its = settings.getOrDefault(other.getNode(), now);
+      if (other.getSettingsCount() == 0 && !now.fitsLeasesOfOldRelease(its)) {
+        throw refusal(
+            "node %d runs release %s, which needs the same raft.lease, raft.election and raft.heartbeat on all nodes; restore them, and upgrade all nodes first",
+            other.getNode(), other.getRelease());
+      }
+      if (before.fitsTimingOf(its) && !now.fitsTimingOf(its)) {
+        throw refusal(
+            "node %d runs with raft.heartbeat %s and raft.election %s, so leaders would change all the time; first restart all nodes in turn with the shorter heartbeat and the longer election",
+            other.getNode(), its.get(Keys.HEARTBEAT), its.get(Keys.ELECTION));
+      }
+    }
+  }
+
+  /** Empty after an upgrade from 0.6.1, and if a crash or a full disk has left the file short. */
+  private Optional<NodeSettings> lastRun() {
+    try {
+      return Optional.of(NodeSettings.parse(Files.readString(file())))
+          .filter(read -> read.equals(read.shared()));
+    } catch (IOException missing) {
+      return Optional.empty();
+    }
+  }
+
+  private Path file() {
+    return config.dir().resolve("logs/settings");
+  }
+
+  @FormatMethod
+  private static IOException refusal(String format, Object... values) {
+    return new IOException(String.format(Locale.ROOT, format, values));
+  }
+}
