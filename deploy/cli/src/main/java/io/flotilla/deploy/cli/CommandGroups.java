@@ -44,7 +44,9 @@ public final class CommandGroups implements IHelpSectionRenderer {
         new Group(
             "ctl", "Nodes and replicas", "nodes placement replace drain may-stop transfer-leader"),
         new Group(
-            "ctl", "Groups and shards", "query join leave move rebalance moves cancel pin unpin"),
+            "ctl",
+            "Groups and shards",
+            "query locate join leave move rebalance moves cancel pin unpin"),
         new Group("ctl", "Users and maintenance", "user upgrade compact"),
         new Group(
             "ctl",

@@ -21,6 +21,7 @@ import io.flotilla.deploy.ctl.placement.CancelCommand;
 import io.flotilla.deploy.ctl.placement.DrainCommand;
 import io.flotilla.deploy.ctl.placement.JoinCommand;
 import io.flotilla.deploy.ctl.placement.LeaveCommand;
+import io.flotilla.deploy.ctl.placement.LocateCommand;
 import io.flotilla.deploy.ctl.placement.MoveCommand;
 import io.flotilla.deploy.ctl.placement.MovesCommand;
 import io.flotilla.deploy.ctl.placement.NodesCommand;
@@ -62,6 +63,7 @@ public final class CtlCommand extends FlotillaCommand {
             PlacementCommand.line(shell),
             UserCommand.line(shell),
             new QueryCommand(shell),
+            new LocateCommand(shell),
             new JoinCommand(shell),
             new LeaveCommand(shell),
             new MoveCommand(shell),
