@@ -26,7 +26,8 @@ public final class Measure implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "PART",
-      description = "${COMPLETION-CANDIDATES}. Default: all but release, large and jmh.")
+      description =
+          "${COMPLETION-CANDIDATES}. Default: all but release, large and jmh. The part scale-out includes hot-tags.")
   private List<Part> chosen = List.of();
 
   @Option(names = "--except", paramLabel = "PART", split = ",", description = "Leave these out.")
@@ -61,6 +62,9 @@ public final class Measure implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Set<Part> parts = chosen.isEmpty() ? Part.usual() : EnumSet.copyOf(chosen);
+    if (parts.contains(Part.SCALE_OUT)) {
+      parts.add(Part.HOT_TAGS);
+    }
     omitted.forEach(parts::remove);
     try {
       check(parts);

@@ -31,6 +31,7 @@ enum Part {
   BULK,
   EVENTS,
   ZONES,
+  HOT_TAGS,
   SCALE_OUT,
   FLEET,
   LARGE,
@@ -64,6 +65,7 @@ enum Part {
       case BULK -> BulkPart.measure(testbed, section);
       case EVENTS -> EventParts.nodes(testbed, section);
       case ZONES -> ZonesPart.measure(testbed, section);
+      case HOT_TAGS -> HotTagsPart.measure(testbed, section);
       case SCALE_OUT -> ScaleOutPart.measure(testbed, section);
       case FLEET -> FleetPart.measure(testbed, section);
       case LARGE -> LargePart.measure(testbed, section);

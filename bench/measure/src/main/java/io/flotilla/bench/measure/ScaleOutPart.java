@@ -1,6 +1,7 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.load.Workload;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +17,7 @@ final class ScaleOutPart {
   private static final int OUTSTANDING_A_NODE = 340;
 
   /** A node that waits for its share of a core must not look dead. */
-  private static final Setup SETUP =
+  static final Setup SETUP =
       Setup.PLAIN.withHeap(512).with("raft: {heartbeat: 200ms, election: 2s-4s}");
 
   /** The nodes of a cluster compile on the same cores, so each of them needs its own time. */
@@ -27,9 +28,7 @@ final class ScaleOutPart {
   private ScaleOutPart() {}
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    testbed.discardClusters();
-    // A machine that cannot limit the nodes says so before anything starts.
-    new ControlGroup("cpu", "trial").close();
+    prepare(testbed);
     List<Store> stores = new ArrayList<>();
     for (int nodes : SIZES) {
       Store store = testbed.start(SETUP.withNodes(nodes).named(nodes + " nodes")).store();
@@ -39,10 +38,8 @@ final class ScaleOutPart {
       testbed.driver.warm(side(testbed, store, Workload.PUT), nodes * PUT_WARM_SECONDS_A_NODE);
       stores.add(store);
     }
-    for (long pid : stores.stream().flatMap(store -> store.pids().stream()).toList()) {
-      ControlGroup share = testbed.scope().ownAfterProcesses(new ControlGroup("cpu", "" + pid));
-      share.add(pid);
-      share.limitCpu(CORES_A_NODE);
+    for (Store store : stores) {
+      limit(testbed, store, CORES_A_NODE);
     }
     Table table = new Table("call", "nodes", "a second", "times 3 nodes", "share used, %");
 
@@ -64,6 +61,21 @@ final class ScaleOutPart {
     section.add(table);
     section.into(Section.HEADLINE);
     section.add(growth);
+  }
+
+  /** Frees the machine. One that cannot limit the nodes says so before anything starts. */
+  static void prepare(Testbed testbed) throws IOException {
+    testbed.discardClusters();
+    new ControlGroup("cpu", "trial").close();
+  }
+
+  /** Gives each node of the store this share of the processor. */
+  static void limit(Testbed testbed, Store store, double cores) throws IOException {
+    for (long pid : store.pids()) {
+      ControlGroup share = testbed.scope().ownAfterProcesses(new ControlGroup("cpu", "" + pid));
+      share.add(pid);
+      share.limitCpu(cores);
+    }
   }
 
   private static Side side(Testbed testbed, Store store, Workload workload) {

@@ -1,0 +1,130 @@
+package io.flotilla.bench.measure;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.load.Target;
+import io.flotilla.bench.load.Workload;
+import io.flotilla.v1.GroupStatusMessage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Twelve busy tags begin on one node of six, and placement spreads them without a command. Before
+ * and after that, they take turns with spread keys on the same servers. So a gain that comes from
+ * the compilers or from the machine shows in both rates, and not in their ratio.
+ */
+final class HotTagsPart {
+  private static final int NODES = 6;
+  private static final int TAGS = 12;
+  private static final double CORES_A_NODE = 0.15;
+  private static final Load LOAD = Load.of(Workload.MIXED, 1_020);
+  private static final int WARM_SECONDS_MAX = 75;
+
+  /** It ends well before placement takes the load of its turns for a lasting one. */
+  private static final TurnSchedule TURNS = TurnSchedule.ofRates(0, 1.5, 0);
+
+  private static final int BUSY_SECONDS = 210;
+  private static final int REPORT_SECONDS = 10;
+
+  private HotTagsPart() {}
+
+  /** Puts a tag before each key. */
+  private record Tagged(Target store, List<ByteString> tags) implements Target {
+    @Override
+    public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+      return store.get(tagged(key));
+    }
+
+    @Override
+    public CompletableFuture<Void> put(ByteString key, ByteString value) {
+      return store.put(tagged(key), value);
+    }
+
+    private ByteString tagged(ByteString key) {
+      return tags.get(KeySlot.slot(key) % tags.size()).concat(key);
+    }
+  }
+
+  static void measure(Testbed testbed, Section section) throws Exception {
+    ScaleOutPart.prepare(testbed);
+    Servers servers = testbed.start(ScaleOutPart.SETUP.withNodes(NODES));
+    ShardMap map = servers.map();
+    Store spread =
+        tagged(
+            testbed, servers, "spread keys", IntStream.range(0, map.shardCount()).boxed().toList());
+    testbed.driver.warm(testbed.driver.side(spread, LOAD), WARM_SECONDS_MAX);
+    List<Integer> shards = shardsOfOneLeader(servers);
+    Store hot = tagged(testbed, servers, "twelve tags", shards);
+    ScaleOutPart.limit(testbed, hot, CORES_A_NODE);
+
+    Table table =
+        new Table(
+            "when",
+            "nodes that lead the tags",
+            "tags, a second",
+            "spread keys, a second",
+            "tags, times spread keys");
+    List<Double> rates = new ArrayList<>();
+    for (int seconds : List.of(0, BUSY_SECONDS * testbed.options.longer)) {
+      for (int passed = REPORT_SECONDS; passed <= seconds; passed += REPORT_SECONDS) {
+        double rate = testbed.driver.run(hot, LOAD, testbed.seconds(REPORT_SECONDS)).rate();
+        Text.say("after %d s: %.0f a second, led by %s", passed, rate, leaders(servers, shards));
+      }
+      List<Turns> all = testbed.driver.compare(List.of(spread, hot), LOAD, TURNS);
+      rates.add(all.get(1).rate());
+      table.row(
+          seconds == 0 ? "at first" : "after " + seconds + " s",
+          Set.copyOf(leaders(servers, shards)).size(),
+          all.get(1).rate(),
+          all.get(0).rate(),
+          all.get(1).over(all.get(0)));
+    }
+    section.add(table);
+    section.add("The tags reached {} times their first rate.", rates.get(1) / rates.get(0));
+  }
+
+  /** The filled store, with one tag in each of these shards. */
+  private static Store tagged(Testbed testbed, Servers servers, String name, List<Integer> shards) {
+    ShardMap map = servers.map();
+    Map<Integer, ByteString> tags = new TreeMap<>();
+    for (int number = 0; tags.size() < map.shardCount(); number++) {
+      ByteString tag = ByteString.copyFromUtf8(Text.line("{%05d}", number));
+      tags.putIfAbsent(map.shardOf(tag), tag);
+    }
+    tags.keySet().retainAll(shards);
+    Store store =
+        servers
+            .store()
+            .through(name, new Tagged(servers.store().client(), List.copyOf(tags.values())));
+    testbed.driver.preload(store, LOAD);
+    return store;
+  }
+
+  /** They are chosen at random among the shards that the last node leads. */
+  private static List<Integer> shardsOfOneLeader(Servers servers) {
+    List<Integer> shards =
+        new ArrayList<>(IntStream.range(0, servers.map().shardCount()).boxed().toList());
+    List<Integer> leaders = leaders(servers, shards);
+    shards.removeIf(shard -> leaders.get(shard) != NODES);
+    Collections.shuffle(shards, new Random(1));
+    return shards.subList(0, TAGS);
+  }
+
+  private static List<Integer> leaders(Servers servers, List<Integer> shards) {
+    ShardMap map = servers.map();
+    Map<Integer, Integer> byGroup = new TreeMap<>();
+    for (GroupStatusMessage group : servers.client.admin().status().join().getGroupsList()) {
+      byGroup.put(group.getGid(), group.getLeader());
+    }
+    return shards.stream().map(shard -> byGroup.getOrDefault(map.shard(shard).owner(), 0)).toList();
+  }
+}
