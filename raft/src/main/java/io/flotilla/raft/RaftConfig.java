@@ -18,7 +18,7 @@ import io.flotilla.base.check.Check;
  * @param checkpointLogBytes log bytes of one group after which it is checkpointed
  * @param maxWaitingReads reads of one group waiting for their quorum round
  * @param leases whether a leader that a quorum has just confirmed answers reads without asking it
- *     again (thesis 6.4.1); all nodes of a cluster alike, since it rests on what voters promise
+ *     again (thesis 6.4.1); it does so only while the voters that confirm it have leases too
  */
 public record RaftConfig(
     long heartbeatNanos,
@@ -73,10 +73,19 @@ public record RaftConfig(
 
   /** The same with leases, or without. */
   public RaftConfig withLeases(boolean wanted) {
+    return with(heartbeatNanos, electionMinNanos, electionMaxNanos, wanted);
+  }
+
+  /** The same with another heartbeat and election timeout, in nanoseconds. */
+  public RaftConfig withTiming(long heartbeat, long electionMin, long electionMax) {
+    return with(heartbeat, electionMin, electionMax, leases);
+  }
+
+  private RaftConfig with(long heartbeat, long electionMin, long electionMax, boolean hasLeases) {
     return new RaftConfig(
-        heartbeatNanos,
-        electionMinNanos,
-        electionMaxNanos,
+        heartbeat,
+        electionMin,
+        electionMax,
         maxEntriesPerMessage,
         maxBytesPerMessage,
         maxInflightMessages,
@@ -85,28 +94,45 @@ public record RaftConfig(
         tailBytes,
         checkpointLogBytes,
         maxWaitingReads,
-        wanted);
+        hasLeases);
   }
 
   /**
-   * How long a voter refuses other candidates after a message from a leader; 0 without leases.
-   * Leaders assume that all nodes use the same value.
+   * How long a voter refuses other candidates after a message from a leader; 0 without leases. Each
+   * frame names it to the leaders.
    */
   public long promiseNanos() {
     return leases ? electionMinNanos : 0;
   }
 
   /**
-   * The length of a lease, counted from before the confirming round was sent; 0 without leases.
+   * The greatest length of a lease, counted from before the confirming round was sent; 0 without
+   * leases.
    *
    * <p>Voters refuse other candidates for the shortest election timeout. The lease is shorter:
    * voters count in ticks, the first tick may come at once, and their clocks may run fast while the
    * leader's runs slow.
    */
   public long leaseNanos() {
-    long promised = electionMinNanos - heartbeatNanos;
+    return leases ? lessDrift(electionMinNanos - heartbeatNanos) : 0;
+  }
+
+  /**
+   * The longest lease that may rest on a voter with this {@link #promiseNanos}. The voter's
+   * heartbeat is unknown, and may change at a restart. But its tick is at most a sixth of its
+   * promise.
+   */
+  public static long leaseNanosWithin(long promiseNanos) {
+    long promised = promiseNanos;
+    // SAFETY lease-fits-any-heartbeat: a voter with long ticks ends its promise one tick early
+    promised -= promiseNanos / 4;
+    return lessDrift(promised);
+  }
+
+  private static long lessDrift(long promisedNanos) {
+    long nanos = promisedNanos;
     // SAFETY lease-ends-before-promises: even with maximum drift on both clocks
-    promised -= promised / MILLION * 2 * CLOCK_ERROR_PPM_MAX;
-    return leases ? promised : 0;
+    nanos -= nanos / (MILLION / (2L * CLOCK_ERROR_PPM_MAX));
+    return nanos;
   }
 }

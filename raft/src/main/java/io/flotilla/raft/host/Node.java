@@ -108,16 +108,31 @@ public final class Node {
 
   private void openDirectory(long newStore) {
     try {
-      Disk.Lock taken = seams.disk().lock(LOCK);
+      identify(seams.disk().lock(LOCK), newStore);
+    } catch (DiskException failure) {
+      fail(failure);
+    }
+  }
+
+  private void identify(Disk.Lock taken, long newStore) {
+    try {
       Identity identity = readOrCreate(newStore);
       long promised = new BootFile(seams.disk()).promisedNanos();
       // SAFETY promises-outlive-settings: a lease may rely on the previous run's promise
       if (promised > config.raft().promiseNanos()) {
+        String line =
+            "node "
+                + config.node()
+                + " waits "
+                + promised / 1_000_000
+                + " ms, until the leases under its previous raft.election have ended";
+        seams.loop().execute(() -> listener.noticed(line));
         seams.fileLoop().schedule(promised, () -> boot(taken, identity));
       } else {
         boot(taken, identity);
       }
     } catch (DiskException | StartFailure failure) {
+      taken.close();
       fail(failure);
     }
   }
@@ -148,7 +163,8 @@ public final class Node {
             "the data directory belongs to node "
                 + found.get().node()
                 + ", this is node "
-                + config.node());
+                + config.node()
+                + "; an id never changes, so add a new node and drain the old one");
       }
       return found.get();
     }

@@ -299,7 +299,9 @@ public final class GroupRunner<R>
   public void step(int from, Message message) {
     boolean wasQuiescent = core.isQuiescent();
     core.step(from, message);
-    if (message instanceof Message.SnapshotReply reply) {
+    if (message instanceof Message.HeartbeatReply) {
+      reads.heartbeatAnswered(from);
+    } else if (message instanceof Message.SnapshotReply reply) {
       snapshots.onReply(from, reply);
       wake();
     } else if (message instanceof Message.SnapshotWanted wanted && concernsFollower(from, wanted)) {

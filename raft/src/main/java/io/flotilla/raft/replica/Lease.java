@@ -1,5 +1,6 @@
 package io.flotilla.raft.replica;
 
+import io.flotilla.raft.RaftConfig;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,38 +10,50 @@ import java.util.function.LongSupplier;
  *
  * <p>Ordinary read rounds renew the lease, and so do reads shortly before it expires. It uses the
  * machine's clock, because a paused process misses ticks.
+ *
+ * <p>The nodes may have different settings, as during a rolling restart. So each lease is only as
+ * long as all replicas that have answered its round allow.
  */
 public final class Lease {
   private static final long NO_ROUND = 0;
 
-  private final long lengthNanos;
+  private final long lengthNanosMax;
   private final LongSupplier clock;
   private long round = NO_ROUND;
   private long roundBasis;
   private long roundNanos;
+  private long roundLengthNanos;
   private long basis;
   private long beganNanos;
+  private long lengthNanos;
   private boolean isRenewed;
 
   /**
    * A lease that is not held yet.
    *
-   * @param lengthNanos 0 if there are to be no leases
+   * @param lengthNanosMax 0 if there are to be no leases
    * @param clock monotonic nanoseconds
    */
-  public Lease(long lengthNanos, LongSupplier clock) {
-    this.lengthNanos = lengthNanos;
+  public Lease(long lengthNanosMax, LongSupplier clock) {
+    this.lengthNanosMax = lengthNanosMax;
     this.clock = clock;
   }
 
   /** Records the start of a round; if it is confirmed, the lease counts from now. */
   void asking(long readId, long onBasis) {
-    if (lengthNanos > 0 && (round == NO_ROUND || roundBasis != onBasis)) {
+    if (lengthNanosMax > 0 && (round == NO_ROUND || roundBasis != onBasis)) {
       round = readId;
       roundBasis = onBasis;
+      roundLengthNanos = lengthNanosMax;
       // SAFETY lease-begins-with-question: voters may receive the request immediately
       roundNanos = clock.getAsLong();
     }
+  }
+
+  /** A replica has answered a heartbeat, in a frame that names this promise. */
+  void answered(long promiseNanos) {
+    // SAFETY lease-within-each-promise: a voter that promises less elects another leader sooner
+    roundLengthNanos = Math.min(roundLengthNanos, RaftConfig.leaseNanosWithin(promiseNanos));
   }
 
   /** A quorum has confirmed the round {@code readId}, and with it every earlier one. */
@@ -48,6 +61,7 @@ public final class Lease {
     if (round != NO_ROUND && readId >= round) {
       basis = roundBasis;
       beganNanos = roundNanos;
+      lengthNanos = roundLengthNanos;
       round = NO_ROUND;
       isRenewed = false;
     }

@@ -5,9 +5,11 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup.ReadCallback;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.ready.ReadGrant;
+import io.flotilla.raft.transport.PeerLinks;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +21,7 @@ final class ReadRequests {
   private final RaftCore core;
   private final Applier<?> applier;
   private final Lease lease;
+  private final PeerLinks links;
   private final RoundTimer timer;
 
   /** Timeout of a forwarded read, in ticks. */
@@ -36,6 +39,7 @@ final class ReadRequests {
     this.core = core;
     this.applier = applier;
     this.lease = ports.lease();
+    this.links = ports.links();
     this.timer = RoundTimer.ofReads(ports.loop()::nanoTime, ports.meter());
     this.ticksWithoutAnswer =
         (int)
@@ -92,6 +96,11 @@ final class ReadRequests {
     if (!core.readIndex(round)) {
       own.lose(core.status().leader());
     }
+  }
+
+  /** Called while the frame with the answer is delivered, and so before its round is granted. */
+  void heartbeatAnswered(int replica) {
+    lease.answered(links.promiseNanosOf(ReplicaNumber.node(replica)));
   }
 
   void grant(List<ReadGrant> grants) {

@@ -41,6 +41,7 @@ public final class PeerLinks {
   private final TreeMap<Integer, EnumSet<LinkProbe>> probes = new TreeMap<>();
   private LinkObserver observer = LinkObserver.NONE;
   private final TreeMap<Integer, Integer> writeDelays = new TreeMap<>();
+  private final TreeMap<Integer, Long> promises = new TreeMap<>();
   private int writeDelayMillis;
   private DiskReport disk = DiskReport.ROOM;
 
@@ -60,7 +61,7 @@ public final class PeerLinks {
    * @param cluster cluster id every frame must carry
    * @param node this node
    * @param boot number of this start of the node on its store
-   * @param promiseNanos must be equal on all nodes, see {@link FrameHeader#promiseNanos}
+   * @param promiseNanos see {@link FrameHeader#promiseNanos}
    * @param refusals logs refused frames
    */
   public PeerLinks(
@@ -154,6 +155,11 @@ public final class PeerLinks {
   /** The last write latency that {@code node} reported, which may be this node; 0 if none. */
   public int writeDelayMillisOf(int node) {
     return node == self.from() ? writeDelayMillis : writeDelays.getOrDefault(node, 0);
+  }
+
+  /** The promise in the frame of {@code node} that is being delivered, or was last; 0 if none. */
+  public long promiseNanosOf(int node) {
+    return promises.getOrDefault(node, 0L);
   }
 
   /** Adds a message to the frame that is being filled for the node of replica {@code to}. */
@@ -260,6 +266,7 @@ public final class PeerLinks {
     Life before = lives.put(header.from(), now);
     receiver.onFrame(header.from(), !now.equals(before));
     observer.onFrame(header.from(), !now.equals(before));
+    promises.put(header.from(), header.promiseNanos());
     writeDelays.put(header.from(), header.writeDelayMillis());
     learn(header.from(), frame.orElseThrow().disk());
     Optional<SpeedReport> speed = frame.orElseThrow().speed();
@@ -299,10 +306,6 @@ public final class PeerLinks {
     // SAFETY strangers-are-not-heard: another cluster or a wiped store raises no term
     if (sender.isEmpty() || sender.get().store() != header.fromStore()) {
       return "from an unknown data directory of node " + header.from();
-    }
-    // SAFETY voters-promise-alike: a lease is only as long as the shortest voter promise
-    if (header.promiseNanos() != self.promiseNanos()) {
-      return "from node " + header.from() + ", whose raft.lease or raft.election differs";
     }
     return isRefused.test(header.from()) ? "from node " + header.from() + ", " + whyRefused : "";
   }

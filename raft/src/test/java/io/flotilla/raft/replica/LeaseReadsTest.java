@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Lease reads are never older than an earlier write or read. Tested with maximum clock drift,
- * pauses of half a lease to ten leases, partitions, leadership transfers and restarts.
+ * pauses of half a lease to ten leases, partitions, leadership transfers and restarts. In the seeds
+ * above 20, a node gets other timing settings at each restart.
  */
 @Tag("seeds")
 class LeaseReadsTest {
@@ -42,12 +43,13 @@ class LeaseReadsTest {
   private RandomGenerator random;
   private LedgerGroup ledger;
   private SimRaftCluster cluster;
+  private boolean changesSettings;
 
   /** The highest index that any client has seen. */
   private long shown;
 
   static LongStream seeds() {
-    return Seeds.of(20);
+    return Seeds.of(30);
   }
 
   @AfterAll
@@ -59,6 +61,7 @@ class LeaseReadsTest {
   @MethodSource("seeds")
   void noReadByALeaseIsStale(long seed) {
     simulation = new Simulation(seed);
+    changesSettings = seed > 20;
     random = simulation.random("faults");
     ledger = new LedgerGroup(new GroupId(1, 1));
     int size = random.nextBoolean() ? 3 : 5;
@@ -139,6 +142,12 @@ class LeaseReadsTest {
 
   private void restart(SimRaftNode node) {
     node.crash(random.nextBoolean());
+    if (changesSettings) {
+      int election = 60 << random.nextInt(4);
+      node.configure(
+          LeaseSettingsTest.timing(
+              election / random.nextInt(3, 12), election, random.nextInt(4) > 0));
+    }
     node.restart();
   }
 

@@ -133,12 +133,12 @@ class PeerLinksTest {
   }
 
   @Test
-  void peerWithAnotherLeasePromiseIsRefusedAndLogged() {
-    receive(new FrameHeader("cluster", 2, 20, 1, 1, 10, 0, PROMISE));
-    receive(new FrameHeader("cluster", 3, 30, 1, 1, 10, 0, 0));
+  void peerWithAnotherLeasePromiseIsHeard() {
     receive(new FrameHeader("cluster", 3, 30, 1, 1, 10, 0, PROMISE / 2));
-    assertThat(heard).containsExactly(2);
-    assertThat(lines).singleElement().asString().contains("node 3").contains("raft.lease");
+    assertThat(links.promiseNanosOf(3)).isEqualTo(PROMISE / 2);
+    receive(new FrameHeader("cluster", 3, 30, 2, 1, 10, 0, 0));
+    assertThat(links.promiseNanosOf(3)).isZero();
+    assertThat(heard).containsExactly(3, 3);
   }
 
   @Test
