@@ -11,6 +11,7 @@ import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.transport.PeerDirectory;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +31,7 @@ final class PeerDiscovery {
   private final NodeAddress self;
   private final PeerDirectory directory;
   private final HelloRequest request;
+  private final TreeMap<Integer, NodeAddress> overruled = new TreeMap<>();
 
   PeerDiscovery(
       Seams seams, Scope life, String cluster, NodeAddress self, PeerDirectory directory) {
@@ -44,6 +46,7 @@ final class PeerDiscovery {
 
   /** Announces this node at the client addresses {@code controllers}, which may include its own. */
   void start(Iterable<String> controllers) {
+    directory.onOverruled(this::verify);
     for (String each : controllers) {
       if (!each.equals(self.client())) {
         PAUSES.repeat(life, again -> visit(each, again));
@@ -71,6 +74,23 @@ final class PeerDiscovery {
     if (theirs.equals(cluster) && isKnown && isReachable && address.node() != self.node()) {
       directory.introduce(address);
     }
+  }
+
+  /**
+   * A node may have moved since its announcement, and its setting {@code controllers} may not lead
+   * here. So this node asks at the address that the controller names, until that is settled.
+   */
+  private void verify(NodeAddress named) {
+    if (named.equals(overruled.put(named.node(), named))) {
+      return;
+    }
+    PAUSES.repeat(
+        life,
+        again -> {
+          if (overruled.containsValue(named) && !directory.all().contains(named)) {
+            visit(named.client(), again);
+          }
+        });
   }
 
   private void visit(String address, Runnable again) {

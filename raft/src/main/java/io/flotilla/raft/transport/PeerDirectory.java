@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +19,7 @@ public final class PeerDirectory {
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
   private final TreeMap<Integer, NodeAddress> introduced = new TreeMap<>();
   private List<NodeAddress> callable = List.of();
+  private Consumer<NodeAddress> onOverruled = address -> {};
 
   /** Empty after a change. */
   private Optional<SortedSet<String>> clients = Optional.empty();
@@ -36,7 +38,14 @@ public final class PeerDirectory {
       introduced.remove(address.node());
       nodes.put(address.node(), address);
       clients = Optional.empty();
+    } else {
+      onOverruled.accept(address);
     }
+  }
+
+  /** Sets the one listener for the addresses that {@link #put} ignores for an announcement. */
+  public void onOverruled(Consumer<NodeAddress> listener) {
+    onOverruled = listener;
   }
 
   /** Learns where a node is from the node itself. */
