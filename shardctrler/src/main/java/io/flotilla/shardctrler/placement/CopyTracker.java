@@ -39,6 +39,7 @@ public final class CopyTracker {
     return switch (step.action()) {
       case MOVE_LEADER, REMOVE_REPLICA -> 0;
       case ADD_REPLICA, MOVE_REPLICA -> groupBytes(facts, step.gid());
+      case MOVE_SHARD -> shardBytes(facts, step.shard());
       case CREATE_GROUP -> {
         long added = plan.steps().stream().filter(each -> each.action() == step.action()).count();
         yield facts.groups().stream().mapToLong(GroupFacts::bytes).sum()

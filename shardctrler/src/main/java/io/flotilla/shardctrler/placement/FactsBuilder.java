@@ -3,11 +3,13 @@ package io.flotilla.shardctrler.placement;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
+import io.flotilla.shardctrler.planner.LoadFacts;
 import io.flotilla.shardctrler.planner.NodeFacts;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.Sizes;
@@ -23,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Builds the planner's input from the controller's state and one survey. Pure. */
 final class FactsBuilder {
@@ -33,6 +37,7 @@ final class FactsBuilder {
   private final SurveyReports reports;
   private final Optional<NodeObservations> history;
   private final int self;
+  private final long busyLoad;
   private final Sizes sizes;
   private final TreeMap<Integer, Long> operations = new TreeMap<>();
   private final List<GroupMembers> members = new ArrayList<>();
@@ -41,14 +46,14 @@ final class FactsBuilder {
   /**
    * @param history empty while placement is off; then every node that responds counts as up
    * @param self the node that leads the controller
-   * @param groupBytes see {@link PlacementConfig}
    */
   FactsBuilder(
       ControllerState state,
       SurveyReports reports,
       Optional<NodeObservations> history,
       int self,
-      long groupBytes) {
+      PlacementConfig config) {
+    this.busyLoad = config.busyLoad();
     this.state = state;
     this.reports = reports;
     this.history = history;
@@ -63,7 +68,7 @@ final class FactsBuilder {
                   state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum);
               shardBytes.merge(load.getShard(), load.getBytes(), Math::max);
             });
-    this.sizes = new Sizes(groupBytes, shardBytes);
+    this.sizes = new Sizes(config.groupBytes(), shardBytes);
     state.group(Seats.GID).ifPresent(members::add);
     members.addAll(state.map().groups().values());
     this.groups = members.stream().map(this::group).toList();
@@ -75,7 +80,7 @@ final class FactsBuilder {
   }
 
   /** All facts, with the history of the nodes as it is now. */
-  ClusterFacts cluster() {
+  ClusterFacts cluster(LoadFacts.Lasting lasting) {
     TreeMap<Integer, NodeFacts> nodes = new TreeMap<>();
     state.nodes().forEach((id, address) -> nodes.put(id, node(address)));
     // A first member of the controller may not have registered yet.
@@ -93,10 +98,29 @@ final class FactsBuilder {
             ? state.placement().groupsMade()
             : state.map().groups().size() - state.leaving().size(),
         PlacementRules.nextGid(state),
-        (int)
-            state.map().shards().stream().filter(shard -> shard.owner() != shard.target()).count(),
+        (int) IntStream.range(0, state.map().shardCount()).filter(this::isMoving).count(),
         sizes,
-        state.placement().leaderZones());
+        state.placement().leaderZones(),
+        load(lasting));
+  }
+
+  private LoadFacts load(LoadFacts.Lasting lasting) {
+    TreeSet<Integer> fixed = new TreeSet<>(state.pinned());
+    IntStream.range(0, state.map().shardCount())
+        .filter(shard -> isMoving(shard) || state.placement().isManualShard(shard))
+        .forEach(fixed::add);
+    return new LoadFacts(
+        state.map().shards().stream().map(ShardEntry::target).toList(),
+        fixed,
+        state.placement().followLoad(),
+        busyLoad,
+        reports.load(state.map()),
+        lasting);
+  }
+
+  private boolean isMoving(int shard) {
+    ShardEntry entry = state.map().shard(shard);
+    return entry.owner() != entry.target() || state.moveOf(shard).isPresent();
   }
 
   private NodeFacts node(NodeAddress address) {

@@ -9,6 +9,8 @@ import io.flotilla.shardctrler.command.PlacementCommand;
 import io.flotilla.shardctrler.move.CommandProposer;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
+import io.flotilla.shardctrler.planner.LoadFacts;
+import io.flotilla.shardctrler.planner.LoadHistory;
 import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.Plan;
@@ -37,7 +39,8 @@ public final class PlacementDriver {
   private final Supplier<ControllerState> state;
   private final CommandProposer proposer;
   private final Cluster cluster;
-  private final long groupBytes;
+  private final PlacementConfig config;
+  private final LoadHistory loads;
   private final NodeObservations nodes;
   private final RecentLeaders leaders;
   private final CopyTracker copies;
@@ -68,7 +71,8 @@ public final class PlacementDriver {
     this.state = state;
     this.proposer = proposer;
     this.cluster = cluster;
-    this.groupBytes = config.groupBytes();
+    this.config = config;
+    this.loads = new LoadHistory(config.sampleNanos());
     this.nodes = new NodeObservations(config.replaceAfterNanos(), loop.nanoTime());
     this.leaders = new RecentLeaders(loop.nanoTime());
     this.ended = List.copyOf(state.get().replacements().ended());
@@ -77,7 +81,8 @@ public final class PlacementDriver {
   /** The planner's input while no driver runs; {@code self} leads the controller. */
   public static ClusterFacts preview(
       ControllerState state, SurveyReports reports, int self, PlacementConfig config) {
-    return new FactsBuilder(state, reports, Optional.empty(), self, config.groupBytes()).cluster();
+    return new FactsBuilder(state, reports, Optional.empty(), self, config)
+        .cluster(LoadFacts.Lasting.NONE);
   }
 
   /** Starts the first round. */
@@ -105,7 +110,7 @@ public final class PlacementDriver {
 
   /** The planner's input for this survey, and for the present state or that of a dry run. */
   public ClusterFacts facts(ControllerState assumed, SurveyReports reports) {
-    return factsOf(assumed, reports).cluster();
+    return factsOf(assumed, reports).cluster(loads.lasting());
   }
 
   /** The planner's input for the survey of the latest round. */
@@ -123,6 +128,11 @@ public final class PlacementDriver {
     return nodes.isSteady(node);
   }
 
+  /** The group is told to change its leader, so the present one has not failed. */
+  public void excuseLeaderOf(int gid) {
+    leaders.excuse(gid);
+  }
+
   private void round() {
     cluster.survey(this::surveyed);
   }
@@ -133,7 +143,7 @@ public final class PlacementDriver {
     }
     FactsBuilder surveyed = factsOf(state.get(), reports);
     record(reports, surveyed.groups());
-    ClusterFacts facts = surveyed.cluster();
+    ClusterFacts facts = surveyed.cluster(loads.lasting());
     reportSizeWarnings(Sizes.warnings(facts, true).size());
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
     copies.observe(state.get(), reports, facts, plan, loop.nanoTime());
@@ -142,6 +152,7 @@ public final class PlacementDriver {
     } else if (pausing().isEmpty()) {
       WarmUp.groupsToHold(facts, plan.steps()).forEach(this::hold);
     }
+    loads.record(facts, plan, loop.nanoTime());
     List<PlacementStep> next =
         Planner.next(facts, plan, node.host().distanceNanos()).stream()
             .takeWhile(step -> isAllowed(step, facts))
@@ -150,15 +161,14 @@ public final class PlacementDriver {
       begin(next);
     } else if (plan.isBalanced()
         || (plan.steps().isEmpty() && state.get().placement().groupsMade() > 0)) {
-      idle.ringIn(IDLE_ROUND_NANOS);
+      idle.ringIn(Math.min(IDLE_ROUND_NANOS, config.sampleNanos()));
     } else {
       loop.schedule(BUSY_ROUND_NANOS, this::round);
     }
   }
 
   private FactsBuilder factsOf(ControllerState assumed, SurveyReports reports) {
-    return new FactsBuilder(
-        assumed, reports, Optional.of(nodes), node.identity().node(), groupBytes);
+    return new FactsBuilder(assumed, reports, Optional.of(nodes), node.identity().node(), config);
   }
 
   private void record(SurveyReports reports, List<GroupFacts> groups) {
@@ -198,6 +208,10 @@ public final class PlacementDriver {
       List<CtrlCommand.NewGroup> groups =
           steps.stream().map(step -> new CtrlCommand.NewGroup(step.gid(), step.to())).toList();
       propose(new PlacementCommand.AddGroups(groups), nextRound);
+    } else if (steps.get(0).action() == Action.MOVE_SHARD) {
+      List<CtrlCommand.Assign> assigns =
+          steps.stream().map(step -> new CtrlCommand.Assign(step.shard(), step.target())).toList();
+      proposer.propose(new CtrlCommand.AssignAll(assigns), isApplied -> nextRound.run());
     } else {
       Countdown.forEach(steps, this::begin, nextRound);
     }

@@ -22,8 +22,6 @@ final class RecentLeaders {
   /** A node that loses a leadership sooner than this after the transfer could not keep it. */
   private static final long KEEP_NANOS = 60 * SECOND;
 
-  private static final long LOAD_INTERVAL_NANOS = 300 * SECOND;
-
   private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
   private final TreeMap<Integer, Long> transferredNanos = new TreeMap<>();
 
@@ -34,11 +32,9 @@ final class RecentLeaders {
   private final TreeSet<Integer> held = new TreeSet<>();
 
   private long changedNanos;
-  private long loadStepNanos;
 
   RecentLeaders(long nowNanos) {
     this.changedNanos = nowNanos - QUIET_NANOS;
-    this.loadStepNanos = nowNanos;
   }
 
   /**
@@ -80,19 +76,19 @@ final class RecentLeaders {
     if (nowNanos - changedNanos < QUIET_NANOS) {
       return false;
     }
-    if (transfer.cause() == PlacementStep.Cause.LEADER_LOAD) {
-      return nowNanos - loadStepNanos >= LOAD_INTERVAL_NANOS;
-    }
     Long given = givenNanos.get(transfer.target());
-    return given == null || nowNanos - given >= gapNanos;
+    return transfer.cause() == PlacementStep.Cause.LEADER_LOAD
+        || given == null
+        || nowNanos - given >= gapNanos;
+  }
+
+  void excuse(int gid) {
+    transferredNanos.remove(gid);
   }
 
   void started(PlacementStep transfer, long nowNanos) {
     leaders.put(transfer.gid(), transfer.target());
     transferredNanos.put(transfer.gid(), nowNanos);
     givenNanos.put(transfer.target(), nowNanos);
-    if (transfer.cause() == PlacementStep.Cause.LEADER_LOAD) {
-      loadStepNanos = nowNanos;
-    }
   }
 }

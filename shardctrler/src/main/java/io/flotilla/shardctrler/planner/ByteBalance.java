@@ -39,7 +39,26 @@ final class ByteBalance {
 
   /** Adds replicas of the group to the node, or removes them if the number is negative. */
   void count(GroupFacts group, int node, int replicas) {
-    weights.merge(node, replicas * weight(group), Long::sum);
+    add(node, replicas * weight(group));
+  }
+
+  void add(int node, long weight) {
+    weights.merge(node, weight, Long::sum);
+  }
+
+  /** Groups that differ by less count as equally large. */
+  long floor() {
+    return floor;
+  }
+
+  /** How much more a replica weighs once it has grown by {@code more} bytes. */
+  long growth(long bytes, long more) {
+    return Math.max(floor, bytes + more) - Math.max(floor, bytes);
+  }
+
+  /** Whether the node stays within its share with so much more weight. */
+  boolean takes(int node, long weight) {
+    return weight == 0 || weightOn(node) + weight <= limit;
   }
 
   private long weight(GroupFacts group) {
@@ -60,7 +79,7 @@ final class ByteBalance {
     return weight(group) > floor && weightOn(to) + weight(group) + slack <= weightOn(from);
   }
 
-  /** Whether a move for the sake of counts leaves the bytes as even as they were. */
+  /** Whether a move for the sake of load or counts leaves the bytes as even as they were. */
   boolean allows(GroupFacts group, int from, int to) {
     return weight(group) == 0 || weightOn(to) + weight(group) <= Math.max(limit, weightOn(from));
   }

@@ -27,7 +27,8 @@ public record ClusterFacts(
     int nextGid,
     int movingShards,
     Sizes sizes,
-    LeaderZones leaderZones) {
+    LeaderZones leaderZones,
+    LoadFacts load) {
   /** The replication factor. */
   public int replicas() {
     return goals.replicas();
@@ -85,6 +86,13 @@ public record ClusterFacts(
   boolean isMassOutage() {
     return processes(silentHolders().stream().map(NodeFacts::id))
         >= processes(nodes.values().stream().filter(NodeFacts::responds).map(NodeFacts::id));
+  }
+
+  /** Whether it is healthy, and nothing is being copied. */
+  boolean isSettled() {
+    return isHealthy()
+        && movingShards == 0
+        && groups.stream().allMatch(group -> group.change().isEmpty());
   }
 
   boolean isHealthy() {

@@ -4,31 +4,21 @@ import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Spreads the leaders of data groups by count, and then by load without changing the counts. */
+/** Spreads the leaders of data groups by count, as far as the load allows. */
 final class LeaderBalance {
-  /** 100 operations a second. A node with less needs no relief. */
-  static final long BUSY_OPERATIONS_MIN = 6_000;
-
-  /** An exchange must take this part off the busiest node's load; less may be noise. */
-  private static final int GAIN_DIVISOR = 5;
-
   private final ClusterFacts facts;
   private final PlannedPlacement layout;
-  private final Set<Integer> nodes;
+  private final List<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
   LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.facts = facts;
     this.layout = layout;
-    this.nodes = new LinkedHashSet<>(facts.dataNodes());
-    // Such a node would hand its leaderships back.
-    nodes.removeIf(node -> layout.isAboveQuota(node) || facts.node(node).isSlow());
+    this.nodes = facts.dataNodes().stream().filter(layout::canLead).toList();
     facts.dataGroups().stream()
         .filter(group -> layout.nodesOf(group).contains(group.leader()))
         .forEach(group -> ledBy(group.leader()).add(group));
@@ -38,12 +28,6 @@ final class LeaderBalance {
     boolean hasMoved = true;
     while (hasMoved && !layout.isFull()) {
       hasMoved = moveOne();
-    }
-    if (layout.steps().isEmpty()) {
-      nodes.stream()
-          .max(Comparator.comparingLong(this::load))
-          .filter(node -> load(node) >= BUSY_OPERATIONS_MIN)
-          .ifPresent(this::relieve);
     }
   }
 
@@ -67,9 +51,11 @@ final class LeaderBalance {
     while (!queue.isEmpty()) {
       int from = queue.remove();
       for (GroupFacts group : ledBy(from)) {
-        for (int to : successors(group)) {
+        for (int to : successors(group, from)) {
           if (count(to) < count - 1) {
-            transfer(Cause.LEADER_COUNT, group, from, to);
+            ledBy(from).remove(group);
+            ledBy(to).add(group);
+            layout.add(transfer(group, from, to));
             return true;
           }
           if (seen.add(to)) {
@@ -81,47 +67,20 @@ final class LeaderBalance {
     return false;
   }
 
-  /** Exchanges a busy group of this node for a lighter one of another node. */
-  private void relieve(int from) {
-    long limit = load(from) - load(from) / GAIN_DIVISOR;
-    for (GroupFacts busy : ledBy(from)) {
-      for (int to : successors(busy)) {
-        for (GroupFacts light : ledBy(to)) {
-          long shift = busy.operations() - light.operations();
-          if (Math.max(load(from) - shift, load(to) + shift) <= limit
-              && successors(light).contains(from)) {
-            transfer(Cause.LEADER_LOAD, busy, from, to);
-            transfer(Cause.LEADER_LOAD, light, to, from);
-            return;
-          }
-        }
-      }
-    }
+  private List<Integer> successors(GroupFacts group, int from) {
+    return layout
+        .successors(group)
+        .filter(to -> layout.loadAllows(transfer(group, from, to)))
+        .sorted(Comparator.comparingInt(this::count))
+        .toList();
   }
 
-  /** A step to a worse zone would be undone by the group, and one to a better zone is its job. */
-  private List<Integer> successors(GroupFacts group) {
-    return group.isLeaderManual() || ZonedLeaders.isLeaving(facts, group)
-        ? List.of()
-        : layout.nodesOf(group).stream()
-            .filter(nodes::contains)
-            .filter(node -> facts.leaderRank(node) == facts.leaderRank(group.leader()))
-            .sorted(Comparator.comparingInt(this::count))
-            .toList();
-  }
-
-  private void transfer(Cause cause, GroupFacts group, int from, int to) {
-    ledBy(from).remove(group);
-    ledBy(to).add(group);
-    layout.transfer(cause, group, from, to);
+  private static PlacementStep transfer(GroupFacts group, int from, int to) {
+    return new PlacementStep(Cause.LEADER_COUNT, group.gid(), from, List.of(to));
   }
 
   private int count(int node) {
     return ledBy(node).size();
-  }
-
-  private long load(int node) {
-    return ledBy(node).stream().mapToLong(GroupFacts::operations).sum();
   }
 
   private List<GroupFacts> ledBy(int node) {

@@ -102,8 +102,10 @@ final class Pacing {
     }
     List<PlacementStep> next = new ArrayList<>();
     for (PlacementStep step : steps) {
-      // New groups start together, so that no shard moves twice.
-      if (step.action() != action || (action != Action.CREATE_GROUP && !admit(step))) {
+      // New groups start together, so that no shard moves twice. Moves of shards have their own
+      // limits.
+      boolean isPaced = action != Action.CREATE_GROUP && action != Action.MOVE_SHARD;
+      if (step.action() != action || (isPaced && !admit(step))) {
         break;
       }
       next.add(step);

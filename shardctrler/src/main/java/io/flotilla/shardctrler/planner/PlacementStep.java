@@ -6,15 +6,26 @@ import java.util.List;
  * One change of the placement.
  *
  * @param from the node that gives up a replica or the leadership; 0 for none
- * @param to the node that takes it, which is 0 for a removal, or the nodes of a new group
+ * @param to the node that takes it, which is 0 for a removal, or the nodes of a new group, or the
+ *     group that takes the shard
+ * @param shard the one that leaves the group, or {@link #NO_SHARD}
  */
-public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
+public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, int shard) {
+  /** The shard of a step that moves none. */
+  public static final int NO_SHARD = -1;
+
+  /** A step of a whole group. */
+  public PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
+    this(cause, gid, from, to, NO_SHARD);
+  }
+
   /** What a step does. */
   public enum Action {
     CREATE_GROUP,
     ADD_REPLICA,
     REMOVE_REPLICA,
     MOVE_REPLICA,
+    MOVE_SHARD,
     MOVE_LEADER
   }
 
@@ -31,7 +42,10 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     REPLICA_BYTES,
     REPLICA_COUNT,
     LEADER_COUNT,
-    LEADER_LOAD
+    SHARD_BYTES,
+    LEADER_LOAD,
+    SHARD_LOAD,
+    REPLICA_LOAD
   }
 
   /** What it does. */
@@ -40,13 +54,21 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
       case FEW_GROUPS -> Action.CREATE_GROUP;
       case SURPLUS -> Action.REMOVE_REPLICA;
       case FEW_REPLICAS -> Action.ADD_REPLICA;
-      case LOST_NODE, DRAIN, AT_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_BYTES, REPLICA_COUNT ->
+      case LOST_NODE,
+          DRAIN,
+          AT_QUOTA,
+          SHARED_DOMAIN,
+          LOW_DISK,
+          REPLICA_BYTES,
+          REPLICA_COUNT,
+          REPLICA_LOAD ->
           Action.MOVE_REPLICA;
+      case SHARD_BYTES, SHARD_LOAD -> Action.MOVE_SHARD;
       case LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
     };
   }
 
-  /** The node that takes the replica or the leadership. */
+  /** The node that takes the replica or the leadership, or the group that takes the shard. */
   public int target() {
     return to.get(0);
   }
@@ -66,7 +88,8 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
       case REPLICA_BYTES -> source + " holds more data";
       case REPLICA_COUNT -> source + " holds more replicas";
       case LEADER_COUNT -> source + " leads more groups";
-      case LEADER_LOAD -> "the load of the two nodes differs";
+      case SHARD_BYTES -> "group " + gid + " holds more data";
+      case LEADER_LOAD, SHARD_LOAD, REPLICA_LOAD -> "the load of the nodes is uneven";
     };
   }
 
@@ -79,6 +102,8 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
           case ADD_REPLICA -> "adds a replica of group " + gid + " on node " + target();
           case REMOVE_REPLICA -> "removes the replica of group " + gid + " on node " + from;
           case MOVE_REPLICA -> "moves the replica" + route;
+          case MOVE_SHARD ->
+              "moves shard " + shard + " from group " + gid + " to group " + target();
           case MOVE_LEADER -> "moves the leader" + route;
         };
     return "placement " + what + ": " + reason();

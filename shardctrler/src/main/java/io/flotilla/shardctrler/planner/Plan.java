@@ -15,9 +15,8 @@ public record Plan(List<PlacementStep> steps, List<PlacementStep> next, List<Str
     return steps.size() >= PlannedPlacement.STEPS_MAX;
   }
 
-  /** Whether nothing is left to do. Load changes all the time, so steps for it do not count. */
+  /** Whether nothing is left to do. */
   public boolean isBalanced() {
-    return waiting.isEmpty()
-        && steps.stream().allMatch(step -> step.cause() == PlacementStep.Cause.LEADER_LOAD);
+    return waiting.isEmpty() && steps.isEmpty();
   }
 }

@@ -16,6 +16,10 @@ final class PlannedPlacement {
 
   private final ClusterFacts facts;
   private final ByteBalance bytes;
+
+  /** The loads that counts must respect. Once spread, a load may be well below the busy one. */
+  private final List<NodeLoads> loads;
+
   private final TreeMap<Integer, List<Integer>> members = new TreeMap<>();
   private final TreeMap<Integer, Usage> usage = new TreeMap<>();
   private final List<PlacementStep> steps = new ArrayList<>();
@@ -31,6 +35,13 @@ final class PlannedPlacement {
   PlannedPlacement(ClusterFacts facts) {
     this.facts = facts;
     this.bytes = new ByteBalance(facts);
+    this.loads =
+        facts
+            .load()
+            .respected()
+            .map(load -> new NodeLoads(facts, load))
+            .filter(load -> 2 * load.peak() >= facts.load().busyLoad())
+            .toList();
     for (GroupFacts group : facts.groups()) {
       members.put(group.gid(), new ArrayList<>(group.nodes()));
       group.nodes().forEach(node -> usageOf(node).groups.put(group.gid(), group));
@@ -109,6 +120,46 @@ final class PlannedPlacement {
         > (usageOf(node).bytes + group.fileBytes()) / 4;
   }
 
+  /** The same for a shard of this size on disk. */
+  boolean fitsEasily(long fileBytes, int node) {
+    return freeBytes(node) - 3 * fileBytes > (usageOf(node).bytes + fileBytes) / 4;
+  }
+
+  /** Whether the replica can move without harm to zones, to space or to an operator's choice. */
+  boolean canMove(GroupFacts group, int from, int to) {
+    List<Integer> members = nodesOf(group);
+    return !members.contains(to)
+        && !(group.isLeaderManual() && group.leader() == from)
+        && fitsEasily(group, to)
+        && overlap(members, from, to) <= overlap(members, from, from);
+  }
+
+  /** Whether the move of a replica leaves both bytes and load as even as they were. */
+  boolean allowsForCount(GroupFacts group, int from, int to) {
+    return bytes.allows(group, from, to)
+        && loadAllows(new PlacementStep(Cause.REPLICA_COUNT, group.gid(), from, List.of(to)));
+  }
+
+  boolean loadAllows(PlacementStep forCount) {
+    return loads.stream().allMatch(load -> load.allows(forCount, facts.load().isSpreading()));
+  }
+
+  /** A full or slow node would hand its leaderships back. */
+  boolean canLead(int node) {
+    NodeFacts own = facts.node(node);
+    return own.isAvailable() && own.holdsData() && !own.isSlow() && !isAboveQuota(node);
+  }
+
+  /** Who may lead the group. It would leave a worse zone again, and goes to a better one itself. */
+  Stream<Integer> successors(GroupFacts group) {
+    return group.isLeaderManual() || ZonedLeaders.isLeaving(facts, group)
+        ? Stream.empty()
+        : nodesOf(group).stream()
+            .filter(
+                node ->
+                    canLead(node) && facts.leaderRank(node) == facts.leaderRank(group.leader()));
+  }
+
   /**
    * The available nodes without a replica of the group that have space for one. If none has, the
    * controller uses the space that the quota keeps free: it is small, and every way out needs it.
@@ -176,7 +227,7 @@ final class PlannedPlacement {
       count(group, to, 1);
       copy(group, from, to);
     }
-    steps.add(new PlacementStep(cause, group.gid(), from, List.of(to)));
+    add(new PlacementStep(cause, group.gid(), from, List.of(to)));
   }
 
   void create(int gid, List<Integer> nodes) {
@@ -184,8 +235,15 @@ final class PlannedPlacement {
     steps.add(new PlacementStep(Cause.FEW_GROUPS, gid, 0, nodes));
   }
 
-  void transfer(Cause cause, GroupFacts group, int from, int to) {
-    steps.add(new PlacementStep(cause, group.gid(), from, List.of(to)));
+  /** Sets space aside for a shard. */
+  void reserve(int node, long fileBytes) {
+    usageOf(node).addedBytes += fileBytes;
+  }
+
+  /** Plans a step whose effect on members and space is already counted. */
+  void add(PlacementStep step) {
+    loads.forEach(load -> load.apply(step));
+    steps.add(step);
   }
 
   private void count(GroupFacts group, int node, int replicas) {

@@ -1,17 +1,21 @@
 package io.flotilla.shardctrler.planner;
 
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
+import io.flotilla.shardctrler.state.FollowLoad;
 import java.util.List;
 
 /**
  * Plans the steps from the present placement to a balanced one.
  *
- * <p>Each step improves one of these measures and worsens none before it, so plans cannot cycle:
- * surplus replicas, replicas on lost and drained nodes, missing replicas, nodes at their quota,
- * missing groups, shared hosts, shared zones, replicas on full disks, uneven bytes, uneven replica
- * counts, uneven leader counts, uneven load.
+ * <p>The goals have one order: safety, zones, space, load, counts. Each step serves one of them and
+ * harms none before it, so plans cannot cycle. Steps for counts are taken before those for load all
+ * the same: they fill a new node, after which fewer shards need to move.
  */
 public final class Planner {
+  /** About one get a second. */
+  private static final long ORDERED_LOAD_MIN = 10;
+
   private Planner() {}
 
   /** The plan for these facts. */
@@ -23,6 +27,18 @@ public final class Planner {
       NewGroups.plan(facts, layout);
       new ReplicaBalance(facts, layout).plan();
       new LeaderBalance(facts, layout).plan();
+    }
+    // These need to know the leaders and sizes, which the steps above change unpredictably.
+    LoadFacts load = facts.load();
+    if (facts.isSettled() && layout.steps().isEmpty()) {
+      if (load.follows() == FollowLoad.ALL) {
+        new ShardBalance(facts, layout).plan();
+      }
+      if (layout.steps().isEmpty() && !load.remedies().isEmpty()) {
+        new LoadBalance(facts, load.lasting().load())
+            .plan(load.remedies(), load.lasting().begun())
+            .forEach(layout::add);
+      }
     }
     return paced(facts, layout);
   }
@@ -44,6 +60,15 @@ public final class Planner {
       repair.planDrains();
     }
     return paced(facts, layout);
+  }
+
+  /** The moves of leaders and shards that an operator asks for. The load need not have lasted. */
+  public static List<PlacementStep> planByLoad(ClusterFacts facts) {
+    ClusterLoad load = facts.load().recent();
+    return new NodeLoads(facts, load).peak() < ORDERED_LOAD_MIN
+        ? List.of()
+        : new LoadBalance(facts, load)
+            .plan(List.of(Cause.LEADER_LOAD, Cause.SHARD_LOAD), FollowLoad.OFF);
   }
 
   /** The steps of {@code plan} that start now. Over long links, a node takes several copies. */

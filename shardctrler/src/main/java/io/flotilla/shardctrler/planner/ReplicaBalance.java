@@ -80,7 +80,7 @@ final class ReplicaBalance {
         targets,
         (from, to) ->
             layout.replicasOn(from) - layout.replicasOn(to) > 1
-                ? choose(from, to, group -> bytes.allows(group, from, to))
+                ? choose(from, to, group -> layout.allowsForCount(group, from, to))
                 : Optional.empty());
   }
 
@@ -106,7 +106,7 @@ final class ReplicaBalance {
   private Optional<GroupFacts> choose(int from, int to, Predicate<GroupFacts> isWanted) {
     return layout.groupsOn(from).stream()
         .filter(group -> !group.isController() && !group.isManual())
-        .filter(group -> isWanted.test(group) && canMove(group, from, to))
+        .filter(group -> isWanted.test(group) && layout.canMove(group, from, to))
         .min(
             Comparator.<GroupFacts, Boolean>comparing(
                     group ->
@@ -116,14 +116,6 @@ final class ReplicaBalance {
 
   private List<Integer> emptiestFirst() {
     return facts.dataNodes().stream().sorted(layout.preference(List.of(), 0)).toList();
-  }
-
-  private boolean canMove(GroupFacts group, int from, int to) {
-    List<Integer> members = layout.nodesOf(group);
-    return !members.contains(to)
-        && !(group.isLeaderManual() && group.leader() == from)
-        && layout.fitsEasily(group, to)
-        && layout.overlap(members, from, to) <= layout.overlap(members, from, from);
   }
 
   private List<Integer> fullestFirst(Collection<Integer> nodes) {

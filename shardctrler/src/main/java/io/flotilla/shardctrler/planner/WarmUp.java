@@ -14,11 +14,17 @@ public final class WarmUp {
   /** A node gets its whole share within this time. */
   private static final long SHARE_NANOS = 40_000_000_000L;
 
+  /** 100 operations a second. */
+  private static final long BUSY_OPERATIONS_MIN = 6_000;
+
   private WarmUp() {}
 
   /** The least time between two leaderships for one node. */
   public static long gapNanos(ClusterFacts facts) {
-    return isBusy(facts) ? SHARE_NANOS * facts.dataNodes().size() / facts.dataGroups().size() : 0;
+    // While load is being spread, counts only hand light groups to nodes that were busy.
+    return isBusy(facts) && !facts.load().isSpreading()
+        ? SHARE_NANOS * facts.dataNodes().size() / facts.dataGroups().size()
+        : 0;
   }
 
   /**
@@ -60,6 +66,6 @@ public final class WarmUp {
 
   private static boolean isBusy(ClusterFacts facts) {
     return facts.dataGroups().stream().mapToLong(GroupFacts::operations).sum()
-        >= LeaderBalance.BUSY_OPERATIONS_MIN;
+        >= BUSY_OPERATIONS_MIN;
   }
 }

@@ -231,7 +231,7 @@ public final class Warnings {
     if (!nodes.isEmpty()) {
       int least = nodes.get(0);
       int most = nodes.get(nodes.size() - 1);
-      if (layout.replicasOn(most) - layout.replicasOn(least) > 1 && !isEvenInBytes(most, least)) {
+      if (layout.replicasOn(most) - layout.replicasOn(least) > 1 && !isIntended(most, least)) {
         add(
             "replica counts are uneven: node %d holds %d and node %d holds %d; %s",
             most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
@@ -239,11 +239,11 @@ public final class Warnings {
     }
   }
 
-  /** A node with large replicas holds fewer of them on purpose. */
-  private boolean isEvenInBytes(int most, int least) {
+  /** A node with large or busy replicas holds fewer of them on purpose. */
+  private boolean isIntended(int most, int least) {
     return layout.groupsOn(most).stream()
         .filter(group -> !group.isController() && !layout.nodesOf(group).contains(least))
-        .noneMatch(group -> layout.bytes().allows(group, most, least));
+        .noneMatch(group -> layout.allowsForCount(group, most, least));
   }
 
   private String balanceAdvice() {

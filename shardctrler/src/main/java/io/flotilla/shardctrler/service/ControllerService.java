@@ -156,7 +156,7 @@ final class ControllerService implements ControllerBackend {
     this.duplicates = new DuplicateNodeCheck(survey);
     this.changes = new ChangeService(log);
     this.assignments = new AssignmentService(loop, log, machine, survey, changes);
-    this.rebalancing = new RebalanceService(loop, log, machine, survey);
+    this.rebalancing = new RebalanceService(log, machine, placement);
     this.placement = placement;
     this.resizes = new ResizeService(machine::state, log, levels, survey, placement);
     this.levels = levels;

@@ -29,6 +29,7 @@ import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.PlannedStep;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
@@ -170,7 +171,17 @@ final class PlacementService {
         .orElse(List.of());
   }
 
-  private ClusterFacts factsOf(ControllerState assumed, SurveyReports reports) {
+  void survey(Consumer<SurveyReports> then) {
+    calls.survey(then);
+  }
+
+  /** Tries a transfer of an operator's rebalance. Placement may move that leader again. */
+  void transferForLoad(PlannedStep step, Runnable ended) {
+    driver.ifPresent(running -> running.excuseLeaderOf(step.getGid()));
+    calls.transfer(step.getGid(), step.getTo(0), ended);
+  }
+
+  ClusterFacts factsOf(ControllerState assumed, SurveyReports reports) {
     return driver
         .map(running -> running.facts(assumed, reports))
         .orElseGet(() -> PlacementDriver.preview(assumed, reports, node.identity().node(), config));

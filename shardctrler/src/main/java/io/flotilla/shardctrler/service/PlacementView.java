@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.shardctrler.placement.CopyTracker;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
+import io.flotilla.shardctrler.planner.LoadSkew;
 import io.flotilla.shardctrler.planner.NodeFacts;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep;
@@ -11,6 +12,7 @@ import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.PlannedStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,6 +43,9 @@ final class PlacementView {
             .setReplicas(facts.replicas())
             .addAllLeaderZones(facts.leaderZones().names())
             .setBalanced(plan.isBalanced())
+            .addAllUnevenLoad(
+                LoadSkew.describe(
+                    facts, settings.isEnabled() && !settings.isPaused() && pausing.isEmpty()))
             .addAllWaiting(plan.waiting())
             .addAllWarnings(Warnings.of(facts, settings.isEnabled()));
     facts.groups().stream()
@@ -51,16 +56,9 @@ final class PlacementView {
             facts.groups().stream()
                 .filter(each -> facts.hasSurplus(each) && !each.isManual())
                 .count());
-    for (PlacementStep step : plan.steps()) {
-      response
-          .addStepsBuilder()
-          .setAction(name(step.action()))
-          .setGid(step.gid())
-          .setFrom(step.from())
-          .addAllTo(step.target() == 0 ? List.of() : step.to())
-          .setBytes(CopyTracker.bytesOf(step, plan, facts))
-          .setReason(step.reason());
-    }
+    plan.steps()
+        .forEach(
+            step -> response.addSteps(step(step).setBytes(CopyTracker.bytesOf(step, plan, facts))));
     Map<Integer, List<GroupFacts>> byNode = new TreeMap<>();
     for (GroupFacts group : facts.groups()) {
       if (group.gid() != Seats.GID) {
@@ -87,6 +85,17 @@ final class PlacementView {
           .setOperations(led.stream().mapToLong(GroupFacts::operations).sum());
     }
     return response.build();
+  }
+
+  static PlannedStep.Builder step(PlacementStep step) {
+    PlannedStep.Builder shown =
+        PlannedStep.newBuilder()
+            .setAction(name(step.action()))
+            .setGid(step.gid())
+            .setFrom(step.from())
+            .addAllTo(step.target() == 0 ? List.of() : step.to())
+            .setReason(step.reason());
+    return step.shard() == PlacementStep.NO_SHARD ? shown : shown.setShard(step.shard());
   }
 
   private static String name(Enum<?> value) {

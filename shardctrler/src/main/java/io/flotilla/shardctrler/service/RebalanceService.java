@@ -1,23 +1,26 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.call.Reply;
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.internal.v1.ReplicasResponse;
+import io.flotilla.base.runtime.Countdown;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlResult.Changed;
+import io.flotilla.shardctrler.placement.SurveyReports;
+import io.flotilla.shardctrler.planner.ClusterFacts;
+import io.flotilla.shardctrler.planner.GroupFacts;
+import io.flotilla.shardctrler.planner.PlacementStep;
+import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.rebalance.Load;
 import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.survey.ShardLoads;
-import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.PlannedMove;
+import io.flotilla.v1.PlannedStep;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** Serves rebalance requests and estimates their cost. Owned by the loop. */
@@ -28,61 +31,45 @@ final class RebalanceService {
   /** The assumed fixed cost of a move. */
   private static final double MOVE_SECONDS = 0.1;
 
-  /** The most shards that one rebalance by load moves. The next call sees the new loads. */
-  private static final int LOAD_MOVES_MAX = 16;
-
-  /** A shard that was moved for its load stays where it is for ten minutes. */
-  private static final long REST_NANOS = 600_000_000_000L;
-
-  private final EventLoop loop;
   private final ControllerLog log;
   private final ControllerMachine machine;
-  private final Survey survey;
+  private final PlacementService placement;
 
-  /** When each shard was last moved by load. Lost with the leadership, which is harmless. */
-  private final TreeMap<Integer, Long> movedAt = new TreeMap<>();
-
-  RebalanceService(EventLoop loop, ControllerLog log, ControllerMachine machine, Survey survey) {
-    this.loop = loop;
+  RebalanceService(ControllerLog log, ControllerMachine machine, PlacementService placement) {
     this.log = log;
     this.machine = machine;
-    this.survey = survey;
+    this.placement = placement;
   }
 
   /** Answers with the plan, and carries it out unless it is a dry run. */
   void serve(RebalanceRequest request, Reply<RebalanceResponse> reply) {
-    log.read(
-        reply,
-        () ->
-            survey.replicas(
-                machine.state().nodes().values(), replicas -> rebalance(request, replicas, reply)));
+    log.read(reply, () -> placement.survey(reports -> rebalance(request, reports, reply)));
   }
 
   private void rebalance(
-      RebalanceRequest request,
-      SortedMap<Integer, ReplicasResponse> replicas,
-      Reply<RebalanceResponse> reply) {
+      RebalanceRequest request, SurveyReports reports, Reply<RebalanceResponse> reply) {
     ControllerState state = machine.state();
     boolean isPossible = state.leaving().size() < state.map().groups().size();
     if (!isPossible) {
       reply.fail(Failures.invalid("there is no group to give shards to"));
       return;
     }
-    ShardLoads loads = ShardLoads.of(state.map(), replicas);
+    ShardLoads loads = ShardLoads.of(state.map(), reports.replicas());
+    ClusterFacts facts = placement.factsOf(state, reports);
     Optional<Integer> unknown =
-        state.map().groups().keySet().stream().filter(gid -> !loads.isKnown(gid)).findFirst();
+        facts.groups().stream()
+            .filter(group -> group.leader() == 0)
+            .map(GroupFacts::gid)
+            .findFirst();
     if (request.getByLoad() && unknown.isPresent()) {
       // A group with unknown load would look idle and receive shards.
       reply.fail(Failures.unavailable("the load of group " + unknown.get() + " is not known now"));
       return;
     }
     RebalanceResponse plan =
-        plan(
-            state,
-            request.getByLoad()
-                ? machine.plannedTargets(loads.byShard(), resting(), LOAD_MOVES_MAX)
-                : machine.plannedTargets(),
-            loads.byShard());
+        request.getByLoad()
+            ? planByLoad(state, facts, loads.byShard())
+            : plan(state, machine.plannedTargets(), loads.byShard());
     if (request.getDryRun()) {
       reply.answer(plan);
       return;
@@ -91,11 +78,11 @@ final class RebalanceService {
         request.getByLoad() ? assigned(plan) : new CtrlCommand.Rebalance(),
         reply::fail,
         result -> {
-          if (request.getByLoad()) {
-            plan.getMovesList().forEach(move -> movedAt.put(move.getShard(), loop.nanoTime()));
-          }
           long version = ((Changed) result).version();
-          reply.answer(plan.toBuilder().setVersion(version).build());
+          Countdown.forEach(
+              plan.getTransfersList(),
+              placement::transferForLoad,
+              () -> reply.answer(plan.toBuilder().setVersion(version).build()));
         });
   }
 
@@ -106,10 +93,25 @@ final class RebalanceService {
             .toList());
   }
 
-  private SortedSet<Integer> resting() {
-    long now = loop.nanoTime();
-    movedAt.values().removeIf(at -> now - at >= REST_NANOS);
-    return movedAt.navigableKeySet();
+  /** All steps start at once, so a group goes straight to its last leader in the plan. */
+  private static RebalanceResponse planByLoad(
+      ControllerState state, ClusterFacts facts, List<Load> loads) {
+    List<Integer> targets = new ArrayList<>(facts.load().owners());
+    TreeMap<Integer, PlannedStep.Builder> transfers = new TreeMap<>();
+    for (PlacementStep step : Planner.planByLoad(facts)) {
+      if (step.action() == PlacementStep.Action.MOVE_SHARD) {
+        targets.set(step.shard(), step.target());
+      } else {
+        transfers
+            .computeIfAbsent(step.gid(), gid -> PlacementView.step(step))
+            .setTo(0, step.target());
+      }
+    }
+    RebalanceResponse.Builder plan = plan(state, targets, loads).toBuilder();
+    transfers.values().stream()
+        .filter(step -> step.getFrom() != step.getTo(0))
+        .forEach(plan::addTransfers);
+    return plan.build();
   }
 
   private static RebalanceResponse plan(

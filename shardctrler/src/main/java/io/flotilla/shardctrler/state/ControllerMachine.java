@@ -7,10 +7,7 @@ import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.CtrlResult.Leased;
 import io.flotilla.shardctrler.command.CtrlResult.Refused;
-import io.flotilla.shardctrler.rebalance.Load;
-import io.flotilla.shardctrler.rebalance.LoadRebalancer;
 import java.util.List;
-import java.util.SortedSet;
 
 /**
  * Applies the controller's log: decodes each command, runs its rule and returns the result. Owned
@@ -148,18 +145,6 @@ public final class ControllerMachine {
   /** Where a rebalance would put each shard now; nothing changes. At least one group must stay. */
   public List<Integer> plannedTargets() {
     return ShardRules.planned(state);
-  }
-
-  /**
-   * Plans a rebalance by load without changing the state.
-   *
-   * @param loads one for each shard
-   * @param resting shards that must not move
-   * @param movesMax the most shards to move
-   */
-  public List<Integer> plannedTargets(List<Load> loads, SortedSet<Integer> resting, int movesMax) {
-    return LoadRebalancer.targets(
-        ShardRules.places(state), loads, state.staying(), resting, movesMax);
   }
 
   private CtrlResult lease(CtrlCommand.LeaseBlock lease) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlCommand.Ack;
@@ -83,6 +84,9 @@ final class MoveRules {
       shards.abort(move, "cancelled");
       // Otherwise the planner would restart the move immediately.
       state.draft().setTarget(move.shard(), move.from());
+      if (state.placement().isEnabled() && state.featureLevel() >= FeatureLevel.SEVENTH) {
+        state.placement().manualShards.add(move.shard());
+      }
     }
     return shards.changed();
   }

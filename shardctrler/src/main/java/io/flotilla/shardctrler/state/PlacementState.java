@@ -69,6 +69,11 @@ public final class PlacementState {
     return manualGroups.contains(gid);
   }
 
+  /** Whether an operator chose the group of the shard. */
+  public boolean isManualShard(int shard) {
+    return manualShards.contains(shard);
+  }
+
   /** Whether an operator chose {@code node} to lead the group. */
   public boolean isManualLeader(int gid, int node) {
     return manualLeaders.getOrDefault(gid, -1) == node;

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.command.CtrlCommand.Assign;
@@ -35,7 +36,10 @@ final class ShardRules {
   /** The state may have changed since the plan was made, so invalid assignments are skipped. */
   CtrlResult assignAll(AssignAll all) {
     for (Assign assign : all.assigns()) {
-      if (faultOf(assign).isEmpty()) {
+      boolean isManual =
+          state.featureLevel() >= FeatureLevel.SEVENTH
+              && state.placement().isManualShard(assign.shard());
+      if (!isManual && faultOf(assign).isEmpty()) {
         state.draft().setTarget(assign.shard(), assign.gid());
       }
     }
@@ -79,7 +83,7 @@ final class ShardRules {
   }
 
   /** Where the shards are assigned now. */
-  static List<ShardAssignment> places(ControllerState state) {
+  private static List<ShardAssignment> places(ControllerState state) {
     List<ShardAssignment> places = new ArrayList<>();
     for (int shard = 0; shard < state.draft().shardCount(); shard++) {
       places.add(new ShardAssignment(state.entry(shard).target(), hold(state, shard)));

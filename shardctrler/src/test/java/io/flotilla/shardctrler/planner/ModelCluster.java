@@ -6,10 +6,12 @@ import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.state.FailureDomain;
+import io.flotilla.shardctrler.state.FollowLoad;
 import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -22,6 +24,15 @@ final class ModelCluster {
   final TreeMap<Integer, Group> groups = new TreeMap<>();
   final SplittableRandom random;
   final TreeMap<Integer, Long> shardBytes = new TreeMap<>();
+  LeaderZones leaderZones = LeaderZones.NONE;
+  LoadFacts load =
+      new LoadFacts(
+          List.of(),
+          Set.of(),
+          FollowLoad.OFF,
+          1,
+          LoadFacts.Lasting.NONE.load(),
+          LoadFacts.Lasting.NONE);
   int replicas = 3;
   boolean isShrinking;
   long wantedGroupBytes = Sizes.GROUP_BYTES;
@@ -53,6 +64,7 @@ final class ModelCluster {
     long moreBytes;
 
     boolean isManual;
+    boolean isLeaderManual;
   }
 
   ModelCluster(long seed) {
@@ -155,7 +167,7 @@ final class ModelCluster {
                   2 * groupBytes + group.moreBytes,
                   group.operations,
                   group.isManual,
-                  false));
+                  group.isLeaderManual));
         });
     return new ClusterFacts(
         nodes,
@@ -166,10 +178,11 @@ final class ModelCluster {
         groups.size() + 1,
         0,
         new Sizes(wantedGroupBytes, shardBytes),
-        LeaderZones.NONE);
+        leaderZones,
+        load);
   }
 
-  private void start(PlacementStep step) {
+  void start(PlacementStep step) {
     if (step.action() == Action.REMOVE_REPLICA) {
       Group shrunk = groups.get(step.gid());
       assertThat(shrunk.nodes.remove((Integer) step.from())).isTrue();

@@ -195,7 +195,8 @@ final class PlannerTest {
             idle.nextGid(),
             1,
             idle.sizes(),
-            idle.leaderZones());
+            idle.leaderZones(),
+            idle.load());
 
     assertThat(Planner.plan(moving).next())
         .extracting(PlacementStep::cause)
@@ -215,17 +216,6 @@ final class PlannerTest {
 
     assertThat(cluster.converge()).extracting(PlacementStep::gid).containsExactly(0);
     assertThat(controller.nodes).containsExactly(1, 2, 4);
-  }
-
-  @Test
-  void busyGroupsGetLeadersOnDifferentNodes() {
-    ModelCluster cluster = ModelCluster.of(3);
-    List<ModelCluster.Group> busy =
-        cluster.groups.values().stream().filter(group -> group.leader == 1).limit(3).toList();
-    busy.forEach(group -> group.operations = 100_000);
-
-    assertThat(cluster.converge()).hasSize(4).allMatch(step -> step.cause() == Cause.LEADER_LOAD);
-    assertThat(busy.stream().map(group -> group.leader)).containsExactlyInAnyOrder(1, 2, 3);
   }
 
   @Test

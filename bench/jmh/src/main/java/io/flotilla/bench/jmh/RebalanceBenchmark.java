@@ -1,14 +1,10 @@
 package io.flotilla.bench.jmh;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardctrler.rebalance.Load;
-import io.flotilla.shardctrler.rebalance.LoadRebalancer;
 import io.flotilla.shardctrler.rebalance.Rebalancer;
 import io.flotilla.shardctrler.rebalance.ShardAssignment;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -31,13 +27,11 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RebalanceBenchmark {
   private static final int SHARDS = 16_384;
   private static final int GROUPS = 1_000;
-  private static final int MOVES_MAX = 64;
 
   private final TreeSet<Integer> groups = new TreeSet<>();
   private final List<ShardAssignment> nowhere =
       Collections.nCopies(SHARDS, new ShardAssignment(0, ShardAssignment.Hold.LOOSE));
   private final List<ShardAssignment> even = even();
-  private final List<Load> loads = loads();
 
   private List<ShardAssignment> even() {
     for (int gid = 1; gid <= GROUPS; gid++) {
@@ -50,17 +44,6 @@ public class RebalanceBenchmark {
         .toList();
   }
 
-  /** Most shards have little load, and a few are busy. */
-  private static List<Load> loads() {
-    SplittableRandom random = new SplittableRandom(7);
-    List<Load> loads = new ArrayList<>();
-    for (int shard = 0; shard < SHARDS; shard++) {
-      int operations = random.nextInt(100) == 0 ? 100_000 : 1_000;
-      loads.add(new Load(random.nextInt(operations), 1_000));
-    }
-    return loads;
-  }
-
   @Benchmark
   public List<Integer> firstGroupsJoin() {
     return Rebalancer.targets(nowhere, groups);
@@ -69,10 +52,5 @@ public class RebalanceBenchmark {
   @Benchmark
   public List<Integer> oneGroupLeaves() {
     return Rebalancer.targets(even, groups.headSet(GROUPS));
-  }
-
-  @Benchmark
-  public List<Integer> loadMovesShards() {
-    return LoadRebalancer.targets(even, loads, groups, Collections.emptySortedSet(), MOVES_MAX);
   }
 }

@@ -46,6 +46,9 @@ public final class PlacementText {
           + placement.getReplicas()
           + "' removes them";
     }
+    if (placement.getUnevenLoadCount() > 0) {
+      return ", no step now, but the load is uneven";
+    }
     IntSummaryStatistics counts =
         placement.getNodesList().stream()
             .filter(node -> node.getHoldsData() && !node.getState().equals("drained"))
@@ -150,6 +153,7 @@ public final class PlacementText {
               + join(placement.getManualGroupsList())
               + "; 'ctl placement enable' hands them back");
     }
+    placement.getUnevenLoadList().forEach(line -> out.println("load: " + line));
     placement.getWaitingList().forEach(line -> out.println("waiting: " + line));
     placement.getWarningsList().forEach(line -> out.println("warning: " + line));
   }
@@ -178,6 +182,7 @@ public final class PlacementText {
           json.writeNumberField("bytes_done", copies.getBytesDone());
           json.writeNumberField("seconds_left", copies.getSecondsLeft());
           json.writeBooleanField("partial", copies.getPartial());
+          JsonText.array(json, "uneven_load", placement.getUnevenLoadList());
           JsonText.array(json, "waiting", placement.getWaitingList());
           JsonText.array(json, "warnings", placement.getWarningsList());
           json.writeEndObject();
@@ -203,6 +208,7 @@ public final class PlacementText {
         .column("from", PlannedStep::getFrom)
         .column("to", PlannedStep::getToList)
         .column("bytes", PlannedStep::getBytes)
+        .column("shard", step -> step.hasShard() ? List.of(step.getShard()) : List.of())
         .column("reason", PlannedStep::getReason);
   }
 

@@ -149,7 +149,7 @@ public final class RequiredProgress {
   }
 
   /** A key that begins with {@code prefix} for each group that owns a shard. */
-  static List<ByteString> keyOfEachGroup(ShardMap map, String prefix) {
+  public static List<ByteString> keyOfEachGroup(ShardMap map, String prefix) {
     TreeMap<Integer, ByteString> byGroup = new TreeMap<>();
     long owners = map.shards().stream().map(shard -> shard.owner()).distinct().count();
     for (int number = 0; byGroup.size() < owners; number++) {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clients ask for shards of one group only. A rebalance by load spreads these over the groups, each
- * group keeps its number of shards, and the same load moves nothing more.
+ * Clients ask for shards of one group only. A rebalance by load spreads these over the nodes, and
+ * the same load moves nothing more.
  */
 final class HotShards implements Scenario {
   private static final int BUSY = 1;
@@ -38,9 +38,7 @@ final class HotShards implements Scenario {
 
     ask(scene, client, keys);
     StatusResponse after = scene.await(scene.operator().admin().status());
-    scene.require("every group has its part", share(after) < 0.3);
-    scene.require(
-        "every group has as many shards as before", shardCounts(after).equals(shardCounts(before)));
+    scene.require("no group has most of the load", share(after) < 0.55);
     scene.require(
         "the same load moves nothing more",
         scene.await(scene.operator().admin().rebalanceByLoad(true)).getMovesCount() == 0);
@@ -80,9 +78,5 @@ final class HotShards implements Scenario {
         status.getGroupsList().stream().map(GroupStatusMessage::getOperations).toList();
     long all = operations.stream().mapToLong(Long::longValue).sum();
     return (double) operations.stream().mapToLong(Long::longValue).max().orElseThrow() / all;
-  }
-
-  private static List<Integer> shardCounts(StatusResponse status) {
-    return status.getGroupsList().stream().map(GroupStatusMessage::getShards).toList();
   }
 }

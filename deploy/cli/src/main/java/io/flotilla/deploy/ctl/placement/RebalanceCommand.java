@@ -24,7 +24,7 @@ public final class RebalanceCommand extends WaitingCommand {
   @Option(names = "--dry-run", description = "Only show what would be moved.")
   private boolean dryRun;
 
-  @Option(names = "--by-load", description = "Move up to 16 shards away from the busiest groups.")
+  @Option(names = "--by-load", description = "Move leaders and shards away from the busiest nodes.")
   private boolean byLoad;
 
   @Option(
@@ -47,13 +47,15 @@ public final class RebalanceCommand extends WaitingCommand {
     if (format == Table.Format.JSON) {
       moves(plan).print(shell().out(), format);
     } else if (plan.getMovesCount() == 0) {
-      shell().out().println("nothing to move");
+      shell()
+          .out()
+          .println(plan.getTransfersCount() == 0 ? "nothing to move" : "only leaders move");
     } else {
       moves(plan).print(shell().out(), format);
       shell().out().println(total(plan));
     }
     if (byLoad && format == Table.Format.TABLE) {
-      LoadShift.table(groups, plan.getMovesList()).print(shell().out(), format);
+      LoadShift.table(groups, plan).print(shell().out(), format);
     }
     if (!dryRun && format == Table.Format.JSON) {
       spread(client, plan.getVersion());

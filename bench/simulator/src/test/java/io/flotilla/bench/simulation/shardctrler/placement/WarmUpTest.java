@@ -4,6 +4,7 @@ import static io.flotilla.bench.simulation.scene.PlacedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.fault.RequiredProgress;
 import io.flotilla.bench.simulation.scene.Noise;
 import io.flotilla.bench.simulation.scene.PlacedCluster;
 import io.flotilla.bench.simulation.seed.Scene;
@@ -30,7 +31,7 @@ final class WarmUpTest {
   @ParameterizedTest(name = "down for {0} s")
   @ValueSource(ints = {2, 35})
   void underLoadTheyComeOneByOneWithinAMinute(int secondsDown) {
-    List<Integer> seconds = secondsOfGains(secondsDown, 130);
+    List<Integer> seconds = secondsOfGains(secondsDown, 300);
 
     assertThat(seconds).hasSize(3);
     assertThat(seconds.get(1) - seconds.get(0)).isBetween(13, 15);
@@ -53,7 +54,7 @@ final class WarmUpTest {
     }
     cluster.awaitBalance();
     // The nodes count the load of a minute, and the one that crashes forgets its part.
-    IntStream.range(0, 10).forEach(second -> passSecond(8 * getsPerSecond));
+    IntStream.range(0, 35).forEach(second -> passSecond(getsPerSecond));
     int node = cluster.controllerLeader();
     assertThat(leaders(node)).isEqualTo(3);
 
@@ -75,9 +76,11 @@ final class WarmUpTest {
     return gains;
   }
 
+  /** All groups are equally busy, so even counts are also even load. */
   private void passSecond(int gets) {
+    List<ByteString> keys = RequiredProgress.keyOfEachGroup(cluster.state().map(), "k");
     for (int i = 0; i < gets; i++) {
-      var unused = scene.operator().get(key(i));
+      var unused = scene.operator().get(keys.get(i % keys.size()));
     }
     scene.pass(SECOND);
   }
