@@ -4,7 +4,6 @@ import io.flotilla.base.call.InternalApi.Node;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
-import io.flotilla.internal.v1.ShardLoad;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
@@ -13,6 +12,8 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.store.StoreStats;
+import io.flotilla.shardkv.top.LoadMeter;
 import java.util.List;
 
 /** Reports the status of this node's replicas. */
@@ -47,6 +48,9 @@ final class ReplicaService {
 
   private void addLoads(ReplicasResponse.Builder response) {
     Traffic traffic = nodeState.traffic();
+    LoadMeter load = traffic.load();
+    load.update();
+    response.setLocalCost(load.localCost());
     long[] bytes = new long[traffic.shards()];
     for (OpenGroup group : nodeState.groups()) {
       for (int shard : group.machine().servedShards()) {
@@ -57,12 +61,8 @@ final class ReplicaService {
     }
     for (int shard = 0; shard < bytes.length; shard++) {
       long operationCount = traffic.operations(shard);
-      if (operationCount > 0 || bytes[shard] > 0) {
-        response.addLoads(
-            ShardLoad.newBuilder()
-                .setShard(shard)
-                .setOperations(operationCount)
-                .setBytes(bytes[shard]));
+      if (operationCount > 0 || bytes[shard] > 0 || load.hasCosts(shard)) {
+        response.addLoads(load.report(shard).setOperations(operationCount).setBytes(bytes[shard]));
       }
     }
   }
@@ -70,6 +70,7 @@ final class ReplicaService {
   private ReplicaStatus.Builder status(OpenGroup group) {
     GroupStatus raft = group.raft().status();
     KvMachine machine = group.machine();
+    StoreStats stats = machine.stats();
     ReplicaStatus.Builder status =
         ReplicaStatus.newBuilder()
             .setGid(group.gid())
@@ -84,9 +85,10 @@ final class ReplicaService {
             .addAllOutgoing(raft.membership().outgoing())
             .setLastTerm(raft.last().term())
             .setLastIndex(raft.last().index())
-            .setLiveBytes(machine.stats().liveBytes())
+            .setLiveBytes(stats.liveBytes())
             .setFileBytes(machine.fileBytes())
-            .setRows(machine.stats().rows())
+            .setUnflushedBytes(Math.min(stats.overlayBytes(), stats.liveBytes()))
+            .setRows(stats.rows())
             .setStalled(host.space().stall(group.raft().id()).orElse(""))
             .addAllDiverged(chains.diverged(group.raft().id()));
     for (int shard : machine.servedShards()) {

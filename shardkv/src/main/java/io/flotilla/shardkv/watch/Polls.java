@@ -205,6 +205,7 @@ final class Polls {
         replicaOf(poll)
             .filter(here -> SuccessorRefusals.hasSuccessor(here.group.machine(), poll.shard(0)))
             .isPresent());
+    nodeState.traffic().load().delivered(response.getChangesList());
     return poll.eras.finish(response);
   }
 

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.call;
 import io.flotilla.base.Meter;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.top.HotKeys;
+import io.flotilla.shardkv.top.LoadMeter;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
@@ -29,6 +30,7 @@ public final class OperationStats {
   private final LongSupplier clock;
   private final Meter meter;
   private final HotKeys hotKeys;
+  private final LoadMeter load;
   private final DoubleConsumer reads;
   private final DoubleConsumer writes;
   private final DoubleConsumer scans;
@@ -39,7 +41,8 @@ public final class OperationStats {
   private long windowStartNanos;
   private int reportsInWindow;
 
-  public OperationStats(LongSupplier clock, Meter meter, HotKeys hotKeys) {
+  public OperationStats(LongSupplier clock, Meter meter, HotKeys hotKeys, LoadMeter load) {
+    this.load = load;
     this.hotKeys = hotKeys;
     this.clock = clock;
     this.meter = meter;
@@ -65,7 +68,11 @@ public final class OperationStats {
 
   void finished(PendingOperation operation, Outcome outcome) {
     finished.add(operation);
-    if (hotKeys.isOn() && !outcome.hasRefusal() && !operation.isForwarded()) {
+    if (outcome.hasRefusal() || operation.isForwarded()) {
+      return;
+    }
+    load.served(operation.request(), outcome);
+    if (hotKeys.isOn()) {
       hotKeys.answered(operation.request(), outcome, operation.lockQueues() > 0);
     }
   }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.call;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.shardkv.top.LoadMeter;
 import java.util.Arrays;
 
 /**
@@ -22,18 +23,25 @@ public final class Traffic {
   private static final long LONG_PAUSE_NANOS = 250_000_000;
 
   private final EventLoop loop;
+  private final LoadMeter load;
   private int[][] windows = new int[WINDOWS][0];
   private int latest;
   private long askedNanos;
 
   public Traffic(EventLoop loop) {
     this.loop = loop;
+    this.load = new LoadMeter(loop::nanoTime);
     this.askedNanos = loop.nanoTime() - LONG_PAUSE_NANOS;
   }
 
   /** Rotates the windows until {@code scope} is closed. */
   public void start(Scope scope, Meter meter) {
     scope.every(WINDOW_NANOS, () -> turn(meter));
+  }
+
+  /** What the calls cost. */
+  public LoadMeter load() {
+    return load;
   }
 
   /** How many shards are counted. */
@@ -64,6 +72,7 @@ public final class Traffic {
   public void cover(int shards) {
     if (shards() != shards) {
       windows = new int[WINDOWS][shards];
+      load.cover(shards);
     }
   }
 
@@ -79,6 +88,7 @@ public final class Traffic {
 
   private void turn(Meter meter) {
     meter.count("flotilla_shard_operations_total", Arrays.stream(windows[latest]).sum());
+    load.update();
     latest = (latest + 1) % WINDOWS;
     Arrays.fill(windows[latest], 0);
   }

@@ -64,6 +64,7 @@ final class Forwarding {
       long timeoutNanos,
       Consumer<Outcome> onOutcome,
       Consumer<RpcFailure> onFailure) {
+    nodeState.traffic().load().forwarded(operation);
     peers.ask(
         node.client(),
         Kv.FORWARDED,

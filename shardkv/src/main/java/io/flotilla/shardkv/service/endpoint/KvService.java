@@ -161,9 +161,11 @@ public final class KvService {
       OpenGroup group, Operation get, ShardMap map, long remainingNanos, Caller caller) {
     long now = loop.nanoTime();
     long deadline = Intake.deadline(now, remainingNanos);
+    // The flag keeps the get out of the leader's load.
+    Operation marked = get.toBuilder().setFollowerMayAnswer(true).build();
     PendingOperation operation =
         new PendingOperation(
-            get, now, deadline, outcome -> finish(outcome, caller), nodeState.stats());
+            marked, now, deadline, outcome -> finish(outcome, caller), nodeState.stats());
     operation.admitted(now);
     operations.getOnFollower(
         group,

@@ -33,7 +33,7 @@ public final class NodeState {
     this.distance = distance;
     this.room = new WaitingRoom(loop);
     this.traffic = new Traffic(loop);
-    this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop));
+    this.stats = new OperationStats(loop::nanoTime, meter, new HotKeys(loop), traffic.load());
   }
 
   /**

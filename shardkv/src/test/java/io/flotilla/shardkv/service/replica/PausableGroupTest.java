@@ -11,6 +11,7 @@ import io.flotilla.shardkv.service.call.OperationStats;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.top.HotKeys;
+import io.flotilla.shardkv.top.LoadMeter;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
@@ -70,7 +71,10 @@ final class PausableGroupTest {
         Long.MAX_VALUE,
         outcome -> {},
         new OperationStats(
-            () -> 0, Meter.NONE, new HotKeys(new Simulation(1).node("n").loop("main"))));
+            () -> 0,
+            Meter.NONE,
+            new HotKeys(new Simulation(1).node("n").loop("main")),
+            new LoadMeter(() -> 0)));
   }
 
   private void propose(String command) {
