@@ -132,8 +132,8 @@ public enum Keys {
       "raft.lease",
       Kind.FLAG,
       "false",
-      "Leaders answer reads without a quorum round. This trusts clock rates. Set it on all"
-          + " nodes or none."),
+      "Leaders answer reads without a quorum round. This trusts clock rates. A group uses"
+          + " it once all its nodes have it."),
   UNAPPLIED(
       "limits.unapplied",
       Kind.SIZE,
