@@ -6,6 +6,7 @@ import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
@@ -88,6 +89,12 @@ final class ReplicaService {
             .setLiveBytes(stats.liveBytes())
             .setFileBytes(machine.fileBytes())
             .setUnflushedBytes(Math.min(stats.overlayBytes(), stats.liveBytes()))
+            .setReceivedBytes(
+                machine
+                    .snapshotParts()
+                    .flatMap(SnapshotParts::kept)
+                    .map(SnapshotParts.Kept::bytes)
+                    .orElse(0L))
             .setRows(stats.rows())
             .setStalled(host.space().stall(group.raft().id()).orElse(""))
             .addAllDiverged(chains.diverged(group.raft().id()));

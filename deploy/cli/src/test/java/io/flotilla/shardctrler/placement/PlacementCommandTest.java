@@ -76,6 +76,43 @@ final class PlacementCommandTest {
   }
 
   @Test
+  void changeIsPreviewedPausedWatchedAndUndone() throws Exception {
+    for (int node = 1; node <= 3; node++) {
+      start(node);
+    }
+    init();
+    run("ctl placement --wait --node 2,3").succeeded();
+    run("put k v").succeeded();
+    run("ctl placement --copy-rate 0").refused("above zero", "ctl placement pause");
+    run("ctl placement --copy-rate 1KiB").refused("at least 64KiB");
+    run("ctl placement --follow-load some").refused("off, leaders or all");
+    assertThat(run("ctl placement --copy-rate 2MiB --follow-load off").succeeded().out())
+        .contains("follow load: off; copy rate: 2.0 MiB/s");
+    run("ctl drain 2,3 --dry-run").refused("nowhere to go");
+    assertThat(run("ctl placement enable --replicas 1").succeeded().out())
+        .contains("ctl placement shrink --replicas 1");
+    assertThat(run("ctl placement shrink --replicas 1 --dry-run").succeeded().out())
+        .contains("remove-replica", "dry run: 8 replicas to remove");
+
+    run("ctl placement pause").succeeded();
+    assertThat(run("ctl health").out()).contains("placement is paused", "ctl placement resume");
+    run("ctl placement shrink --replicas 1").succeeded();
+    CompletableFuture<CommandResult> drain =
+        CompletableFuture.supplyAsync(() -> run("ctl drain 2,3 --wait"));
+    Await.pause(10_000);
+    run("ctl drain 2,3 --undo").succeeded();
+    assertThat(drain.get().err())
+        .contains("still waiting: 10 replicas to remove", "paused", "the drain was undone");
+    assertThat(drain.get().exit()).isOne();
+
+    run("ctl drain 2,3").succeeded();
+    run("ctl placement resume").succeeded();
+    run("ctl drain 2,3 --wait").succeeded();
+    assertThat(json("ctl status").get("controllers")).hasSize(1);
+    assertThat(run("get k").out()).startsWith("v");
+  }
+
+  @Test
   void scriptThatJoinsItsOwnGroupsGetsOnlyThose() throws Exception {
     start(1);
     String cluster = init().out();

@@ -17,6 +17,7 @@ public enum Feature {
   FEED(30),
   USERS(25),
   BACKUPS(25),
+  RESIZES(50),
   PLACEMENT(20),
   WRONG_CLOCK(30),
   SESSION_EXPIRY(25),

@@ -49,7 +49,7 @@ public final class DrainCommand extends WaitingCommand {
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();
 
-  @Parameters(paramLabel = "NODE", index = "0", arity = "1", split = ",")
+  @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
   private List<Integer> nodes = new ArrayList<>();
 
   /** The nodes and their siblings, at the last poll. */

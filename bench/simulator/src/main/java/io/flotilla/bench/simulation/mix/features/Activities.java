@@ -51,6 +51,7 @@ public final class Activities {
       case USERS -> new Users(random);
       case BACKUPS -> new Backups(random);
       case ARCHIVE -> new Archives(random);
+      case RESIZES -> new Resizes(random);
       case PLACEMENT -> new Placement(random);
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);

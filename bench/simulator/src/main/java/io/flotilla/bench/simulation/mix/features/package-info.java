@@ -15,6 +15,7 @@
  * ├ CutTakers, CutFaults                    clients that take cuts; faults in their rounds
  * ├ KeySurveys                              asks for hot keys and usage, and judges the answers
  * ├ Placement, WrongClock, OldLevel         features of the nodes
+ * ├ Resizes                                 grows, shrinks, drains, pauses and undoes
  * ├ Quota, Compactions, LargeValues         features of their disks
  * ├ InterruptedSnapshots                    kills the receiver of a snapshot halfway
  * ├ Zones                                   puts nodes and clients into distant zones

@@ -1,0 +1,66 @@
+package io.flotilla.shardctrler.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Shrinks from five replicas to three. Each letter is a node in that zone. */
+final class ReplicaRemovalTest {
+  private final ModelCluster cluster = new ModelCluster(1);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"aabbc", "aabbcc", "abcde", "aaabbbccc"})
+  void shrinkKeepsThreeZonesAtAllTimes(String zones) {
+    shrink(zones);
+
+    assertThat(cluster.converge())
+        .noneMatch(step -> step.cause() == PlacementStep.Cause.SHARED_DOMAIN);
+
+    assertThat(cluster.groups.values())
+        .allSatisfy(
+            group ->
+                assertThat(group.nodes)
+                    .hasSize(3)
+                    .extracting(node -> zones.charAt(node - 1))
+                    .doesNotHaveDuplicates());
+  }
+
+  @Test
+  void shrinkWaitsForTheOnlyNodeOfAZoneUntilItIsDrained() {
+    shrink("aabbc");
+    cluster.machines.get(5).health = Health.SILENT;
+
+    assertThat(cluster.converge()).isEmpty();
+    assertThat(Warnings.of(cluster.facts(), true))
+        .anyMatch(line -> line.contains("while another is down"));
+
+    cluster.machines.get(5).isDrained = true;
+    cluster.converge();
+    assertThat(cluster.groups.values())
+        .allMatch(group -> group.nodes.size() == 3 && !group.nodes.contains(5));
+  }
+
+  @Test
+  void shrinkSparesAGroupThatWasPlacedByHand() {
+    shrink("abcde");
+    cluster.groups.get(1).isManual = true;
+
+    cluster.converge();
+
+    assertThat(cluster.groups.get(1).nodes).hasSize(5);
+    assertThat(Warnings.of(cluster.facts(), true)).anyMatch(line -> line.contains("by hand"));
+  }
+
+  private void shrink(String zones) {
+    cluster.replicas = 5;
+    for (int node = 0; node < zones.length(); node++) {
+      cluster.add(zones.substring(node, node + 1), "h" + node);
+    }
+    cluster.converge();
+    cluster.replicas = 3;
+    cluster.isShrinking = true;
+  }
+}
