@@ -56,6 +56,7 @@ public final class LoadMeter {
     final Rate reads = new Rate();
     long unsampled;
     ByteString tag = ByteString.EMPTY;
+    int candidate;
     int lead;
 
     double fold(double seconds, double kept) {
@@ -67,9 +68,14 @@ public final class LoadMeter {
       if (PageKey.is(key)) {
         return;
       }
-      ByteString name = HeavyNames.nameOf(KeySlot.tag(key).orElse(key));
-      tag = lead == 0 ? name : tag;
-      lead = name.equals(tag) ? Math.min(LEAD_MAX, lead + 1) : lead - 1;
+      ByteString name = KeySlot.tag(key).orElse(key);
+      candidate = lead == 0 ? name.hashCode() : candidate;
+      if (name.hashCode() != candidate) {
+        lead--;
+      } else if (lead < LEAD_MAX && ++lead == LEAD_MAX / 2) {
+        // Spread keys never get this far, and so are never copied.
+        tag = HeavyNames.nameOf(name);
+      }
     }
   }
 

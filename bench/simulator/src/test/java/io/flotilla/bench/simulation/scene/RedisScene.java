@@ -25,6 +25,7 @@ import io.flotilla.shardkv.redis.script.ScriptLanes;
 import io.flotilla.shardkv.redis.store.DiskRoom;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.top.HotKeys;
+import io.flotilla.shardkv.top.LoadMeter;
 import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -147,7 +148,8 @@ public final class RedisScene {
             network.wire(machine, "origin:7200"),
             machine.random("origin"),
             simulation.meter()),
-        0);
+        0,
+        new LoadMeter(loop::nanoTime));
     return port;
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.scheduling.InboundJobs;
 import io.flotilla.shardkv.redis.scheduling.KeyQueues;
 import io.flotilla.shardkv.redis.store.Store;
+import io.flotilla.shardkv.top.LoadMeter;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,10 +38,17 @@ public final class DataCommands {
   }
 
   /** Sends the commands on contended keys to their leaders, and takes those of other nodes. */
-  public void joinOthers(Seams seams, int node) {
+  public void joinOthers(Seams seams, int node, LoadMeter load) {
     queues.forwardTo(new Hosts(seams, node, store.client().callerIds()));
     ForwardingSession.serve(
-        seams, store.timeoutNanos(), (run, batch) -> InboundJobs.start(store, queues, run, batch));
+        seams,
+        store.timeoutNanos(),
+        (run, batch) -> {
+          run.getJobsList().stream()
+              .filter(job -> job.getKeysCount() > 0)
+              .forEach(job -> load.redisCommand(KeySlot.slot(job.getKeys(0))));
+          InboundJobs.start(store, queues, run, batch);
+        });
   }
 
   /** The commands that a {@link DataConnection} executes. */

@@ -251,7 +251,7 @@ final class Dispatcher {
   /** On the cluster face, sends the client to the leader of the command's slot. */
   private void locate(Call call) {
     if (port.topology().isEmpty()) {
-      execute(call);
+      executeIn(NO_SLOT, call);
       return;
     }
     Topology topology = port.topology().get();
@@ -297,6 +297,7 @@ final class Dispatcher {
   }
 
   private void executeIn(int slot, Call call) {
+    port.load().redisCommand(slot);
     if (slot != NO_SLOT) {
       queuedSlot = queuedSlot == NO_SLOT || queuedSlot == slot ? slot : SEVERAL_SLOTS;
     }

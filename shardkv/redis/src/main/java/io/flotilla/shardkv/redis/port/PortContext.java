@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.channels.Channels;
 import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.top.LoadMeter;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -28,6 +29,7 @@ record PortContext(
     Warnings warnings,
     RedisRole.Host host,
     Traffic traffic,
+    LoadMeter load,
     Consumer<String> log,
     Optional<Topology> topology) {
 

@@ -125,7 +125,7 @@ public final class RedisRole implements NodeRole {
     Function<Optional<Topology>, PortContext> faces =
         its -> face(node, nodeState, client, scripts, channels, missing, warnings, its);
     PortContext single = faces.apply(Optional.empty());
-    single.data().joinOthers(seams, node.identity().node());
+    single.data().joinOthers(seams, node.identity().node(), nodeState.traffic().load());
     running =
         Optional.of(new Running(seams, client, single, topology.map(any -> faces.apply(topology))));
   }
@@ -200,6 +200,7 @@ public final class RedisRole implements NodeRole {
         warnings,
         host,
         traffic,
+        nodeState.traffic().load(),
         log,
         topology);
   }
