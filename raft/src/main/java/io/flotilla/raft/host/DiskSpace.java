@@ -89,6 +89,11 @@ public final class DiskSpace {
     return replicas.values().stream().anyMatch(replica -> replica.followers().contains(other));
   }
 
+  /** Until the first measurement, the headroom is a huge number that nobody should be shown. */
+  public boolean isMeasured() {
+    return freeBytes != AMPLE_BYTES;
+  }
+
   /** The distance to the quota; negative above it. */
   public long headroomBytes() {
     return watermarks.headroom(usage());

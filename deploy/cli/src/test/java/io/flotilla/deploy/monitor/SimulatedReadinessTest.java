@@ -86,6 +86,13 @@ final class SimulatedReadinessTest {
   }
 
   @Test
+  void aDiskThatWasNeverMeasuredShowsNoHeadroom() {
+    begin(1);
+    assertThat(monitors.get(1).report(0).hasHeadroomBytes()).isFalse();
+    assertThat(simulation.meter().gauged("flotilla_disk_headroom_bytes")).isNaN();
+  }
+
+  @Test
   void nodesWithFullDisksStayReady() {
     begin(1);
     processes.values().forEach(node -> node.disk().capacity(node.disk().used()));

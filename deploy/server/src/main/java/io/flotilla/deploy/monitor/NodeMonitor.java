@@ -116,8 +116,12 @@ public final class NodeMonitor {
   /** The node's health report, without its id and readiness. */
   public NodeHealth.Builder report(long knownMapVersion) {
     damages.sample(loop.nanoTime());
+    NodeHealth.Builder report = reporter.report(knownMapVersion);
+    if (node.host().space().isMeasured()) {
+      report.setHeadroomBytes(node.host().space().headroomBytes());
+    }
     return damages
-        .addTo(reporter.report(knownMapVersion))
+        .addTo(report)
         .setDiskSlow(slowness.isSlow(Slowness.Part.DISK))
         .setLinkSlow(slowness.isSlow(Slowness.Part.LINK))
         .addAllWarnings(process.expiryWarning().stream().toList());
@@ -219,7 +223,11 @@ public final class NodeMonitor {
         (double)
             groups.stream().mapToLong(each -> each.commitIndex() - each.applied().index()).sum());
     meter.gauge("flotilla_disk_above_quota", node.host().space().shortage().isPresent() ? 1 : 0);
-    meter.gauge("flotilla_disk_headroom_bytes", (double) node.host().space().headroomBytes());
+    meter.gauge(
+        "flotilla_disk_headroom_bytes",
+        node.host().space().isMeasured()
+            ? (double) node.host().space().headroomBytes()
+            : Double.NaN);
     meter.gauge("flotilla_wal_write_delay_seconds", node.host().writeDelayMillis() / 1e3);
     meter.gauge("flotilla_shard_operations_parked", waiting(Reason.MOVE));
     for (Reason reason : Reason.values()) {

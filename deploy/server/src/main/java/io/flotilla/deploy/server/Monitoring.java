@@ -39,7 +39,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +64,6 @@ final class Monitoring implements AutoCloseable {
   private final BackupCertificates backupCertificates =
       new BackupCertificates(InstantSource.system());
   private final MonitorService service = new MonitorService(backupCertificates);
-  private LongSupplier headroom = () -> 0;
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private Consumer<Boolean> onReadiness = isReady -> {};
   private Consumer<JournalEntry> entries = entry -> {};
@@ -151,7 +149,6 @@ final class Monitoring implements AutoCloseable {
             running -> running.state().stats().reportSlow(config.slowOperationNanos(), slowLog));
         data.ifPresent(running -> running.recorder().onEntry(entries));
         NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
-        headroom = node.host().space()::headroomBytes;
         monitor = Optional.of(started);
         notServing = "";
         started.onReadiness(Monitoring.this::reportReadiness);
@@ -212,7 +209,7 @@ final class Monitoring implements AutoCloseable {
   private NodeHealth report(long knownMapVersion) {
     int first = config.process().first().id();
     return monitor
-        .map(running -> running.report(knownMapVersion).setHeadroomBytes(headroom.getAsLong()))
+        .map(running -> running.report(knownMapVersion))
         .orElseGet(this::reportWithoutRoles)
         .mergeFrom(disk)
         .setNode(config.node())
