@@ -19,6 +19,7 @@ import io.flotilla.shardctrler.planner.Sizes;
 import io.flotilla.shardctrler.planner.WarmUp;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Replacement;
+import io.flotilla.v1.CopyProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ public final class PlacementDriver {
   private final NodeObservations nodes;
   private final RecentLeaders leaders;
   private final CopyTracker copies;
+  private final PlacementGauges gauges;
   private final Alarm idle;
   private Optional<SurveyReports> latest = Optional.empty();
   private List<Replacement> ended;
@@ -67,6 +69,7 @@ public final class PlacementDriver {
     this.copies = copies;
     this.node = node;
     this.loop = new Scope(node.seams().loop());
+    this.gauges = new PlacementGauges(node.seams().meter());
     this.idle = new Alarm(loop, this::round);
     this.state = state;
     this.proposer = proposer;
@@ -93,11 +96,7 @@ public final class PlacementDriver {
   /** Starts no further step. */
   public void stop() {
     loop.close();
-    reportSizeWarnings(0);
-  }
-
-  private void reportSizeWarnings(int count) {
-    node.seams().meter().gauge("flotilla_cluster_size_warnings", count);
+    gauges.clear();
   }
 
   /** The log has advanced, perhaps by a new node or a drain. */
@@ -144,9 +143,9 @@ public final class PlacementDriver {
     FactsBuilder surveyed = factsOf(state.get(), reports);
     record(reports, surveyed.groups());
     ClusterFacts facts = surveyed.cluster(loads.lasting());
-    reportSizeWarnings(Sizes.warnings(facts, true).size());
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
-    copies.observe(state.get(), reports, facts, plan, loop.nanoTime());
+    CopyProgress progress = copies.observe(state.get(), reports, facts, plan, loop.nanoTime());
+    gauges.export(facts.load().recent(), progress, Sizes.warnings(facts, true).size());
     if (state.get().placement().isPaused()) {
       plan = Planner.planPaused(facts, pausing().isEmpty());
     } else if (pausing().isEmpty()) {

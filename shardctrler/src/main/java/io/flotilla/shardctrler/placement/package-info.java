@@ -4,6 +4,7 @@
  * <p>Each round of the {@code PlacementDriver} collects {@code SurveyReports} from the nodes
  * ({@code ProfileService} is their side) and updates the {@code NodeObservations}. {@code
  * FactsBuilder} turns both into the planner's input, and the driver starts the next steps of the
- * plan.
+ * plan. {@code LoadSum} adds up the reported load, {@code CopyTracker} follows the copies, and
+ * {@code PlacementGauges} exports both.
  */
 package io.flotilla.shardctrler.placement;

@@ -81,6 +81,7 @@ final class PlacementView {
           .setHoldsData(node.holdsData())
           .setReplicas(held.size())
           .setLeaders(led.size())
+          .setLoadShare(facts.load().recent().shareOf(node.id()))
           .setBytes(held.stream().mapToLong(GroupFacts::bytes).sum())
           .setOperations(led.stream().mapToLong(GroupFacts::operations).sum());
     }

@@ -7,6 +7,7 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.ClusterTables;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.MapJson;
+import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.StatusJson;
 import io.flotilla.deploy.view.TopTables;
 import io.flotilla.shardkv.top.Measure;
@@ -25,6 +26,7 @@ enum ApiQuery {
   NODES,
   MOVES,
   MAP,
+  PLACEMENT,
   TOP;
 
   private static final String PATH = "/api/";
@@ -47,6 +49,7 @@ enum ApiQuery {
           case NODES -> admin.nodes().thenApply(nodes -> ClusterTables.nodes(nodes)::write);
           case MOVES -> admin.moves(false).thenApply(moves -> ClusterTables.moves(moves)::write);
           case MAP -> admin.query(-1).thenApply(map -> json -> MapJson.write(json, map));
+          case PLACEMENT -> admin.placement().thenApply(PlacementText::json);
           case TOP ->
               admin
                   .query(-1)

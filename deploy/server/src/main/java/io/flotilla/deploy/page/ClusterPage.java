@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves},
- * {@code map} and {@code top}.
+ * {@code map}, {@code placement} and {@code top}.
  *
  * <p>The page queries the cluster through a client port, so it can do no more than any client. The
  * client is created on first use. A pending query holds no HTTP thread, so it never delays health

@@ -158,35 +158,33 @@ public final class PlacementText {
     placement.getWarningsList().forEach(line -> out.println("warning: " + line));
   }
 
-  /** Prints it as one JSON object. */
-  public static void printJson(PrintStream out, PlacementResponse placement) throws IOException {
-    JsonText.print(
-        out,
-        json -> {
-          json.writeStartObject();
-          json.writeBooleanField("enabled", placement.getEnabled());
-          json.writeBooleanField("balanced", placement.getBalanced());
-          json.writeNumberField("replicas", placement.getReplicas());
-          json.writeBooleanField("paused", placement.getPaused());
-          json.writeStringField("follow_load", placement.getFollowLoad());
-          json.writeNumberField("copy_rate", placement.getCopyRate());
-          JsonText.array(json, "leader_zones", placement.getLeaderZonesList());
-          JsonText.array(json, "paused_by", placement.getPausedByList());
-          JsonText.array(json, "manual_groups", placement.getManualGroupsList());
-          nodes(placement).writeField(json, "nodes");
-          steps(placement.getStepsList()).writeField(json, "steps");
-          CopyProgress copies = placement.getProgress();
-          steps(copies.getRunningList()).writeField(json, "running");
-          json.writeNumberField("copies_left", copies.getCopiesLeft());
-          json.writeNumberField("bytes_left", copies.getBytesLeft());
-          json.writeNumberField("bytes_done", copies.getBytesDone());
-          json.writeNumberField("seconds_left", copies.getSecondsLeft());
-          json.writeBooleanField("partial", copies.getPartial());
-          JsonText.array(json, "uneven_load", placement.getUnevenLoadList());
-          JsonText.array(json, "waiting", placement.getWaitingList());
-          JsonText.array(json, "warnings", placement.getWarningsList());
-          json.writeEndObject();
-        });
+  /** The same as one JSON object. */
+  public static JsonText json(PlacementResponse placement) {
+    return json -> {
+      json.writeStartObject();
+      json.writeBooleanField("enabled", placement.getEnabled());
+      json.writeBooleanField("balanced", placement.getBalanced());
+      json.writeNumberField("replicas", placement.getReplicas());
+      json.writeBooleanField("paused", placement.getPaused());
+      json.writeStringField("follow_load", placement.getFollowLoad());
+      json.writeNumberField("copy_rate", placement.getCopyRate());
+      JsonText.array(json, "leader_zones", placement.getLeaderZonesList());
+      JsonText.array(json, "paused_by", placement.getPausedByList());
+      JsonText.array(json, "manual_groups", placement.getManualGroupsList());
+      nodes(placement).writeField(json, "nodes");
+      steps(placement.getStepsList()).writeField(json, "steps");
+      CopyProgress copies = placement.getProgress();
+      steps(copies.getRunningList()).writeField(json, "running");
+      json.writeNumberField("copies_left", copies.getCopiesLeft());
+      json.writeNumberField("bytes_left", copies.getBytesLeft());
+      json.writeNumberField("bytes_done", copies.getBytesDone());
+      json.writeNumberField("seconds_left", copies.getSecondsLeft());
+      json.writeBooleanField("partial", copies.getPartial());
+      JsonText.array(json, "uneven_load", placement.getUnevenLoadList());
+      JsonText.array(json, "waiting", placement.getWaitingList());
+      JsonText.array(json, "warnings", placement.getWarningsList());
+      json.writeEndObject();
+    };
   }
 
   private static Table nodes(PlacementResponse placement) {
@@ -198,7 +196,8 @@ public final class PlacementText {
         .column("replicas", PlacedNode::getReplicas)
         .column("leaders", PlacedNode::getLeaders)
         .column("bytes", PlacedNode::getBytes)
-        .column("ops_min", PlacedNode::getOperations);
+        .column("ops_min", PlacedNode::getOperations)
+        .column("load_percent", node -> Math.round(100 * node.getLoadShare()));
   }
 
   private static Table steps(List<PlannedStep> steps) {

@@ -3,6 +3,7 @@
 /** The polling interval. The node caches its responses for about as long. */
 const EVERY_MS = 1000;
 const EVENTS_EVERY_MS = 3000;
+const PLACEMENT_EVERY_MS = 3000;
 const EVENTS_MAX = 1000;
 const POINTS_MAX = 300;
 
@@ -85,6 +86,8 @@ let nodesDown = [];
 let isServing = false;
 let lastSeen;
 let lastResources;
+let lastRole;
+let loadPercents = new Map();
 
 function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   at('health').textContent = status === 'ok' ? 'serving' : status;
@@ -94,8 +97,8 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   nodesDown = nodes_down;
   isServing = status === 'ok' || status === 'degraded';
   showNodes();
+  showRole();
   if (lastSeen) {
-    showRole(lastSeen);
     showSites(lastSeen);
     showReplicas(lastSeen);
   }
@@ -105,9 +108,15 @@ function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
 const LAG_SECONDS_MAX = 60;
 
 /** A standby's nodes can be healthy while it takes no writes and its data is old. */
-function showRole({status: {reserved}}) {
+function showRole() {
+  const {reserved, groups} = lastSeen?.status ?? {};
+  at('role').hidden = false;
   // The status lacks the role also while the group that knows it does not answer.
-  at('role').hidden = !reserved && !isServing;
+  if (!reserved && !(isServing && groups?.every(group => group.leader))) {
+    at('role').textContent = lastRole ? `last known: ${lastRole}` : 'role unknown';
+    at('role').className = 'pill';
+    return;
+  }
   if (!reserved) {
     at('role').textContent = 'primary';
     at('role').className = 'pill';
@@ -120,6 +129,7 @@ function showRole({status: {reserved}}) {
     at('role').textContent = role + (reserved.changing_role ? '; a change of roles is not finished' : '') + successor;
     at('role').className = `pill ${lag > LAG_SECONDS_MAX || reserved.changing_role || reserved.for === 'demoted' ? 'bad' : 'open'}`;
   }
+  lastRole = at('role').textContent;
 }
 
 /** The standbys of this cluster, and the former primaries that may still take writes. */
@@ -205,17 +215,26 @@ const releaseOf = node => node.release ?? '0.4.0 or older';
 const room = n => n === undefined ? 'unknown' : n < 0 ? `${bytes(-n)} too full` : bytes(n);
 const verdict = (text, isBad) => element('td', text, isBad ? 'warn' : '');
 
+function loadCell(percent) {
+  if (percent === undefined) {
+    return 'unknown';
+  }
+  const cell = bar(percent, 100);
+  cell.append(`${percent} %`);
+  return cell;
+}
+
 function nodeCells(node, isDrained) {
   const state = node.ready === false ? 'not ready' : node.slow ? 'slow' : 'up';
   return [
-    verdict(isDrained ? `${state}, drained` : state, state !== 'up'),
+    verdict(isDrained ? `${state}, drained` : state, state !== 'up'), loadCell(loadPercents.get(node.node)),
     verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),
     `${node.leaders} of ${node.replicas}`, verdict(room(node.headroom_bytes), node.headroom_bytes < 0),
     node.size_bytes ? bar(node.size_bytes - node.available_bytes, node.size_bytes) : 'unknown', releaseOf(node),
   ];
 }
 
-/** The nodes' own reports need no controller. It adds only the zones and the drained nodes. */
+/** The nodes' own reports need no controller. It adds only the zones, the load and the drained nodes. */
 function showNodes() {
   if (!lastResources) {
     return;
@@ -223,7 +242,7 @@ function showNodes() {
   const answering = lastResources.nodes.filter(({node}) => !nodesDown.includes(node));
   const known = lastSeen?.nodes ?? [];
   const ids = [...new Set([...answering, ...known].map(({node}) => node).concat(nodesDown))].sort((a, b) => a - b);
-  const names = ['node', 'state', 'reads', 'writes', 'groups led', 'room for data', 'disk in use', 'release'];
+  const names = ['node', 'state', 'load', 'reads', 'writes', 'groups led', 'room for data', 'disk in use', 'release'];
   table('nodes', names, ids.map(id => {
     const {zone, drained} = known.find(({node}) => node === id) ?? {};
     const report = answering.find(({node}) => node === id);
@@ -259,10 +278,11 @@ function showResources(resources) {
 
 function showHot({seconds, estimated, keys, tags, problems}) {
   const rate = n => short.format(n / seconds);
-  const row = (heat, kind) =>
+  const both = [...tags.map(heat => [heat, 'tag']), ...keys.map(heat => [heat, 'key'])];
+  const row = ([heat, kind]) =>
     [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind, heat[kind]];
-  table('hot', ['of all calls', 'reads', 'writes', 'bytes', 'conflicts', '', keys.length + tags.length ? '' : 'no calls'],
-      [...keys.map(heat => row(heat, 'key')), ...tags.map(heat => row(heat, 'tag'))]);
+  table('hot', ['of all calls', 'reads', 'writes', 'bytes', 'conflicts', '', both.length ? '' : 'no calls'],
+      both.sort(([a], [b]) => b.percent - a.percent).map(row));
   at('sampled').textContent = `${estimated ? 'estimates ' : ''}per second; sampled only while this page is visible`;
   at('unsampled').textContent = problems.length ? `Calls may be missing: ${problems.join('; ')}` : '';
 }
@@ -353,6 +373,25 @@ function showMoves({moves: all}) {
   ]));
 }
 
+function showPlacement(placement) {
+  const {nodes, running, paused, copies_left: copies, bytes_left: left, bytes_done: done, seconds_left: seconds} = placement;
+  loadPercents = new Map(nodes.map(node => [node.node, node.load_percent]));
+  showNodes();
+  const bound = placement.partial ? '≥ ' : '';
+  at('changing').hidden = copies + running.length === 0;
+  tiles('change', [
+    ['copies left', bound + count.format(copies)],
+    ['copied', bytes(done)],
+    ['left to copy', bound + bytes(left)],
+    ['time left', paused ? 'paused' : seconds ? bound + duration(seconds) : 'unknown', paused],
+  ]);
+  at('copied').value = done / Math.max(1, done + left);
+  at('copying').hidden = running.length === 0;
+  const name = node => node ? `node ${node}` : '';
+  table('copies', ['group', 'step', 'from', 'to', 'left to copy'], running.map(step =>
+    [step.group || 'controller', step.action.replace('-', ' '), name(step.from), name(step.to[0]), bytes(step.bytes)]));
+}
+
 async function look() {
   const [status, nodes, moves, map] = await Promise.all(['status', 'nodes', 'moves', 'map'].map(ask));
   lastSeen = {status, nodes, moves, map};
@@ -378,4 +417,5 @@ repeat(EVERY_MS, () => ask('health').then(showHealth), showFailure);
 repeat(EVENTS_EVERY_MS, () => ask('events').then(showEvents), showFailure);
 repeat(EVERY_MS, () => ask('resources').then(showResources), () => document.body.classList.add('silent'));
 repeat(EVERY_MS, () => ask('top').then(showHot), failure => at('unsampled').textContent = `No new sample: ${failure.message}`);
+repeat(PLACEMENT_EVERY_MS, () => ask('placement').then(showPlacement), () => loadPercents.clear());
 repeat(EVERY_MS, look, () => document.body.classList.add('stale'));

@@ -7,6 +7,7 @@ import com.google.common.io.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,13 +108,73 @@ final class PageScriptTest {
 
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines())
         .containsExactly(
-            "node 1|up|<= 8.2 ms|no calls|1 of 2|1 B|unknown|1",
-            "node 2|does not answer||||||",
+            "node 1|up|unknown|<= 8.2 ms|no calls|1 of 2|1 B|unknown|1",
+            "node 2|does not answer|||||||",
             "nodes that answer|1 of 2",
             "reads, median|<= 1 ms",
             "false No backup of this cluster is known.",
             "writes, 99 %|> 8.4 s",
             "true");
+  }
+
+  @Test
+  void thePageShowsTheLoadOfNodesAndTheProgressOfAChange(@TempDir Path dir) throws Exception {
+    String looks =
+        """
+      showResources({nodes: [{node: 1}]});
+      const placement = {nodes: [{node: 1, load_percent: 91}], copies_left: 3, bytes_left: 3072, bytes_done: 1024,
+          seconds_left: 150, running: [{action: 'move-replica', group: 7, from: 1, to: [4], bytes: 512}]};
+      showPlacement(placement);
+      console.log(byId.nodes.children[1].rows[0].children[2].children[1], byId.copied.value, byId.changing.hidden);
+      print(byId.change.children[3]);
+      byId.copies.children[1].rows.forEach(print);
+      showPlacement({...placement, paused: true});
+      print(byId.change.children[3]);
+      showPlacement({...placement, copies_left: 0, running: []});
+      console.log(byId.changing.hidden);
+      """;
+    assertThat(linesOf(looks, dir))
+        .containsExactly(
+            "91 % 0.25 false",
+            "time left|2 min", "7|move replica|node 1|node 4|512 B", "time left|paused", "true");
+  }
+
+  @Test
+  void aBusyTagStandsAboveAQuieterKey(@TempDir Path dir) throws Exception {
+    String looks =
+        """
+      showHot({problems: [], keys: [{percent: 30, key: 'a'}, {percent: 2, key: 'c'}], tags: [{percent: 24, tag: '{b}'}]});
+      byId.hot.children[1].rows.forEach(row => console.log(row.children.at(-1).textContent));
+      """;
+    assertThat(linesOf(looks, dir)).containsExactly("a", "{b}", "c");
+  }
+
+  @Test
+  void anOutageLeavesTheLastKnownRole(@TempDir Path dir) throws Exception {
+    String looks =
+        """
+      const poll = status => {
+        showHealth({status, problems: []});
+        console.log(byId.role.hidden ? '' : byId.role.textContent);
+      };
+      poll('unavailable');
+      lastSeen = {nodes: [], status: {groups: [{gid: 1, leader: 1}], reserved: {for: 'demoted'}}};
+      poll('ok');
+      lastSeen.status = {groups: [{gid: 1, leader: 0}]};
+      poll('ok'); // Health has not noticed the outage yet.
+      poll('unavailable');
+      """;
+    assertThat(linesOf(looks, dir))
+        .containsExactly("role unknown", "demoted", "last known: demoted", "last known: demoted");
+  }
+
+  private static List<String> linesOf(String looks, Path dir) throws IOException {
+    String page = Resources.toString(Resources.getResource(ClusterPage.class, "page.js"), UTF_8);
+    String print =
+        "const print = row => console.log(row.children.map(cell => cell.textContent).join('|'));";
+    Process node =
+        start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + print + looks));
+    return new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList();
   }
 
   private static Process start(Path script) {

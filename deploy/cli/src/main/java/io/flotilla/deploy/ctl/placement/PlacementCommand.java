@@ -11,6 +11,7 @@ import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.Sizes;
+import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
@@ -98,7 +99,7 @@ public final class PlacementCommand extends ListingCommand {
       placement = awaitBalance(client, mayAwaitNode ? awaitArrival(client, placement) : placement);
     }
     if (isJson()) {
-      PlacementText.printJson(shell().out(), placement);
+      JsonText.print(shell().out(), PlacementText.json(placement));
     } else {
       PlacementText.print(shell().out(), placement);
     }

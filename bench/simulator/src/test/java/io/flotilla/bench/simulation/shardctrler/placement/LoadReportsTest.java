@@ -11,6 +11,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
@@ -58,6 +59,8 @@ final class LoadReportsTest {
     assertThat(load.shards().get(shard).tag()).isEqualTo(bytes("{busy}"));
     assertThat(load.shareOf(leader())).isCloseTo(25 / 55.0, withinPercentage(3));
     assertThat(load.shareOf(follower())).isCloseTo(15 / 55.0, withinPercentage(3));
+    assertThat(scene.await(client.admin().placement()).getNodes(leader() - 1).getLoadShare())
+        .isCloseTo(25 / 55.0, withinPercentage(3));
     assertThat(after(120, i -> {}).shards().get(shard)).isEqualTo(ClusterLoad.Shard.IDLE);
   }
 
@@ -105,6 +108,18 @@ final class LoadReportsTest {
     Watch watch = scene.await(client.watch(WatchSpec.prefix(KEY)));
     assertThat(ofShard(30, i -> client.put(KEY, KEY).thenCompose(done -> watch.next())).leader())
         .isCloseTo(2 * GET, withinPercentage(10));
+  }
+
+  @Test
+  void aRedisCommandFollowsTheLeaderOnlyInClusterMode() {
+    RedisLink standalone = redis.connect(follower());
+    ClusterLoad load = after(40, i -> redis.send(standalone, "GET {busy}1"));
+    assertThat(load.local().get(follower())).isCloseTo(2 * GET, withinPercentage(5));
+
+    RedisLink redirected = redis.connectToCluster(leader());
+    load = after(40, i -> redis.send(redirected, "GET {busy}1"));
+    assertThat(load.local().get(leader())).isZero();
+    assertThat(load.shards().get(shard).leader()).isCloseTo(3 * GET, withinPercentage(5));
   }
 
   @Test
