@@ -26,6 +26,7 @@ import io.flotilla.raft.replica.GroupRecovery;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.replica.WriteDelay;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.raft.space.SpaceReclaimer;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.PeerNotes;
@@ -320,6 +321,11 @@ public final class RaftHost {
     return slow.distanceNanos();
   }
 
+  /** The rate that all copies from this node share. */
+  public CopyLimit copyLimit() {
+    return factory.copyLimit;
+  }
+
   /** Groups that have a log here but are not open yet. */
   public List<GroupId> unopened() {
     return closed.groups();
@@ -379,8 +385,7 @@ public final class RaftHost {
 
   /** The number of one replica in its group; 0 if it is not open. */
   public int replica(GroupId id) {
-    GroupRunner<?> runner = byId.get(id);
-    return runner == null ? 0 : runner.replica();
+    return Optional.ofNullable(byId.get(id)).map(GroupRunner::replica).orElse(0);
   }
 
   /** Whether the disk has failed, so that this node acknowledges nothing. */

@@ -14,6 +14,7 @@ import io.flotilla.raft.replica.Lease;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.replica.ReplicaPorts;
 import io.flotilla.raft.replica.StallGuard;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * Assembles a replica from its log, its machine and the parts that all replicas of a node share.
  */
 final class ReplicaFactory {
+  final CopyLimit copyLimit;
   private final int node;
   private final Seams seams;
   private final RaftConfig config;
@@ -46,6 +48,7 @@ final class ReplicaFactory {
     this.config = settings.raft();
     this.coreConfig = CoreConfig.from(config);
     this.snapshotLoops = new SnapshotLoops(seams.loop(), seams.fileLoop());
+    this.copyLimit = new CopyLimit(seams.loop());
     this.shared = shared;
   }
 
@@ -88,6 +91,7 @@ final class ReplicaFactory {
     return new ReplicaPorts(
         links,
         snapshotLoops,
+        copyLimit,
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
         new StallGuard(

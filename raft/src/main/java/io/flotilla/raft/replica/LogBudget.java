@@ -87,6 +87,11 @@ public final class LogBudget {
     keptBytes += more;
   }
 
+  /** Whether the transfers for which log is retained should hurry. */
+  boolean isMuchKept() {
+    return keptBytes > keptBytesMax / 4;
+  }
+
   /** Whether retained log must be released. */
   boolean isTooMuchKept() {
     return isDiskFull || keptBytes > keptBytesMax;

@@ -2,6 +2,7 @@ package io.flotilla.raft.replica;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
@@ -13,6 +14,7 @@ import java.util.random.RandomGenerator;
  *
  * @param links carries messages to peers
  * @param snapshotLoops where snapshot transfers run
+ * @param copyLimit slows the snapshots that may wait
  * @param meter records metrics
  * @param lease the leader's lease
  * @param stalls deposes a leader that makes no progress
@@ -25,6 +27,7 @@ import java.util.random.RandomGenerator;
 public record ReplicaPorts(
     PeerLinks links,
     SnapshotLoops snapshotLoops,
+    CopyLimit copyLimit,
     Meter meter,
     Lease lease,
     StallGuard stalls,

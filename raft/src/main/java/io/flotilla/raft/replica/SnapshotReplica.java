@@ -8,6 +8,7 @@ import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.snapshot.CopyLimit;
 import java.util.Optional;
 
 /**
@@ -126,6 +127,16 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
   public void overtaken(int leader, SnapshotHeader header) {
     core.snapshotOvertaken(leader, header.position());
     owner.wake();
+  }
+
+  /**
+   * A majority may depend on a voter at any moment, so only learners wait. They too stop waiting
+   * before the log behind their snapshots is released, or they would start over for ever.
+   */
+  @Override
+  public Optional<CopyLimit> limitFor(int peer) {
+    boolean isUrgent = core.status().membership().isVoter(peer) || ports.budget().isMuchKept();
+    return isUrgent ? Optional.empty() : Optional.of(ports.copyLimit());
   }
 
   @Override

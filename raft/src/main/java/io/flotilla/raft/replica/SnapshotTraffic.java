@@ -10,6 +10,7 @@ import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.ready.ReceivedChunk;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.raft.snapshot.IncomingSnapshot;
 import io.flotilla.raft.snapshot.OutgoingSnapshot;
 import io.flotilla.raft.snapshot.SnapshotLoops;
@@ -60,6 +61,11 @@ final class SnapshotTraffic {
     long appliedIndex();
 
     void snapshotFailed(int peer);
+
+    /** See {@link OutgoingSnapshot.Port#limit}. */
+    default Optional<CopyLimit> limitFor(int peer) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -240,6 +246,11 @@ final class SnapshotTraffic {
       @Override
       public void failed() {
         replica.snapshotFailed(peer);
+      }
+
+      @Override
+      public Optional<CopyLimit> limit() {
+        return replica.limitFor(peer);
       }
     };
   }

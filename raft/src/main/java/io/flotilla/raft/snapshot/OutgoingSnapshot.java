@@ -1,10 +1,12 @@
 package io.flotilla.raft.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.core.message.Message;
+import java.util.Optional;
 
 /**
  * Sends one checkpoint to one follower, with a {@link ChunkWindow} of chunks under way. The
@@ -45,11 +47,17 @@ public final class OutgoingSnapshot {
 
     /** The transfer is over without success: the follower must be probed again. */
     void failed();
+
+    /** The limit that the transfer must obey now; empty if it is urgent. */
+    default Optional<CopyLimit> limit() {
+      return Optional.empty();
+    }
   }
 
   private final SnapshotSource source;
   private final SnapshotLoops loops;
   private final Port port;
+  private final Alarm nextTurn;
   private final ChunkWindow window = new ChunkWindow();
   private int quietTicks;
   private int tripTicks;
@@ -65,6 +73,7 @@ public final class OutgoingSnapshot {
     this.source = source;
     this.loops = loops;
     this.port = port;
+    this.nextTurn = new Alarm(loops.loop(), this::sendNext);
     sendNext();
   }
 
@@ -120,7 +129,8 @@ public final class OutgoingSnapshot {
     } else {
       quietTicks = 0;
       window.lost();
-      sendNext();
+      // A transfer that waits for its turn sends a little, or each side would give up on the other.
+      readNext(waitNanos() > 0 ? CHUNK_BYTES_MIN : chunkBytes);
     }
   }
 
@@ -137,6 +147,7 @@ public final class OutgoingSnapshot {
   public void close() {
     if (!isOver) {
       isOver = true;
+      nextTurn.cancel();
       source.close();
     }
   }
@@ -145,9 +156,22 @@ public final class OutgoingSnapshot {
     if (isReading || !window.hasRoom(source.length())) {
       return;
     }
+    long waitNanos = waitNanos();
+    if (waitNanos > 0) {
+      nextTurn.ringWithin(waitNanos);
+    } else {
+      readNext(chunkBytes);
+    }
+  }
+
+  private long waitNanos() {
+    return port.limit().map(CopyLimit::waitNanos).orElse(0L);
+  }
+
+  private void readNext(int bytesMax) {
     long from = window.nextOffset();
     isReading = true;
-    int bytesMax = chunkBytes;
+    port.limit().ifPresent(limit -> limit.charge((int) Math.min(bytesMax, source.length() - from)));
     loops.files().execute(() -> read(from, bytesMax));
   }
 

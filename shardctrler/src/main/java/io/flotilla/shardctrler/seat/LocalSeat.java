@@ -254,6 +254,7 @@ public final class LocalSeat {
       known.get().members().nodes().forEach(node::learn);
       node.level().learn(request.getFeatureLevel());
       node.host().preferLeaders(new LeaderZones(request.getLeaderZonesList()));
+      node.host().copyLimit().setRate(request.getCopyRate());
       node.learn(node.self());
     } catch (InvalidProtocolBufferException impossible) {
       throw new AssertionError("the seats were decoded before", impossible);

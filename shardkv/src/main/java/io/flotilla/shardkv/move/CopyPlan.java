@@ -128,6 +128,20 @@ final class CopyPlan {
     return hasClients && canWait ? share(sizes, tripNanos) : new Stride(sizes.pieceBytes(), 0);
   }
 
+  /**
+   * Whether the next piece may wait for the copy rate. The end of a move must not, because it
+   * pauses the shard. Nor may the changed keys overflow meanwhile, which would abort the move.
+   */
+  static boolean mayBeLimited(ShardState state, PieceCursor reached, MoveSizes sizes) {
+    return state.phase() == Phase.EXPORTING
+        && reached.stage() == PieceCursor.Stage.ROWS
+        && state.transit().changes().bytes() < sizes.changeBytes() / 2;
+  }
+
+  static boolean hasNewRows(KvCommand.Piece piece) {
+    return !at(piece.from()).after().equals(at(piece.to()).after());
+  }
+
   /** Load makes round trips longer. The copy then rests less, and sends more at once. */
   private static Stride share(MoveSizes sizes, long tripNanos) {
     int small = sizes.pieceBytes() / GENTLE_PART;

@@ -13,6 +13,7 @@ import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -70,6 +71,7 @@ final class Exporter {
   private final NodeState nodeState;
   private final GroupCalls calls;
   private final Meter meter;
+  private final CopyLimit limit;
   private final IntSupplier level;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
@@ -104,6 +106,7 @@ final class Exporter {
       Operations operations,
       GroupCalls calls,
       Meter meter,
+      CopyLimit limit,
       IntSupplier level,
       Runnable onNoLeader,
       Consumer<ShardStatus> onStuck) {
@@ -112,6 +115,7 @@ final class Exporter {
     this.nodeState = operations.nodeState();
     this.calls = calls;
     this.meter = meter;
+    this.limit = limit;
     this.level = level;
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
@@ -179,8 +183,9 @@ final class Exporter {
     PieceCursor at = PieceCursor.decode(heard.cursor()).orElseThrow();
     CopyPlan.Stride stride = stride(export, group, at);
     long restNanos = export.heardAtNanos + stride.restNanos() - loop.nanoTime();
-    if (restNanos > 0) {
-      again(export, restNanos, Optional.of(heard));
+    long waitNanos = Math.max(restNanos, applyLimit(export, group, at));
+    if (waitNanos > 0) {
+      again(export, waitNanos, Optional.of(heard));
       return;
     }
     if (state.phase() == Phase.EXPORTING && isWindowFull()) {
@@ -204,6 +209,17 @@ final class Exporter {
         again(export, RETRY_NANOS, Optional.empty());
       }
     }
+  }
+
+  /**
+   * Decides whether the piece at {@code at} obeys the copy rate, and returns its wait. Changes that
+   * fill whole pieces do not, or a shard with many writes would never arrive.
+   */
+  private long applyLimit(ShardExport export, OpenGroup group, PieceCursor at) {
+    ShardState state = group.machine().shard(export.place.shard());
+    export.isLimited =
+        !export.isOutrun && CopyPlan.mayBeLimited(state, at, group.machine().sizes());
+    return export.isLimited ? limit.waitNanos() : 0;
   }
 
   private CopyPlan.Stride stride(ShardExport export, OpenGroup group, PieceCursor at) {
@@ -270,6 +286,7 @@ final class Exporter {
     }
     // Counted only when sent: a delayed piece is planned twice but is one refusal.
     export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
+    export.isOutrun = !CopyPlan.hasNewRows(piece);
     PieceRequest request = MoveMessages.toProto(withOutages(piece, group, state));
     pace.take(loop.nanoTime(), request.getSerializedSize(), COPY_BYTES_PER_SECOND);
     meter.count("flotilla_move_pieces_total", 1);
@@ -306,12 +323,14 @@ final class Exporter {
 
   /** Near the end nothing goes ahead, because the freeze must know what the destination has. */
   private void sendAhead(ShardExport export, OpenGroup group, Heard from) {
-    if (isWindowFull() || pace.debtNanos(loop.nanoTime()) > 0) {
+    PieceCursor at = PieceCursor.decode(from.cursor()).orElseThrow();
+    if (isWindowFull()
+        || pace.debtNanos(loop.nanoTime()) > 0
+        || applyLimit(export, group, at) > 0) {
       sendAheadLater(export, from);
       return;
     }
     ShardState state = group.machine().shard(export.place.shard());
-    PieceCursor at = PieceCursor.decode(from.cursor()).orElseThrow();
     cut(export, group, from, stride(export, group, at).bytes())
         .filter(piece -> !CopyPlan.isNearEnd(state, piece))
         .ifPresent(
@@ -364,6 +383,7 @@ final class Exporter {
         };
     PieceRequest request = PackedPieces.pack(piece, level.getAsInt());
     meter.count("flotilla_move_packed_bytes_total", request.getSerializedSize());
+    limit.charge(export.isLimited ? request.getSerializedSize() : 0);
     if (isFrozen(export.place)) {
       calls.askUrgently(to, InternalApi.Group.PIECE, request, Exporter::read, heard);
     } else {

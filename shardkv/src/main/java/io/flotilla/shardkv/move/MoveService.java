@@ -25,6 +25,7 @@ import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.host.ClusterLevel;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -78,6 +79,7 @@ public final class MoveService {
       Rpc rpc,
       Operations operations,
       Meter meter,
+      CopyLimit copyLimit,
       List<String> controllers,
       ClusterLevel level,
       Runnable onOldMap) {
@@ -93,6 +95,7 @@ public final class MoveService {
             operations,
             new GroupCalls(loop, rpc, ASK_NANOS),
             meter,
+            copyLimit,
             level::value,
             onOldMap,
             stuck -> report(MoveMessages.toProto(stuck)));

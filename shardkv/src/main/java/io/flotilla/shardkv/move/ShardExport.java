@@ -27,6 +27,12 @@ final class ShardExport {
 
   boolean isTrimming;
 
+  /** Whether changes have left no room for new rows in the last piece. */
+  boolean isOutrun;
+
+  /** Whether the next piece counts against the copy rate. */
+  boolean isLimited;
+
   /** The pieces that are not answered yet. */
   int underWay;
 

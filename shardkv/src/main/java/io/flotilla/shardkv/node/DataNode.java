@@ -108,6 +108,7 @@ public final class DataNode {
             seams.rpc(),
             operations,
             seams.meter(),
+            node.host().copyLimit(),
             controllers,
             node.level(),
             watch::refresh);

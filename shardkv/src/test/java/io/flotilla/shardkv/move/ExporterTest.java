@@ -18,6 +18,7 @@ import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -64,6 +65,7 @@ class ExporterTest {
           operations,
           new GroupCalls(loop, new Questions(), 1_000_000_000L),
           Meter.NONE,
+          new CopyLimit(loop),
           () -> FeatureLevel.THIRD,
           () -> oldMaps++,
           stuck::add);

@@ -16,6 +16,7 @@ import io.flotilla.internal.v1.MoveReport;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.host.ClusterLevel;
+import io.flotilla.raft.snapshot.CopyLimit;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.MoveSizes;
@@ -60,6 +61,7 @@ class MoveServiceTest {
           rpc,
           operations,
           Meter.NONE,
+          new CopyLimit(loop),
           List.of(DEAD, CONTROLLER),
           new ClusterLevel(),
           () -> {});
@@ -239,7 +241,14 @@ class MoveServiceTest {
     Operations its = LoneOperations.on(loop);
     its.opened(busy.open());
     new MoveService(
-            loop, rpc, its, Meter.NONE, List.of(CONTROLLER, "away:1"), new ClusterLevel(), () -> {})
+            loop,
+            rpc,
+            its,
+            Meter.NONE,
+            new CopyLimit(loop),
+            List.of(CONTROLLER, "away:1"),
+            new ClusterLevel(),
+            () -> {})
         .opened(busy.open());
     busy.apply(new KvCommand.BeginImport(List.of(busy.stamp(1, SHARD, 1)), 0));
     busy.apply(new KvCommand.Activate(List.of(busy.stamp(1, SHARD, 1))));
