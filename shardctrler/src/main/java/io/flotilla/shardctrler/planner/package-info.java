@@ -4,9 +4,9 @@
  * <ul>
  *   <li>Input: {@code ClusterFacts}, with {@code NodeFacts} and {@code GroupFacts}.
  *   <li>{@code Planner} applies the rules to a {@code PlannedPlacement} in this order: {@code
- *       ReplicaRepair}, {@code NewGroups}, {@code ReplicaBalance}, {@code LeaderBalance}. {@code
- *       ByteBalance} weighs the replicas. When these are done, {@code ShardBalance} spreads shards
- *       by bytes, and {@code LoadBalance} relieves busy nodes.
+ *       ReplicaRepair} with its {@code ReplicaRemoval}, {@code NewGroups}, {@code ReplicaBalance},
+ *       {@code LeaderBalance}. {@code ByteBalance} weighs the replicas. When these are done, {@code
+ *       ShardBalance} spreads shards by bytes, and {@code LoadBalance} relieves busy nodes.
  *   <li>Load: {@code LoadFacts} has the recent {@code ClusterLoad}, and the lasting one of the
  *       {@code LoadHistory}. {@code NodeLoads} predicts what a step does to each node, and {@code
  *       LoadSkew} explains what stays uneven.

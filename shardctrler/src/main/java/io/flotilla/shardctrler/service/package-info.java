@@ -12,7 +12,8 @@
  *       ├ AssignmentService, RebalanceService  assign single shards; spread all
  *       ├ LeaderTransfers                      makes a named node lead a group
  *       ├ PlacementService                     calls about placement; runs its driver
- *       │ └ PlacementCalls, PlacementView      its calls to nodes; the dry run
+ *       │ └ PlacementCalls, PlacementView      its calls to nodes; the status and the plan
+ *       ├ ResizeService                        drains, growth and shrinks, with dry runs
  *       ├ LevelService                         raises the feature level
  *       ├ UserService, SiteService             users; other clusters
  *       ├ EvacuateCall                         moves shards out of lost groups

@@ -7,6 +7,7 @@
  * ├ GroupRules, ShardRules, MoveRules          nodes and groups; targets; moves
  * ├ ReplicaRules, PlacementRules               replacements; automatic placement
  * ├ ReplicaTargets, DrainPlan                  where a replica goes; a drain around full disks
+ * ├ ReplicaGoals                               how many replicas a group needs
  * └ LevelRules, Evacuation                     the feature level; lost groups
  * ControllerState, RebuiltState                the state; its start after a rebuild
  * ├ OperatorSettings                           what a rebuild keeps of the operators' orders

@@ -95,7 +95,8 @@ final class PlacementCommandTest {
         .contains("remove-replica", "dry run: 8 replicas to remove");
 
     run("ctl placement pause").succeeded();
-    assertThat(run("ctl health").out()).contains("placement is paused", "ctl placement resume");
+    assertThat(run("ctl health").out())
+        .contains("placement is paused", "ctl placement resume", "a copy rate is set");
     run("ctl placement shrink --replicas 1").succeeded();
     CompletableFuture<CommandResult> drain =
         CompletableFuture.supplyAsync(() -> run("ctl drain 2,3 --wait"));

@@ -253,6 +253,12 @@ public final class Checkup implements JsonText {
           "placement is paused, so balancing and drains wait",
           "flotilla ctl placement resume");
     }
+    if (placement.getCopyRate() > 0) {
+      add(
+          Urgency.NOTE,
+          "a copy rate is set, which also slows repairs",
+          "flotilla ctl placement --copy-rate unlimited");
+    }
     checkUpgrade(controller);
     for (String warning : controller.status().getWarningsList()) {
       // The controller repeats what a slow node has reported itself.
