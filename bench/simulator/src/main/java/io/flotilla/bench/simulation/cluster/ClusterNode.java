@@ -78,7 +78,7 @@ public final class ClusterNode {
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
   private CutRounds.Interceptor cutInterceptor = (request, deliver) -> deliver.accept(request);
-  private long placementSteps;
+  private final List<String> placementSteps = new ArrayList<>();
   private int featureLevel;
   private final List<String> lines = new ArrayList<>();
 
@@ -277,8 +277,8 @@ public final class ClusterNode {
     return featureLevel;
   }
 
-  /** How many steps of automatic placement it has begun. */
-  public long placementSteps() {
+  /** The steps of automatic placement that it has begun. */
+  public List<String> placementSteps() {
     return placementSteps;
   }
 
@@ -478,7 +478,7 @@ public final class ClusterNode {
 
     @Override
     public void decided(String step) {
-      placementSteps++;
+      placementSteps.add(step);
     }
 
     @Override

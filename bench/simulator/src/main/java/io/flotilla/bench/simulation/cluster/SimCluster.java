@@ -146,6 +146,11 @@ public final class SimCluster {
         settings.zone().isEmpty() ? settings.withZone(zoneOf(name)) : settings);
   }
 
+  /** The steps of automatic placement that have begun, in the words of the log. */
+  public List<String> placementSteps() {
+    return nodes.stream().flatMap(node -> node.placementSteps().stream()).toList();
+  }
+
   /** The newest map on any running node. */
   public Optional<ShardMap> knownMap() {
     return nodes.stream()

@@ -17,6 +17,7 @@
  * FollowingLoad                                  the same calls, by clients that follow a successor
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
+ * TagLoad                                        steady calls on chosen shards, which nobody judges
  * Mover                                          moves shards and replicas all the time
  * ViewLoss                                       when a view may end without a fault
  * ReadsAtFreeze                                  a frozen shard answers no read

@@ -23,10 +23,11 @@ import java.util.stream.Stream;
 /**
  * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
  * groups for a few kilobytes. The last node runs in the process of the first, if no group begins on
- * both. In half of the runs, the cluster has counted enough calls to give a node its leaderships
- * one by one.
+ * both. In half of the runs, the faults begin while it spreads {@link BusyTags}, and it must come
+ * to rest afterwards. In half of the others, the cluster has counted enough calls to give a node
+ * its leaderships one by one.
  */
-public record Placement(RandomGenerator random) implements Activity {
+public final class Placement implements Activity {
   private static final int REPLICAS = 3;
 
   private static final long SECOND = 1_000_000_000L;
@@ -35,6 +36,15 @@ public record Placement(RandomGenerator random) implements Activity {
   private static final int BUSY_WAVES = 150;
 
   private static final int WAVE_CALLS = 64;
+
+  private final RandomGenerator random;
+  private final boolean hasBusyTags;
+  private Optional<BusyTags> tags = Optional.empty();
+
+  Placement(RandomGenerator random) {
+    this.random = random;
+    this.hasBusyTags = random.nextBoolean();
+  }
 
   @Override
   public ClusterConfig configure(ClusterConfig config) {
@@ -46,7 +56,9 @@ public record Placement(RandomGenerator random) implements Activity {
                     true,
                     random.nextLong(2 * SECOND, 6 * SECOND),
                     "",
-                    4L << random.nextInt(10, 16))));
+                    4L << random.nextInt(10, 16),
+                    BusyTags.SAMPLE_NANOS,
+                    BusyTags.BUSY_LOAD)));
   }
 
   @Override
@@ -78,7 +90,10 @@ public record Placement(RandomGenerator random) implements Activity {
                             .filter(state -> state.processOf(node.id()) == 1)
                             .isPresent()));
     run.await(enable(run, true));
-    if (random.nextBoolean()) {
+    if (hasBusyTags) {
+      placeUntilBalanced(run);
+      tags = Optional.of(new BusyTags(run));
+    } else if (random.nextBoolean()) {
       makeBusy(run);
     }
   }
@@ -115,7 +130,23 @@ public record Placement(RandomGenerator random) implements Activity {
   /** The final comparison of replicas needs groups that stay where they are. */
   @Override
   public void finish(Run run) {
+    tags.ifPresent(BusyTags::stop);
     run.await(enable(run, false));
+  }
+
+  @Override
+  public void afterVerdict(Run run) {
+    if (hasBusyTags) {
+      undrainIfTooFewAreLeft(run);
+      run.await(enable(run, true));
+      BusyTags busy = new BusyTags(run);
+      busy.requireRest();
+      busy.stop();
+      run.await(enable(run, false));
+      run.liveness.await(Run.WAIT_NANOS_MAX);
+    }
+    run.reached("placement rests under load", hasBusyTags ? 1 : 0);
+    run.reached("leader moved for load", BusyTags.stepsForLoad(run, "the leader"));
   }
 
   /** Turns placement on, and waits until it has no step left. */
@@ -156,9 +187,8 @@ public record Placement(RandomGenerator random) implements Activity {
     sibling(run)
         .ifPresent(
             node -> run.truth.controller().ifPresent(state -> requireApart(state, node.id())));
-    run.reached(
-        "placement step",
-        run.cluster.nodes().stream().mapToLong(ClusterNode::placementSteps).sum());
+    run.reached("placement step", run.cluster.placementSteps().size());
+    run.reached("shard moved for load beside faults", BusyTags.stepsForLoad(run, "shard"));
   }
 
   private static void requireApart(ControllerState state, int sibling) {
