@@ -45,6 +45,7 @@ public enum Feature {
   FRAMES(60),
   ARCHIVE(20),
   PROMOTION(15),
+  ROLLING_SETTINGS(15),
   ZONES(17),
   TYPED_ROWS(20);
 

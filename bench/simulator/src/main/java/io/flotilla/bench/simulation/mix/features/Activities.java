@@ -78,6 +78,7 @@ public final class Activities {
       case PROMOTION -> new Promotions(random);
       case TRANSACT_IDS -> new TransactIds(random);
       case INTERRUPTED_COPIES -> new InterruptedSnapshots(random);
+      case ROLLING_SETTINGS -> new RollingSettings(random);
       case ZONES -> new Zones(random);
       case TIGHT_LIMITS -> new TightLimits(random);
     };
