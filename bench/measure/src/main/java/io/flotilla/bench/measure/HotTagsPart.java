@@ -74,6 +74,7 @@ final class HotTagsPart {
             "spread keys, a second",
             "tags, times spread keys");
     List<Double> rates = new ArrayList<>();
+    List<Double> spreadRates = new ArrayList<>();
     for (int seconds : List.of(0, BUSY_SECONDS * testbed.options.longer)) {
       for (int passed = REPORT_SECONDS; passed <= seconds; passed += REPORT_SECONDS) {
         double rate = testbed.driver.run(hot, LOAD, testbed.seconds(REPORT_SECONDS)).rate();
@@ -81,6 +82,7 @@ final class HotTagsPart {
       }
       List<Turns> all = testbed.driver.compare(List.of(spread, hot), LOAD, TURNS);
       rates.add(all.get(1).rate());
+      spreadRates.add(all.get(0).rate());
       table.row(
           seconds == 0 ? "at first" : "after " + seconds + " s",
           Set.copyOf(leaders(servers, shards)).size(),
@@ -89,7 +91,10 @@ final class HotTagsPart {
           all.get(1).over(all.get(0)));
     }
     section.add(table);
-    section.add("The tags reached {} times their first rate.", rates.get(1) / rates.get(0));
+    section.add(
+        "The tags reached {} times their first rate, and spread keys {} times theirs.",
+        rates.get(1) / rates.get(0),
+        spreadRates.get(1) / spreadRates.get(0));
   }
 
   /** The filled store, with one tag in each of these shards. */
