@@ -82,7 +82,7 @@ public final class Warnings {
           id, id);
     } else if (!node.responds() && !node.isDrained()) {
       add("node %d is silent; start it, or run 'ctl drain %d' to replace it now", id, id);
-    } else if (node.isDrained() && isEmpty) {
+    } else if (node.isDrained() && isEmpty && !isStillLeaving(id)) {
       add(
           "node %d is drained; run 'ctl drain %d --undo' to use it, or stop it and run 'ctl nodes forget %d'",
           id, id, id);
@@ -95,6 +95,13 @@ public final class Warnings {
     } else if (!node.backoff().isEmpty()) {
       add("node %d %s", id, node.backoff());
     }
+  }
+
+  /** The layout takes a running copy for done, but the old replica may still be the only one. */
+  private boolean isStillLeaving(int node) {
+    return facts.groups().stream()
+        .flatMap(group -> group.change().stream())
+        .anyMatch(change -> change.from() == node);
   }
 
   private boolean isIrreplaceable(int node) {

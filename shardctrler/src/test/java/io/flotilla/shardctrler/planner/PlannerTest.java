@@ -8,6 +8,7 @@ import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.state.FailureDomain;
 import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -156,6 +157,17 @@ final class PlannerTest {
     cluster.add("", "spare");
     cluster.converge();
     assertThat(cluster.replicasOn(2)).isZero();
+  }
+
+  @Test
+  void nobodyIsToldToStopADrainedNodeDuringItsLastCopy() {
+    ModelCluster cluster = ModelCluster.of(4);
+    cluster.machines.get(1).isDrained = true;
+    cluster.converge();
+    assertThat(warnings(cluster)).contains("stop it");
+
+    cluster.groups.get(1).change = Optional.of(new GroupFacts.Change(1, 4));
+    assertThat(warnings(cluster)).doesNotContain("stop it");
   }
 
   @Test
