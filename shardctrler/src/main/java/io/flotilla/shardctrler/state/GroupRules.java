@@ -168,7 +168,7 @@ final class GroupRules {
       }
     }
     if (!leave.hold()) {
-      shards.spread();
+      shards.spreadAfterLeave();
     }
     removeEmptied();
     return shards.changed();
@@ -210,7 +210,7 @@ final class GroupRules {
     }
     state.leaving.remove(gid);
     state.replacements.forget(gid);
-    shards.spread();
+    shards.spreadAfterLeave();
     removeEmptied();
     return shards.changed();
   }

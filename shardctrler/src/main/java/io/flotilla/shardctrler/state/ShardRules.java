@@ -36,9 +36,11 @@ final class ShardRules {
   /** The state may have changed since the plan was made, so invalid assignments are skipped. */
   CtrlResult assignAll(AssignAll all) {
     for (Assign assign : all.assigns()) {
+      // A recovery must get every shard out of a lost group, whoever has put it there.
       boolean isManual =
           state.featureLevel() >= FeatureLevel.SEVENTH
-              && state.placement().isManualShard(assign.shard());
+              && state.placement().isManualShard(assign.shard())
+              && state.isStaying(state.entry(assign.shard()).owner());
       if (!isManual && faultOf(assign).isEmpty()) {
         state.draft().setTarget(assign.shard(), assign.gid());
       }
@@ -68,13 +70,27 @@ final class ShardRules {
 
   /** Spreads the shards over the groups that stay, if any. */
   void spread() {
+    spread(places(state));
+  }
+
+  private void spread(List<ShardAssignment> places) {
     if (state.staying().isEmpty()) {
       return;
     }
-    List<Integer> targets = planned(state);
+    List<Integer> targets = Rebalancer.targets(places, state.staying());
     for (int shard = 0; shard < targets.size(); shard++) {
       state.draft().setTarget(shard, targets.get(shard));
     }
+  }
+
+  /** Spreads the shards after a group has gone. Counts must not undo what load or bytes moved. */
+  void spreadAfterLeave() {
+    List<ShardAssignment> places = places(state);
+    if (state.placement().isEnabled() && state.placement().followLoad() == FollowLoad.ALL) {
+      // A pin holds a shard only in a group that stays.
+      places.replaceAll(place -> new ShardAssignment(place.gid(), ShardAssignment.Hold.PINNED));
+    }
+    spread(places);
   }
 
   /** Where a rebalance would put the shards. */

@@ -7,6 +7,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.command.PlacementCommand;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,40 @@ final class EvacuationTest {
     assertThat(controller.state().map().groups()).containsOnlyKeys(1, 2);
     assertThat(controller.state().group(2).orElseThrow().nodeIds()).containsExactly(6, 7, 8);
     assertThat(controller.targets()).as("until the new group serves").containsOnly(1);
+  }
+
+  @Test
+  void aShardThatWasMovedByHandLeavesALostGroupToo() {
+    placeThreeGroups();
+    controller.changed(new CtrlCommand.Assign(controller.owners().indexOf(2), 1));
+    controller.settle();
+
+    takeSteps(lost(1).addServing(2));
+
+    assertThat(controller.targets()).doesNotContain(1);
+  }
+
+  @Test
+  void whatLoadHasMovedBetweenTheOtherGroupsStays() {
+    placeThreeGroups();
+    while (controller.targets().contains(3)) {
+      int shard = controller.targets().indexOf(3);
+      controller.changed(new CtrlCommand.AssignAll(List.of(new CtrlCommand.Assign(shard, 2))));
+    }
+    controller.settle();
+    List<Integer> expected = controller.owners().stream().map(gid -> gid == 1 ? 3 : gid).toList();
+
+    takeSteps(lost(1).addServing(2).addServing(3));
+
+    assertThat(controller.targets()).isEqualTo(expected);
+  }
+
+  private void placeThreeGroups() {
+    List<Integer> nodes = List.copyOf(controller.state().nodes().keySet());
+    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.SEVENTH, nodes));
+    controller.join(1, 2, 3);
+    controller.settle();
+    controller.changed(new PlacementCommand.Enable(3, false).entry());
   }
 
   private static EvacuateRequest.Builder lost(int gid) {
