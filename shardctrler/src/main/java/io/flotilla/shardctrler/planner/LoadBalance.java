@@ -86,7 +86,7 @@ final class LoadBalance {
     return IntStream.range(0, before.size())
         .anyMatch(
             rank ->
-                Math.max(after.applyAsLong(rank), enough / TOLERANCE)
+                Math.max((double) after.applyAsLong(rank), enough / TOLERANCE)
                     < (1 - PLAN_GAIN) * before.get(rank));
   }
 
@@ -109,11 +109,14 @@ final class LoadBalance {
       case LEADER_LOAD ->
           best(from, transfers(from).map(List::of))
               .or(() -> best(from, transfers(from).flatMap(this::passedOn)));
-      case SHARD_LOAD ->
-          best(from, shardMoves(from).map(List::of).filter(shards::allows))
-              .or(
-                  () ->
-                      best(from, shardMoves(from).flatMap(this::exchanges).filter(shards::allows)));
+      case SHARD_LOAD -> {
+        List<PlacementStep> moves = shardMoves(from).toList();
+        List<PlacementStep> fitting =
+            moves.stream().filter(move -> shards.allows(List.of(move))).toList();
+        yield best(from, fitting.stream().map(List::of))
+            .or(() -> best(from, moves.stream().flatMap(this::exchanges).filter(shards::allows)))
+            .or(() -> best(from, fitting.stream().limit(TRIED_MAX).flatMap(this::withTransfer)));
+      }
       default -> best(from, replicaMoves(from).map(List::of));
     };
   }
@@ -139,6 +142,10 @@ final class LoadBalance {
   }
 
   private Stream<PlacementStep> transfers(int from) {
+    return allTransfers(from).filter(step -> !loads.isTrifle(step));
+  }
+
+  private Stream<PlacementStep> allTransfers(int from) {
     return ledBy(from)
         .flatMap(
             group ->
@@ -146,8 +153,8 @@ final class LoadBalance {
                     .successors(group)
                     .filter(to -> to != from)
                     .map(
-                        to -> new PlacementStep(Cause.LEADER_LOAD, group.gid(), from, List.of(to))))
-        .filter(step -> !loads.isTrifle(step));
+                        to ->
+                            new PlacementStep(Cause.LEADER_LOAD, group.gid(), from, List.of(to))));
   }
 
   /** The new leader gives up another group, to the old leader or to a third node. */
@@ -177,6 +184,15 @@ final class LoadBalance {
         .min(Comparator.comparingLong(loads::ofShard))
         .map(shard -> List.of(first, shards.step(Cause.SHARD_LOAD, shard, first.gid())))
         .stream();
+  }
+
+  /** A node of the target group makes room for the shard, by giving up a leadership. */
+  private Stream<List<PlacementStep>> withTransfer(PlacementStep move) {
+    return layout.nodesOf(shards.group(move.target())).stream()
+        .flatMap(this::allTransfers)
+        .filter(transfer -> transfer.gid() == move.target() || !loads.isTrifle(transfer))
+        .limit(TRIED_MAX)
+        .map(transfer -> List.of(move, transfer));
   }
 
   /** Only followers move, because nobody knows who would succeed a leader. */

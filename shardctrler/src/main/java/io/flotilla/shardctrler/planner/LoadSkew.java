@@ -17,7 +17,7 @@ public final class LoadSkew {
   /** No line if the load is even or slight. A line may name a tag, so only admins may see it. */
   public static List<String> describe(ClusterFacts facts, boolean isAutomatic) {
     NodeLoads loads = new NodeLoads(facts, facts.load().recent());
-    if (loads.peak() < Math.max(facts.load().busyLoad(), SKEW * loads.mean())) {
+    if (loads.peak() < facts.load().busyLoad() || loads.peak() < SKEW * loads.mean()) {
       return List.of();
     }
     List<String> lines = new ArrayList<>();

@@ -122,17 +122,24 @@ final class NodeLoads {
         : carried <= trifle / 2 || gap > Math.max(noise, 3 * carried / 2);
   }
 
-  /** By node, how these steps would change its load. They must not depend on each other. */
+  /**
+   * By node, how these steps would change its load. Only a transfer may depend on a step before it,
+   * which must be the move of a shard.
+   */
   Map<Integer, Long> shift(List<PlacementStep> steps) {
     TreeMap<Integer, Long> shift = new TreeMap<>();
+    TreeMap<Integer, Long> ledMore = new TreeMap<>();
     for (PlacementStep step : steps) {
       if (step.action() == Action.MOVE_SHARD) {
         ClusterLoad.Shard shard = shards.get(step.shard());
         group(step.gid()).charge(shift, -shard.leader(), -shard.replica());
         group(step.target()).charge(shift, shard.leader(), shard.replica());
+        ledMore.merge(step.gid(), -shard.leader(), Long::sum);
+        ledMore.merge(step.target(), shard.leader(), Long::sum);
       } else {
-        shift.merge(step.from(), -carried(step), Long::sum);
-        shift.merge(step.target(), carried(step), Long::sum);
+        long carried = carried(step) + ledMore.getOrDefault(step.gid(), 0L);
+        shift.merge(step.from(), -carried, Long::sum);
+        shift.merge(step.target(), carried, Long::sum);
       }
     }
     return shift;

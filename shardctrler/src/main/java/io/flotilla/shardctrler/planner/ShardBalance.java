@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -20,9 +21,10 @@ final class ShardBalance {
   private final TreeMap<Integer, GroupFacts> groups = new TreeMap<>();
   private final TreeMap<Integer, Long> bytes = new TreeMap<>();
 
-  /** By group. A shard moves at most once in a plan. */
+  /** By group. A shard may move on within a plan; steps that start together copy it only once. */
   private final TreeMap<Integer, TreeSet<Integer>> movable = new TreeMap<>();
 
+  private final List<Integer> owners;
   private final long slack;
   private final long limit;
 
@@ -32,7 +34,7 @@ final class ShardBalance {
     facts.dataGroups().stream()
         .filter(group -> !group.isManual())
         .forEach(group -> groups.put(group.gid(), group));
-    List<Integer> owners = facts.load().owners();
+    this.owners = new ArrayList<>(facts.load().owners());
     for (int shard = 0; shard < owners.size(); shard++) {
       int gid = owners.get(shard);
       bytes.merge(gid, size(shard), Long::sum);
@@ -119,6 +121,8 @@ final class ShardBalance {
     grow(from, -size);
     grow(to, size);
     Objects.requireNonNull(movable.get(from.gid())).remove(step.shard());
+    movable.computeIfAbsent(to.gid(), unused -> new TreeSet<>()).add(step.shard());
+    owners.set(step.shard(), to.gid());
     layout.add(step);
   }
 
@@ -129,7 +133,7 @@ final class ShardBalance {
   }
 
   PlacementStep step(Cause cause, int shard, int to) {
-    return new PlacementStep(cause, facts.load().owners().get(shard), 0, List.of(to), shard);
+    return new PlacementStep(cause, owners.get(shard), 0, List.of(to), shard);
   }
 
   Stream<Integer> movableIn(int gid) {

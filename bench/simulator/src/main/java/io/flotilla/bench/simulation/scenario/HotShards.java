@@ -2,13 +2,14 @@ package io.flotilla.bench.simulation.scenario;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.seed.Scenario;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.v1.GroupStatusMessage;
-import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +21,11 @@ final class HotShards implements Scenario {
   private static final int BUSY = 1;
   private static final int ROUNDS = 100;
 
+  /** What a put and a get cost together. */
+  private static final int LEADER_COST = 20;
+
+  private static final int REPLICA_COST = 15;
+
   @Override
   public String name() {
     return "hot-shards";
@@ -30,15 +36,15 @@ final class HotShards implements Scenario {
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));
     List<ByteString> keys = keysOf(scene, BUSY);
     ask(scene, client, keys);
-    StatusResponse before = scene.await(scene.operator().admin().status());
-    scene.require("one group has all the load", share(before) == 1);
+
+    scene.require("one node has three times its part", skew(scene, keys) > 3);
 
     scene.await(scene.operator().admin().rebalanceByLoad(false));
     scene.settle();
 
     ask(scene, client, keys);
-    StatusResponse after = scene.await(scene.operator().admin().status());
-    scene.require("no group has most of the load", share(after) < 0.55);
+    double skew = skew(scene, keys);
+    scene.require("the busiest node has about its part, not " + skew, skew < 1.25);
     scene.require(
         "the same load moves nothing more",
         scene.await(scene.operator().admin().rebalanceByLoad(true)).getMovesCount() == 0);
@@ -72,11 +78,16 @@ final class HotShards implements Scenario {
     }
   }
 
-  /** The busiest group's share of all operations. */
-  private static double share(StatusResponse status) {
-    List<Long> operations =
-        status.getGroupsList().stream().map(GroupStatusMessage::getOperations).toList();
-    long all = operations.stream().mapToLong(Long::longValue).sum();
-    return (double) operations.stream().mapToLong(Long::longValue).max().orElseThrow() / all;
+  /** The busiest node's load over the mean. No placement of these shards gets below 1.15. */
+  private static double skew(Scene scene, List<ByteString> keys) {
+    ShardMap map = scene.truth().controller().orElseThrow().map();
+    int[] nodes = new int[scene.cluster().nodes().size()];
+    for (ByteString key : keys) {
+      int gid = map.shard(map.shardOf(key)).owner();
+      nodes[scene.leader(gid).orElseThrow() - 1] += LEADER_COST;
+      scene.cluster().replicasOf(gid).forEach(node -> nodes[node - 1] += REPLICA_COST);
+    }
+    IntSummaryStatistics loads = Arrays.stream(nodes).summaryStatistics();
+    return loads.getMax() / loads.getAverage();
   }
 }
