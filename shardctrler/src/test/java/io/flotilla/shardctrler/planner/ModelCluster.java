@@ -11,9 +11,9 @@ import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Carries out plans, with copies that take a random time, and checks every step that starts. */
@@ -28,7 +28,7 @@ final class ModelCluster {
   LoadFacts load =
       new LoadFacts(
           List.of(),
-          Set.of(),
+          new TreeSet<>(),
           FollowLoad.OFF,
           1,
           LoadFacts.Lasting.NONE.load(),

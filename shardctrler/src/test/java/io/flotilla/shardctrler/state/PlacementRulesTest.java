@@ -11,6 +11,8 @@ import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.PlacementCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PlacementRulesTest {
   private static final int GID = PlacementState.FIRST_GID;
@@ -65,6 +67,25 @@ final class PlacementRulesTest {
     change(new PlacementCommand.AddGroups(List.of(Controller.group(GID + 1))));
 
     assertThat(controller.targets()).endsWith(GID, GID).filteredOn(gid -> gid == GID).hasSize(8);
+  }
+
+  @ParameterizedTest(name = "level {0}")
+  @ValueSource(ints = {FeatureLevel.SIXTH, FeatureLevel.SEVENTH})
+  void fromLevelSevenAPlanOverrulesNeitherAMoveByHandNorACancel(int level) {
+    enable(1, 2, 3);
+    controller.changed(
+        new CtrlCommand.RaiseLevel(level, List.copyOf(controller.state().nodes().keySet())));
+    change(new PlacementCommand.AddGroups(List.of(Controller.group(GID + 1))));
+    controller.changed(new CtrlCommand.Cancel(controller.start(15).id()));
+    controller.settle();
+    controller.changed(new CtrlCommand.Assign(0, GID));
+
+    controller.changed(
+        new CtrlCommand.AssignAll(
+            List.of(new CtrlCommand.Assign(0, GID + 1), new CtrlCommand.Assign(15, GID + 1))));
+
+    int expected = level == FeatureLevel.SEVENTH ? GID : GID + 1;
+    assertThat(controller.targets()).startsWith(expected).endsWith(expected);
   }
 
   @Test

@@ -18,11 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -206,9 +206,11 @@ final class FollowLoadTest {
   }
 
   private Map<Integer, Integer> leaders() {
-    return await(admin().status()).getGroupsList().stream()
-        .filter(group -> group.getGid() != 0)
-        .collect(Collectors.toMap(group -> group.getGid(), group -> group.getLeader()));
+    TreeMap<Integer, Integer> leaders = new TreeMap<>();
+    await(admin().status())
+        .getGroupsList()
+        .forEach(group -> leaders.put(group.getGid(), group.getLeader()));
+    return leaders.tailMap(1);
   }
 
   /** At least one of these two nodes does not lead it. */
