@@ -5,7 +5,7 @@
 latest_release=f302b1692c79fb15e5fc651d0b583bccaaa7d12d
 
 # The last release with a lower feature level. Move it on when a new level begins.
-previous_level=c6e08ab74632599662fbc985f2ec30d12665f5fe
+previous_level=f302b1692c79fb15e5fc651d0b583bccaaa7d12d
 
 # The variable names another commit for one run.
 previous_release=${PREVIOUS_RELEASE:-$latest_release}

@@ -107,7 +107,7 @@ public final class Login implements Access, BackupAccess {
       return refusal;
     }
     String roleName = role.name().toLowerCase(Locale.ROOT);
-    return deny("the role " + roleName + " on " + shown(PageKey.ownerOf(prefix)));
+    return deny("needs the role " + roleName + " on " + shown(PageKey.ownerOf(prefix)));
   }
 
   @Override
@@ -130,14 +130,13 @@ public final class Login implements Access, BackupAccess {
         || user().filter(known -> known.getGrantsCount() == 0 && !known.getMayBackUp()).isEmpty()) {
       return refusal;
     }
-    return deny("a role on some keys");
+    return deny("needs a role on some keys");
   }
 
-  private Optional<RpcFailure> deny(String needed) {
+  private Optional<RpcFailure> deny(String lack) {
     meter.count("flotilla_users_denied_total", 1);
     return Optional.of(
-        new RpcFailure(
-            Code.PERMISSION_DENIED, "permission denied: user " + userName + " needs " + needed));
+        new RpcFailure(Code.PERMISSION_DENIED, "permission denied: user " + userName + " " + lack));
   }
 
   @Override

@@ -90,6 +90,7 @@ final class CodecTest {
           new PlacementCommand.SetLeaderZones(new LeaderZones(List.of("b", "a"))),
           new PlacementCommand.SetLeaderZones(LeaderZones.NONE),
           new PlacementCommand.Steer(SteerPlacementRequest.newBuilder().setPaused(false).build()),
+          new PlacementCommand.Shrink(3),
           new PlacementCommand.ForgetNode(3));
 
   @Test // Java 17 does not check that a chain of instanceof is complete

@@ -85,6 +85,10 @@ final class ReleaseSamplesTest {
             .contains("moved-app", "logged-app");
         assertThat(node.run("ctl", "placement").succeeded().out()).contains("east");
       }
+      if (hasFormatAtLeast(7)) {
+        assertThat(node.run("ctl", "placement").succeeded().out())
+            .contains("placement is paused", "follow load: off; copy rate: 900.0 MiB/s");
+      }
       node.run("ctl", "verify").succeeded();
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();

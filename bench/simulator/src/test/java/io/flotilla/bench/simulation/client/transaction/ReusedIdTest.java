@@ -91,7 +91,7 @@ final class ReusedIdTest {
     assertThat(List.of(execute(1, Requests.put(A, A)), execute(2, Requests.put(A, A))))
         .containsOnly(REFUSED);
 
-    restartAt(FeatureLevel.SIXTH);
+    restartAt(FeatureLevel.LATEST);
     scene.cluster().finishUpgrade();
 
     assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
