@@ -58,7 +58,12 @@ final class ReplicaRepair {
             .filter(group -> group.bytes() > 0)
             .sorted(Comparator.comparingLong(GroupFacts::fileBytes).reversed())
             .toList();
-    if (!moveOne(largestFirst, from, layout::fitsClearly) && layout.isAboveQuota(from)) {
+    // A target's quota reserves more for merges once it has a larger replica. So one that fits
+    // without its merge may fill the target, and come back.
+    BiPredicate<GroupFacts, Integer> fitsClearly = layout::fitsClearly;
+    if (!moveOne(largestFirst, from, fitsClearly.and(layout::fits))
+        && !moveOne(largestFirst, from, fitsClearly)
+        && layout.isAboveQuota(from)) {
       moveOne(largestFirst, from, layout::fitsTightly);
     }
   }
