@@ -1,9 +1,9 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.server.GrpcServerHost;
-import io.flotilla.base.grpc.loop.NetworkLoop;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;

@@ -1,7 +1,7 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.server.GrpcServerHost;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;

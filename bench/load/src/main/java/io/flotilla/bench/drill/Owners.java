@@ -2,8 +2,8 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;

@@ -1,8 +1,8 @@
 package io.flotilla.bench.load;
 
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;

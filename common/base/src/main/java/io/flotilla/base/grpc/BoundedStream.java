@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>gRPC calls are not thread-safe for senders, so this lock serialises them. Listeners are called
  * without it.
  */
-public abstract class BoundedStream implements RpcStream {
+abstract class BoundedStream implements RpcStream {
   /** Frames that may be delivered before the listener has consumed the first. */
-  public static final int WINDOW = 4;
+  static final int WINDOW = 4;
 
   /** Frames consumed before more are requested. Each request is a hop to the network thread. */
   private static final int TAKEN_BATCH = WINDOW / 2;
@@ -28,24 +28,24 @@ public abstract class BoundedStream implements RpcStream {
   private long queuedBytes;
   private Optional<RpcFailure> aborted = Optional.empty();
 
-  public BoundedStream(RpcLimits limits) {
+  BoundedStream(RpcLimits limits) {
     this.limits = limits;
   }
 
   /** Whether the call would send a frame at once. */
-  public abstract boolean callIsReady();
+  abstract boolean callIsReady();
 
   /** Requests this many more frames from the network. Any thread. */
-  public abstract void request(int frames);
+  abstract void request(int frames);
 
   /** Gives the call a frame. */
-  public abstract void write(ByteString frame);
+  abstract void write(ByteString frame);
 
   /** Ends the call after the frames already given to it. */
-  public abstract void finish();
+  abstract void finish();
 
   /** Ends the call and drops its queued frames. The network then reports the end. */
-  public abstract void abort();
+  abstract void abort();
 
   @Override
   public final synchronized boolean isReady() {
@@ -83,7 +83,7 @@ public abstract class BoundedStream implements RpcStream {
    * Delivers a frame. Without a listener it is consumed anyway, because a call ends only after its
    * last frame.
    */
-  public final void arrived(ByteString frame, Listener listener) {
+  final void arrived(ByteString frame, Listener listener) {
     int bytes = frame.size();
     if (listening) {
       listener.onFrame(frame, () -> taken(bytes));
@@ -93,12 +93,12 @@ public abstract class BoundedStream implements RpcStream {
   }
 
   /** Whether the owner still wants callbacks. */
-  public final boolean isListening() {
+  final boolean isListening() {
     return listening;
   }
 
   /** The peer or the network ended the stream. Returns the failure to report, if any. */
-  public final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
+  final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
     end();
     if (!listening) {
       return Optional.empty();

@@ -13,11 +13,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /** Passes bytes through gRPC: copied once on the way in, never on the way out. Any thread. */
-public final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
+final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
   static final ByteMarshaller INSTANCE = new ByteMarshaller();
 
   /** A sentinel, compared by identity. Serialising it fails, which resets the stream. */
-  public static final ByteString RESET = ByteString.copyFrom(new byte[1]);
+  static final ByteString RESET = ByteString.copyFrom(new byte[1]);
 
   private ByteMarshaller() {}
 

@@ -1,18 +1,13 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Caches gRPC method descriptors whose messages are bytes. Any thread. */
-public final class ByteMethods {
-  /** The header that carries the login of a call. */
-  public static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
+final class ByteMethods {
   /** Our method names are constants; the bound guards against a caller that generates names. */
   private static final int CACHED_MAX = 512;
 
@@ -21,16 +16,15 @@ public final class ByteMethods {
   private final Map<String, MethodDescriptor<ByteString, ByteString>> streams =
       new ConcurrentHashMap<>();
 
-  public MethodDescriptor<ByteString, ByteString> unary(String method) {
+  MethodDescriptor<ByteString, ByteString> unary(String method) {
     return cached(unary, method, MethodType.UNARY);
   }
 
-  public MethodDescriptor<ByteString, ByteString> stream(String method) {
+  MethodDescriptor<ByteString, ByteString> stream(String method) {
     return cached(streams, method, MethodType.BIDI_STREAMING);
   }
 
-  public static MethodDescriptor<ByteString, ByteString> descriptor(
-      String method, MethodType type) {
+  static MethodDescriptor<ByteString, ByteString> descriptor(String method, MethodType type) {
     return MethodDescriptor.newBuilder(ByteMarshaller.INSTANCE, ByteMarshaller.INSTANCE)
         .setType(type)
         .setFullMethodName(method)

@@ -17,26 +17,26 @@ import java.util.Optional;
  * server marks its own failures with the trailer {@code flotilla-code}. An unmarked failure proves
  * nothing, unless the request never reached a connection. Stateless, any thread.
  */
-public final class FailureStatus {
-  public static final String STILL_CONNECTING = "still connecting";
+final class FailureStatus {
+  static final String STILL_CONNECTING = "still connecting";
 
   private static final Metadata.Key<String> CODE =
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
   private FailureStatus() {}
 
-  public static Status status(RpcFailure failure) {
+  static Status status(RpcFailure failure) {
     return base(failure.code()).withDescription(failure.asSent().message());
   }
 
-  public static Metadata trailers(RpcFailure failure) {
+  static Metadata trailers(RpcFailure failure) {
     Metadata trailers = new Metadata();
     trailers.put(CODE, failure.asSent().code().name());
     return trailers;
   }
 
   /** Why a connection could not be made, in the operating system's words if there are any. */
-  public static String connectFailure(Status status) {
+  static String connectFailure(Status status) {
     Throwable cause = status.getCause();
     if (cause == null || !(Throwables.getRootCause(cause) instanceof SocketException refused)) {
       return "the other side closed the connection or does not speak plaintext gRPC; it may require TLS";
@@ -49,7 +49,7 @@ public final class FailureStatus {
   }
 
   /** Classifies the failure of a call that reached a connection. */
-  public static RpcFailure failure(Status status, Metadata trailers) {
+  static RpcFailure failure(Status status, Metadata trailers) {
     return Optional.ofNullable(trailers.get(CODE))
         .flatMap(Code::received)
         .map(code -> new RpcFailure(code, message(status)))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.RpcReply;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.flotilla.base.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.rpc.DiscardingListener;
 import io.flotilla.base.rpc.Rpc;
 import java.net.InetAddress;

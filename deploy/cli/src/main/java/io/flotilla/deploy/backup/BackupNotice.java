@@ -1,7 +1,7 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.health.MonitorClient;

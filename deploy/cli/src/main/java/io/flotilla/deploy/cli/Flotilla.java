@@ -1,6 +1,6 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.grpc.client.NameCache;
+import io.flotilla.base.grpc.NameCache;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.server.log.Logs;
 

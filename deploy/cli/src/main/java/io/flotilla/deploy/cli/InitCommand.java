@@ -1,7 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.Printable;

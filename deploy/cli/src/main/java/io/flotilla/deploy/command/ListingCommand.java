@@ -1,6 +1,6 @@
 package io.flotilla.deploy.command;
 
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.health.ClusterHealth;

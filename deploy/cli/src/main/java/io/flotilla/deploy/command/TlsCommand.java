@@ -4,8 +4,8 @@ import static io.flotilla.deploy.config.ClientVariables.CA;
 import static io.flotilla.deploy.config.ClientVariables.CERT;
 import static io.flotilla.deploy.config.ClientVariables.KEY;
 
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;

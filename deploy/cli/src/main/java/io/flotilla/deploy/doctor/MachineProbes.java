@@ -2,9 +2,9 @@ package io.flotilla.deploy.doctor;
 
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.tls.Tls;

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.playground;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.AdminClient;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.Rejection;

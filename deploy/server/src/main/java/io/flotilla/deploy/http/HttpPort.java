@@ -1,6 +1,6 @@
 package io.flotilla.deploy.http;
 
-import io.flotilla.base.grpc.server.SocketPort;
+import io.flotilla.base.grpc.SocketPort;
 import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.ProtocolDetector;

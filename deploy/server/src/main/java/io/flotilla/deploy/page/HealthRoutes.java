@@ -2,8 +2,8 @@ package io.flotilla.deploy.page;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.events.Timeline;
 import io.flotilla.deploy.health.ClusterHealth;

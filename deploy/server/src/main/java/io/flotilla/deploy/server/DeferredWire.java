@@ -1,9 +1,9 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.wire.GrpcWire;
-import io.flotilla.base.grpc.wire.WireLimits;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Wire;

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.server;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.Keys;

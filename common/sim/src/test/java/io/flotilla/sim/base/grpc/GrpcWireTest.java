@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.wire.GrpcWire;
-import io.flotilla.base.grpc.wire.WireLimits;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.sim.contract.RealTime;
 import io.flotilla.sim.contract.WireContract;

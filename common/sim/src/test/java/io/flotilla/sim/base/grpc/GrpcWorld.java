@@ -1,8 +1,8 @@
 package io.flotilla.sim.base.grpc;
 
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.rpc.RpcServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

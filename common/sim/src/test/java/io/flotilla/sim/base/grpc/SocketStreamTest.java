@@ -3,10 +3,10 @@ package io.flotilla.sim.base.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.server.SocketPort;
+import io.flotilla.base.grpc.SocketPort;
 import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.port.PortGuard;

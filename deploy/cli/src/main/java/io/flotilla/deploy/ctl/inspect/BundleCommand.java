@@ -1,6 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;

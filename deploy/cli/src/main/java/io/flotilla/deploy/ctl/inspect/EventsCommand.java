@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ByteEscapes;

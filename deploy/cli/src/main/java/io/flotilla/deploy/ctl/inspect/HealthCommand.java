@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;

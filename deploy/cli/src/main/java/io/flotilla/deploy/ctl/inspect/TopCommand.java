@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;

@@ -2,7 +2,7 @@ package io.flotilla.deploy.ctl.inspect;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;

@@ -1,6 +1,6 @@
 package io.flotilla.deploy.ctl.maintenance;
 
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;

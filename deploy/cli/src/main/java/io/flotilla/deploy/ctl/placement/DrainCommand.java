@@ -1,8 +1,8 @@
 package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.base.call.Caller;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.AdminClient;

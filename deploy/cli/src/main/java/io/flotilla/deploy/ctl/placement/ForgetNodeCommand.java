@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.base.call.Caller;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.NestedCommand;

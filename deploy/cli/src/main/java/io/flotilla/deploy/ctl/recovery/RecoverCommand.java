@@ -1,9 +1,9 @@
 package io.flotilla.deploy.ctl.recovery;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
-import io.flotilla.base.grpc.loop.NetworkLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;

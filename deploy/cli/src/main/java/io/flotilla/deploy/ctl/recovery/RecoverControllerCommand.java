@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.recovery;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.client.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;

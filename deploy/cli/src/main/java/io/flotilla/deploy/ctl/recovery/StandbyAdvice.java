@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl.recovery;
 
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.client.GrpcRpc;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;

@@ -2,9 +2,9 @@ package io.flotilla.deploy.server.port;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.call.InternalApi.RedisCommits;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;

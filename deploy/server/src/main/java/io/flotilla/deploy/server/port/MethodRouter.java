@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.grpc.server.GrpcServerHost;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.DiscardingListener;
 import io.flotilla.base.rpc.RpcFailure;

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.server.port;
 
-import io.flotilla.base.grpc.loop.NetworkLoop;
-import io.flotilla.base.grpc.server.SocketPort;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.SocketPort;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;

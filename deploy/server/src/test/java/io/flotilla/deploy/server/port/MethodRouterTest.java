@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.grpc.server.GrpcServerHost;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.deploy.audit.AuditLog;
 import io.flotilla.deploy.audit.AuditedCalls;

@@ -26,7 +26,7 @@ public final class MappedFiles {
     this.disk = disk;
   }
 
-  /** Keeps the contents of the files that {@link #deleteLeftover} deletes in {@code directory}. */
+  /** Keeps the contents of the files that {@link #deleteOrphan} deletes in {@code directory}. */
   public void pin(String directory) {
     readers.computeIfAbsent(directory, any -> new Readers()).count++;
   }

@@ -1,0 +1,143 @@
+package io.flotilla.base.grpc;
+
+import io.flotilla.base.rpc.HostPort;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.StatusOr;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Resolves one address for all channels that are made to it, by the JDK's resolver. Any thread.
+ *
+ * <p>gRPC's own resolver reads the address as a URI, which rules out names with an underscore. It
+ * also adds a second cache, and logs a stack trace for every failure.
+ */
+final class NameLookup extends NameResolver.Factory {
+  static final String TARGET = "flotilla:///node";
+
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          new DefaultThreadFactory("flotilla-lookup", true));
+
+  private final HostPort address;
+  private final AtomicBoolean isUnresolved = new AtomicBoolean();
+
+  NameLookup(HostPort address) {
+    this.address = address;
+  }
+
+  HostPort address() {
+    return address;
+  }
+
+  /** Gives {@code then} the addresses, on another thread. None if the name does not resolve. */
+  void lookUp(Consumer<List<SocketAddress>> then) {
+    THREADS.execute(() -> then.accept(addresses()));
+  }
+
+  /** Whether the last lookup failed. */
+  boolean isUnresolved() {
+    return isUnresolved.get();
+  }
+
+  @Override
+  public String getDefaultScheme() {
+    return "flotilla";
+  }
+
+  @Override
+  public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+    return new Resolver(args);
+  }
+
+  /** Blocks. Empty if the name does not resolve. */
+  private List<SocketAddress> addresses() {
+    try {
+      SocketAddress relayed =
+          RelayProxy.CONFIGURED.proxyFor(
+              InetSocketAddress.createUnresolved(address.host(), address.port()));
+      if (relayed != null) {
+        return List.of(relayed);
+      }
+      InetAddress[] found = InetAddress.getAllByName(address.host());
+      isUnresolved.set(false);
+      return Stream.of(found)
+          .<SocketAddress>map(each -> new InetSocketAddress(each, address.port()))
+          .toList();
+    } catch (IOException unknown) {
+      if (!isUnresolved.getAndSet(true)) {
+        System.getLogger(NameLookup.class.getName())
+            .log(System.Logger.Level.WARNING, "the host name of " + address + " does not resolve");
+      }
+      return List.of();
+    }
+  }
+
+  /** The resolver of one channel. Owned by that channel's synchronization context. */
+  private final class Resolver extends NameResolver {
+    private final Args args;
+    private Optional<Listener2> listener = Optional.empty();
+    private boolean isResolving;
+
+    Resolver(Args args) {
+      this.args = args;
+    }
+
+    @Override
+    public String getServiceAuthority() {
+      return address.toString();
+    }
+
+    @Override
+    public void start(Listener2 given) {
+      listener = Optional.of(given);
+      refresh();
+    }
+
+    @Override
+    public void refresh() {
+      if (!isResolving && listener.isPresent()) {
+        isResolving = true;
+        lookUp(this::resolved);
+      }
+    }
+
+    @Override
+    public void shutdown() {
+      listener = Optional.empty();
+    }
+
+    /** An empty list fails waiting calls as an error would, but gRPC does not log it. */
+    private void resolved(List<SocketAddress> found) {
+      List<EquivalentAddressGroup> groups =
+          found.stream().map(EquivalentAddressGroup::new).toList();
+      ResolutionResult result =
+          ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
+      args.getSynchronizationContext()
+          .execute(
+              () -> {
+                isResolving = false;
+                listener.ifPresent(channel -> channel.onResult2(result));
+              });
+    }
+  }
+}

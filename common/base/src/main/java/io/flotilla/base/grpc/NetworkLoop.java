@@ -1,0 +1,211 @@
+package io.flotilla.base.grpc;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.tls.GrpcTls;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.DefaultSelectStrategyFactory;
+import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * An {@link EventLoop} whose thread also does socket I/O. Messages are received, handled and sent
+ * without waking another thread, which would cost more than reading a message.
+ *
+ * <p>The first task that throws is reported to the fatal handler on this thread, and no task runs
+ * afterwards. Connections stay open, so that callers learn that the node is not serving. Any thread
+ * may call any method. The thread starts with the first task or connection.
+ */
+public final class NetworkLoop implements EventLoop, AutoCloseable {
+  /** How long tasks may keep the network waiting. */
+  private static final long TASKS_MILLIS_MAX = 2;
+
+  /** Thousands of ready sockets must not keep heartbeats and other tasks waiting. */
+  private static final int SOCKETS_PER_TURN = 256;
+
+  /**
+   * How long the thread outlives its last task when it closes itself. A connection that was opening
+   * at that time is then dropped quietly; a rejected one would log a stack trace.
+   */
+  private static final long QUIET_MILLIS = 1_000;
+
+  private static final long CLOSE_MILLIS_MAX = 10_000;
+  private static final long DELAY_NANOS_MAX = TimeUnit.DAYS.toNanos(365);
+
+  private final IoEventLoop loop;
+  private final Consumer<Throwable> onFatal;
+  private volatile boolean isOver;
+
+  /**
+   * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
+   */
+  public NetworkLoop(String name, Consumer<Throwable> onFatal) {
+    this(
+        new SingleThreadIoEventLoop(
+            null,
+            new DefaultThreadFactory(name, true),
+            io(),
+            Integer.MAX_VALUE,
+            RejectedExecutionHandlers.reject(),
+            TASKS_MILLIS_MAX),
+        onFatal);
+  }
+
+  private NetworkLoop(IoEventLoop loop, Consumer<Throwable> onFatal) {
+    this.loop = loop;
+    this.onFatal = onFatal;
+  }
+
+  /** A loop that goes on while a continuation or a stage of one of its futures blocks. */
+  public static NetworkLoop forApplication(String name, Consumer<Throwable> onFatal) {
+    return new NetworkLoop(
+        new HandoverLoop(new DefaultThreadFactory(name, true), io(), TASKS_MILLIS_MAX), onFatal);
+  }
+
+  private static IoHandlerFactory io() {
+    return Epoll.isAvailable()
+        ? HalfCloseEpollHandler.over(
+            EpollIoHandler.newFactory(SOCKETS_PER_TURN, DefaultSelectStrategyFactory.INSTANCE))
+        : NioIoHandler.newFactory();
+  }
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (!isOver) {
+      try {
+        loop.execute(() -> run(task));
+      } catch (RejectedExecutionException closed) {
+        // Closed since the check above. The task is dropped like all queued tasks.
+      }
+    }
+  }
+
+  @Override
+  public Timeout schedule(long delayNanos, Runnable task) {
+    if (isOver) {
+      return () -> {};
+    }
+    long delay = Math.max(0, Math.min(delayNanos, DELAY_NANOS_MAX));
+    try {
+      Future<?> timer = loop.schedule(() -> run(task), delay, TimeUnit.NANOSECONDS);
+      return () -> timer.cancel(false);
+    } catch (RejectedExecutionException closed) {
+      return () -> {};
+    }
+  }
+
+  @Override
+  public boolean inLoop() {
+    return loop.inEventLoop()
+        || (loop instanceof HandoverLoop handover && handover.inContinuation());
+  }
+
+  @Override
+  public void runContinuation(Runnable continuation) {
+    if (loop instanceof HandoverLoop handover) {
+      handover.runContinuation(continuation);
+    } else {
+      continuation.run();
+    }
+  }
+
+  @Override
+  public <T> CompletableFuture<T> newFuture() {
+    return loop instanceof HandoverLoop handover
+        ? new DeferredFuture<>(this, handover)
+        : EventLoop.super.newFuture();
+  }
+
+  /**
+   * Ends the thread and the connections on it after the task it is running; tasks and timers still
+   * waiting never run.
+   */
+  @Override
+  public void close() {
+    isOver = true;
+    long quiet = loop.inEventLoop() ? QUIET_MILLIS : 0;
+    Future<?> end = loop.shutdownGracefully(quiet, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    if (!loop.inEventLoop()) {
+      end.awaitUninterruptibly(CLOSE_MILLIS_MAX);
+    }
+  }
+
+  /** Serves the builder's accepted connections on this thread. */
+  void carry(NettyServerBuilder builder) {
+    builder
+        .channelType(
+            Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        .bossEventLoopGroup(loop)
+        .workerEventLoopGroup(loop);
+  }
+
+  /** The same for a port without gRPC. */
+  void carry(ServerBootstrap server) {
+    server
+        .group(loop)
+        .channel(
+            Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+  }
+
+  /** Serves an outgoing connection without gRPC on this thread. */
+  void carry(Bootstrap client) {
+    client.group(loop).channelFactory((ChannelFactory<Channel>) NetworkLoop::newSocket);
+  }
+
+  /** Serves the builder's outgoing connection on this thread. */
+  void carry(NettyChannelBuilder builder, boolean isEncrypted) {
+    builder
+        .eventLoopGroup(loop)
+        .channelFactory(
+            () -> {
+              Channel socket = newSocket();
+              if (isEncrypted) {
+                GrpcTls.offloadHandshake(socket);
+              }
+              return socket;
+            },
+            InetSocketAddress.class);
+  }
+
+  private static Channel newSocket() {
+    return Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+  }
+
+  private void run(Runnable task) {
+    if (isOver) {
+      return;
+    }
+    try {
+      task.run();
+    } catch (Throwable thrown) {
+      isOver = true;
+      onFatal.accept(thrown);
+    }
+  }
+}
