@@ -95,6 +95,10 @@ final class Reconfiguration {
       return enter(target);
     }
     List<Integer> newcomers = without(target.voters(), now.voters());
+    if (newcomers.isEmpty() && now.decision() < target.decision()) {
+      // In an idle group, a dead voter has the whole log. Only a live one acknowledges this entry.
+      return enter(now.decidedBy(target.decision()));
+    }
     if (!now.learners().containsAll(newcomers)) {
       List<Integer> learners = new ArrayList<>(now.learners());
       learners.addAll(newcomers);

@@ -27,6 +27,9 @@ record Resizes(RandomGenerator random) implements Activity {
   private static final int FEWEST = 3;
   private static final int MOST = 5;
 
+  /** After the repair, the clients' next retries of their orders succeed within this time. */
+  private static final long RETRIES_NANOS = 5 * SECOND;
+
   /** The faults are too short for a group to grow and to shrink, so it begins with a surplus. */
   @Override
   public void prepare(Run run) {
@@ -112,8 +115,9 @@ record Resizes(RandomGenerator random) implements Activity {
   /** From wherever the faults have left the groups, a shrink must lead back. */
   @Override
   public void finish(Run run) {
-    run.simulation.runFor(run.simulation.network().longDelayNanosLeft());
     if (run.has(Feature.PLACEMENT)) {
+      // A late order would end the shrink, or place a group by hand, which a shrink spares.
+      run.simulation.runFor(run.simulation.network().longDelayNanosLeft() + RETRIES_NANOS);
       run.cluster.awaitLatestLevel();
       run.await(admin(run).resize(ResizeRequest.newBuilder().setEnableReplicas(FEWEST).build()));
       run.await(admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build()));
