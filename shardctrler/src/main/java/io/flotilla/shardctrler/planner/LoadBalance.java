@@ -142,19 +142,24 @@ final class LoadBalance {
   }
 
   private Stream<PlacementStep> transfers(int from) {
-    return allTransfers(from).filter(step -> !loads.isTrifle(step));
+    return ledBy(from).filter(this::hasBusyLeader).flatMap(this::transfersOf);
   }
 
-  private Stream<PlacementStep> allTransfers(int from) {
-    return ledBy(from)
-        .flatMap(
-            group ->
-                layout
-                    .successors(group)
-                    .filter(to -> to != from)
-                    .map(
-                        to ->
-                            new PlacementStep(Cause.LEADER_LOAD, group.gid(), from, List.of(to))));
+  private Stream<PlacementStep> transfersOf(GroupFacts group) {
+    int from = loads.leaderOf(group);
+    return layout
+        .successors(group)
+        .filter(to -> to != from)
+        .map(to -> new PlacementStep(Cause.LEADER_LOAD, group.gid(), from, List.of(to)));
+  }
+
+  private boolean hasBusyLeader(GroupFacts group) {
+    return isWorthMoving(Cause.LEADER_LOAD, group, loads.leaderOf(group));
+  }
+
+  /** This does not depend on the target, and spares most groups the search for one. */
+  private boolean isWorthMoving(Cause cause, GroupFacts group, int from) {
+    return !loads.isTrifle(new PlacementStep(cause, group.gid(), from, List.of(from)));
   }
 
   /** The new leader gives up another group, to the old leader or to a third node. */
@@ -164,17 +169,19 @@ final class LoadBalance {
 
   /** The limiting shard would be the limit anywhere, so it stays and its neighbours leave. */
   private Stream<PlacementStep> shardMoves(int from) {
+    double least = STEP_GAIN * loads.on(from);
     List<GroupFacts> targets =
         idlest()
             .flatMap(node -> ledBy(node).sorted(Comparator.comparingLong(shards::bytesOf)).limit(2))
             .toList();
     return layout.groupsOn(from).stream()
         .flatMap(group -> shards.movableIn(group.gid()))
-        .filter(shard -> shard != limitingShard)
+        .filter(shard -> shard != limitingShard && loads.ofShard(shard) >= least)
         .sorted(Comparator.comparingLong(loads::ofShard).reversed())
         .limit(TRIED_MAX)
         .flatMap(
-            shard -> targets.stream().map(to -> shards.step(Cause.SHARD_LOAD, shard, to.gid())));
+            shard -> targets.stream().map(to -> shards.step(Cause.SHARD_LOAD, shard, to.gid())))
+        .filter(move -> move.gid() != move.target());
   }
 
   /** The target gives its idlest shard back, which makes room for the bytes or the load. */
@@ -189,8 +196,9 @@ final class LoadBalance {
   /** A node of the target group makes room for the shard, by giving up a leadership. */
   private Stream<List<PlacementStep>> withTransfer(PlacementStep move) {
     return layout.nodesOf(shards.group(move.target())).stream()
-        .flatMap(this::allTransfers)
-        .filter(transfer -> transfer.gid() == move.target() || !loads.isTrifle(transfer))
+        .flatMap(this::ledBy)
+        .filter(group -> group.gid() == move.target() || hasBusyLeader(group))
+        .flatMap(this::transfersOf)
         .limit(TRIED_MAX)
         .map(transfer -> List.of(move, transfer));
   }
@@ -200,6 +208,7 @@ final class LoadBalance {
     List<Integer> targets = idlest().toList();
     return layout.groupsOn(from).stream()
         .filter(group -> !group.isManual() && loads.leaderOf(group) != from)
+        .filter(group -> isWorthMoving(Cause.REPLICA_LOAD, group, from))
         .flatMap(
             group ->
                 targets.stream()
@@ -210,8 +219,7 @@ final class LoadBalance {
                     .filter(to -> facts.leaderRank(to) == facts.leaderRank(from))
                     .map(
                         to ->
-                            new PlacementStep(Cause.REPLICA_LOAD, group.gid(), from, List.of(to))))
-        .filter(step -> !loads.isTrifle(step));
+                            new PlacementStep(Cause.REPLICA_LOAD, group.gid(), from, List.of(to))));
   }
 
   private Stream<Integer> idlest() {

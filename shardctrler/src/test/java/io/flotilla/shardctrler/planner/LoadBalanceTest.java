@@ -193,6 +193,18 @@ final class LoadBalanceTest {
     assertThat(large.stream().map(model.owners::get)).doesNotHaveDuplicates();
   }
 
+  @Test
+  void noShardIsMovedToItsOwnGroup() {
+    LoadModel model = new LoadModel(4, 99);
+    model.writtenPart = 0.99;
+    model.zipf(40, 1);
+
+    assertThat(model.run(300))
+        .filteredOn(step -> step.action() == Action.MOVE_SHARD)
+        .isNotEmpty()
+        .noneMatch(step -> step.gid() == step.target());
+  }
+
   /** Six nodes form two triples, and one of them has six busy tags. */
   private static LoadModel hotHalf(double callsEach) {
     LoadModel model = new LoadModel(6, 1);
