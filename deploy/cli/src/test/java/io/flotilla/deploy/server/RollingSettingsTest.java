@@ -8,6 +8,7 @@ import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.playground.Ports;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,6 +107,8 @@ final class RollingSettingsTest {
         with(with(first(1), Keys.HEARTBEAT, "1s"), Keys.ELECTION, "5s-9s"),
         "the shorter heartbeat and the longer election");
     assertRefused(with(requiringTls(1), Keys.CONTROLLERS, controllers(0)), "tls.mode: both");
+    Map<Keys, Object> withTls = with(changed(1), Keys.CONTROLLERS, controllers(0));
+    assertRefused(with(with(withTls, Keys.HEARTBEAT, "1s"), Keys.ELECTION, "5s-9s"), "heartbeat");
     start(1, changed(1));
     assertThatNodeOneIsShownToDiffer();
     roll(List.of(2, 3), this::changed);
@@ -199,7 +202,9 @@ final class RollingSettingsTest {
   }
 
   private void assertRefused(Map<Keys, Object> settings, String way) {
-    assertThatThrownBy(() -> start(1, settings)).hasMessageContaining(way);
+    assertThatThrownBy(() -> start(1, settings))
+        .hasMessageContaining(way)
+        .matches(failure -> !(failure instanceof IOException io && StartFaults.mayPass(io)));
     running.remove(1).close();
   }
 

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  * @param values as in {@link ConfigReference#effective}
  */
 public record NodeSettings(Map<String, String> values) {
+  public static final String UNSET = "(none)";
+
   /** If nodes differ in these, the cluster's behaviour depends on which node leads or is called. */
   public static final List<Keys> SHARED =
       List.of(
@@ -49,7 +51,7 @@ public record NodeSettings(Map<String, String> values) {
   }
 
   public String get(Keys key) {
-    return values.getOrDefault(key.path(), "(none)");
+    return values.getOrDefault(key.path(), UNSET);
   }
 
   /** Only the settings that should be the same on all nodes. */

@@ -11,6 +11,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.host.StartFailure;
 import io.flotilla.shardkv.node.DataNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,10 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     NodeSettings now = NodeSettings.of(config).shared();
     Optional<NodeSettings> before = lastRun();
     if (!before.equals(Optional.of(now)) && ServerProcess.hasReplicas(disk)) {
-      try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
+      // While TLS is being turned on, only plaintext reaches all nodes at the first try.
+      boolean hadNoTls = before.orElse(now).get(Keys.TLS_MODE).equals(NodeSettings.UNSET);
+      try (GrpcRpc rpc =
+          new GrpcRpc(RpcLimits.DEFAULT, hadNoTls && speaksBoth() ? Tls.NONE : tls)) {
         compareWithOthers(before.orElse(now), now, new MonitorClient(rpc, TIMEOUT));
       }
     }
@@ -62,7 +66,8 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     NodeReports reports = monitor.reports(config.controllerAddresses()).join();
     Map<Integer, NodeHealth> others = reports.byNode();
     config.process().nodes().forEach(own -> others.remove(own.id()));
-    if (others.isEmpty()
+    if (!speaksBoth()
+        && others.isEmpty()
         && monitor.hasTlsFailed()
         && !before.get(Keys.TLS_MODE).equals(now.get(Keys.TLS_MODE))) {
       throw refusal(
@@ -95,12 +100,18 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     }
   }
 
+  private boolean speaksBoth() {
+    return tls.isEnabled() && !tls.isRequired();
+  }
+
   private Path file() {
     return config.dir().resolve("logs/settings");
   }
 
+  /** The cause tells {@link StartFaults} that another try would not help. */
   @FormatMethod
   private static IOException refusal(String format, Object... values) {
-    return new IOException(String.format(Locale.ROOT, format, values));
+    String reason = String.format(Locale.ROOT, format, values);
+    return new IOException(reason, new StartFailure(reason));
   }
 }
