@@ -21,9 +21,10 @@ public final class PlacementText {
   /** Whether placement runs, and if not, how to start it. */
   public static String headline(PlacementResponse placement) {
     if (placement.getPaused()) {
-      return "placement is "
-          + (placement.getEnabled() ? "" : "off and ")
-          + "paused, so balancing and drains wait; 'ctl placement resume' continues them";
+      return (placement.getEnabled()
+              ? "placement is paused, so balancing and drains wait"
+              : "placement is off and paused, so all drains wait, also those of dead nodes")
+          + "; 'ctl placement resume' continues them";
     }
     if (!placement.getEnabled()) {
       return "placement is off; 'ctl placement enable' turns it on";

@@ -8,6 +8,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.PlannedMove;
+import io.flotilla.v1.PlannedStep;
 import io.flotilla.v1.RebalanceResponse;
 import java.io.IOException;
 import java.util.List;
@@ -46,6 +47,10 @@ public final class RebalanceCommand extends WaitingCommand {
         await(byLoad ? admin.rebalanceByLoad(dryRun) : admin.rebalance(dryRun));
     if (format == Table.Format.JSON) {
       moves(plan).print(shell().out(), format);
+      // Scripts take each row for the move of a shard.
+      for (PlannedStep step : plan.getTransfersList()) {
+        shell().say("the plan also has node %d lead group %d", step.getTo(0), step.getGid());
+      }
     } else if (plan.getMovesCount() == 0) {
       shell()
           .out()
