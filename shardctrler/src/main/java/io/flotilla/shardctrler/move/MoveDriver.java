@@ -72,7 +72,7 @@ public final class MoveDriver {
    * @param loop ends with the leadership. Only a pass sends or proposes, so late replies do
    *     nothing.
    * @param state supplies the current applied state
-   * @param decisions the controller's log
+   * @param proposer the controller's log
    */
   public MoveDriver(
       Scope loop,

@@ -10,13 +10,11 @@ import java.util.TreeSet;
 
 /** Spreads the leaders of data groups by count, as far as the load allows. */
 final class LeaderBalance {
-  private final ClusterFacts facts;
   private final PlannedPlacement layout;
   private final List<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
   LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
-    this.facts = facts;
     this.layout = layout;
     this.nodes = facts.dataNodes().stream().filter(layout::canLead).toList();
     facts.dataGroups().stream()

@@ -64,7 +64,7 @@ public final class ReplacementDriver {
    *     harmless.
    * @param own asks the controller's own group. This node is its leader, so no RPC is needed.
    * @param state supplies the current applied state
-   * @param decisions the controller's log
+   * @param proposer the controller's log
    */
   public ReplacementDriver(
       Scope loop,

@@ -42,7 +42,7 @@ public final class SeatPublisher {
   /**
    * @param loop ends with the leadership. Updates already sent stay valid.
    * @param state supplies the current applied state
-   * @param decisions the controller's log
+   * @param proposer the controller's log
    * @param founders the controller's initial voters, proposed if the log has no seats yet
    */
   public SeatPublisher(

@@ -16,7 +16,7 @@ public interface Rpc {
   String TYPED_CALLS = "Declare a Method, and send it with Caller or Retry.";
 
   /** The files that may send bytes: the call layer, transports, and the tools that test them. */
-  String TRANSPORTS = ".*/io/flotilla/(base/(rpc|grpc|port|frames)|raft/detour|sim|bench)/.*";
+  String TRANSPORTS = ".*/io/flotilla/(base/(call|rpc|grpc|port|frames)|raft/detour|sim|bench)/.*";
 
   /** Sends {@code request}; {@code reply} is called exactly once. Any thread. */
   @RestrictedApi(explanation = TYPED_CALLS, allowedOnPath = TRANSPORTS)

@@ -68,9 +68,10 @@ public final class Mirror {
       case STANDBY -> follow(target);
       case PROMOTING -> Takeover.finish(target, false);
       case PRIMARY, DEMOTED -> findDirection(target);
-      case RESTORING ->
+      case RESTORING, UNKNOWN ->
           throw new StandbyRefusal(
-              "the cluster at --endpoints is being restored, and cannot become a standby");
+              "the cluster at --endpoints is %s, and cannot become a standby",
+              target.role().words());
     }
   }
 

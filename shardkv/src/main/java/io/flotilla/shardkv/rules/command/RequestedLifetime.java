@@ -32,6 +32,8 @@ public record RequestedLifetime(long ttlMillis, long expiresAt, long lease, Byte
   }
 
   /**
+   * The lifetime of a key that is written at {@code start}.
+   *
    * @param isDisputed whether {@code start} may come from a clock that is ahead
    */
   public Lifetime startingAt(long start, boolean isDisputed) {
