@@ -99,15 +99,22 @@ final class RecoverCommandTest {
       cluster.kill(4);
       cluster.kill(5);
       Files.move(cluster.nodeDir(4), temp.resolve("lost disk"));
+      // Until it steps down, the leader of group 2 would fill the new disk.
+      awaitPlanWith("2 1 true true false");
       cluster.restart(4);
 
-      Instant end = Instant.now().plusSeconds(60);
-      String plan;
-      do {
-        plan = expect(1, "ctl", "recover").replaceAll(" +", " ");
-      } while (!plan.contains("2 4 true") && Instant.now().isBefore(end));
-      assertThat(plan).contains("reachable has_replica", "2 4 true false", "2 5 false false");
+      assertThat(awaitPlanWith("2 4 true"))
+          .contains("reachable has_replica", "2 4 true false", "2 5 false false");
     }
+  }
+
+  private String awaitPlanWith(String row) {
+    Instant end = Instant.now().plusSeconds(60);
+    String plan;
+    do {
+      plan = expect(1, "ctl", "recover").replaceAll(" +", " ");
+    } while (!plan.contains(row) && Instant.now().isBefore(end));
+    return plan;
   }
 
   private RealCluster start() throws IOException {
