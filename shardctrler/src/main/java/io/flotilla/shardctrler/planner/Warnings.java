@@ -75,7 +75,9 @@ public final class Warnings {
           "node %d is %s, and no other node can take its replicas; %s",
           id,
           node.isDrained() ? "drained" : "silent",
-          missingSpace(layout.groupsOn(id).stream(), id).orElse("start or add a node"));
+          missingSpace(layout.groupsOn(id).stream(), id)
+              .or(this::backoff)
+              .orElse("start or add a node"));
     } else if (!node.responds() && isEmpty) {
       add(
           "node %d is silent and holds nothing; check its log and its advertise.client, or run 'ctl nodes forget %d'",
@@ -108,6 +110,16 @@ public final class Warnings {
     return layout.groupsOn(node).stream()
         .filter(group -> !facts.goals().allows(group.gid(), group.nodes().size() - 1L))
         .anyMatch(group -> layout.candidates(group, node).findAny().isEmpty());
+  }
+
+  /** Names a node that responds, but gets nothing for a while after a failed step. */
+  private Optional<String> backoff() {
+    return facts.nodes().values().stream()
+        .filter(node -> node.responds() && !node.isDrained() && !node.backoff().isEmpty())
+        .findFirst()
+        .map(
+            node ->
+                "placement will try node " + node.id() + " again by itself, after a failed step");
   }
 
   /** Names the space that the largest of these replicas lacks, if only space holds it up. */
@@ -235,7 +247,8 @@ public final class Warnings {
   private void checkBalance() {
     List<Integer> nodes =
         facts.dataNodes().stream().sorted(Comparator.comparingInt(layout::replicasOn)).toList();
-    if (!nodes.isEmpty()) {
+    // The counts are not final while replicas change.
+    if (!nodes.isEmpty() && facts.groups().stream().allMatch(group -> group.change().isEmpty())) {
       int least = nodes.get(0);
       int most = nodes.get(nodes.size() - 1);
       if (layout.replicasOn(most) - layout.replicasOn(least) > 1 && !isIntended(most, least)) {

@@ -123,7 +123,7 @@ final class ReplicaRules {
           return new Refused(
               String.format(
                   Locale.ROOT,
-                  "%s has nowhere to go from node %d: no other node can take it; add a node first, or keep fewer replicas with 'ctl placement shrink'",
+                  "%s has nowhere to go from node %d: too few nodes would remain for its replicas; add a node first, or keep fewer replicas with 'ctl placement shrink'",
                   nameOf(group.gid()),
                   node));
         }

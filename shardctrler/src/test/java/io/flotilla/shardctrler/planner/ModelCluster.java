@@ -46,6 +46,7 @@ final class ModelCluster {
     FailureDomain domain;
     Health health = Health.UP;
     boolean isDrained;
+    String backoff = "";
     String slowPart = "";
     long diskBytes = 1_000_000;
 
@@ -145,7 +146,7 @@ final class ModelCluster {
                     each.isDrained,
                     each.health,
                     Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
-                    "",
+                    each.backoff,
                     each.slowPart)));
     List<GroupFacts> all = new ArrayList<>();
     groups.forEach(

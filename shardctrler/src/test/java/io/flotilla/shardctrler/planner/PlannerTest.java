@@ -171,6 +171,15 @@ final class PlannerTest {
   }
 
   @Test
+  void aDrainThatWaitsForARetryAsksForNoNewNode() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.add("", "restarted").backoff = "did not keep a leadership";
+    cluster.machines.get(1).isDrained = true;
+
+    assertThat(warnings(cluster)).contains("will try node 4 again").doesNotContain("add a node");
+  }
+
+  @Test
   void aStallNamesTheMissingBytes() {
     ModelCluster cluster = ModelCluster.of(3);
     cluster.groups.get(2).moreBytes = 10 << 20;

@@ -138,7 +138,7 @@ final class RollingSettingsTest {
     CommandResult settings = run("ctl settings");
     assertThat(settings.exit()).isEqualTo(1);
     assertThat(settings.out().replaceAll(" +", " "))
-        .contains("raft.lease true 1 true", "raft.lease true 2,3 false", "node.id false 2 2")
+        .contains("raft.lease 1 true true", "raft.lease 2,3 true false", "node.id 2 false 2")
         .doesNotContain("PRIVATE KEY");
   }
 

@@ -86,7 +86,7 @@ final class PlacementCommandTest {
     run("ctl placement --copy-rate 0").refused("above zero", "ctl placement pause");
     run("ctl placement --copy-rate 1KiB").refused("at least 64KiB");
     run("ctl placement --follow-load some").refused("off, leaders or all");
-    assertThat(run("ctl placement --copy-rate 2MiB --follow-load off").succeeded().out())
+    assertThat(run("ctl placement --copy-rate 2MiB --follow-load Off").succeeded().out())
         .contains("follow load: off; copy rate: 2.0 MiB/s");
     run("ctl drain 2,3 --dry-run").refused("nowhere to go");
     assertThat(run("ctl placement enable --replicas 1").succeeded().out())
@@ -101,13 +101,16 @@ final class PlacementCommandTest {
     CompletableFuture<CommandResult> drain =
         CompletableFuture.supplyAsync(() -> run("ctl drain 2,3 --wait"));
     Await.pause(10_000);
-    run("ctl drain 2,3 --undo").succeeded();
+    assertThat(run("ctl drain 2,3 --undo").succeeded().err())
+        .contains("node 3 may hold replicas again");
     assertThat(drain.get().err())
         .contains("still waiting: 10 replicas to remove", "paused", "the drain was undone");
     assertThat(drain.get().exit()).isOne();
 
     run("ctl drain 2,3").succeeded();
     run("ctl placement resume").succeeded();
+    assertThat(run("ctl placement shrink --replicas 1 --wait").succeeded().out())
+        .contains(", balanced");
     run("ctl drain 2,3 --wait").succeeded();
     assertThat(json("ctl status").get("controllers")).hasSize(1);
     assertThat(run("get k").out()).startsWith("v");

@@ -79,7 +79,7 @@ public final class PlacementText {
     if (removals > 0) {
       parts.add(bound + Plural.of(removals, "replica", "replicas") + " to remove");
     }
-    if (removals > 0 || copies.getCopiesLeft() > 0) {
+    if (copies.getCopiesLeft() > 0) {
       parts.add(
           bound
               + Sizes.text(copies.getBytesLeft())
@@ -125,7 +125,9 @@ public final class PlacementText {
     List<String> parts = new ArrayList<>(progress(placement).stream().toList());
     parts.addAll(placement.getWaitingList());
     if (placement.getStepsCount() > 0) {
+      PlannedStep next = placement.getSteps(0);
       parts.add("steps planned: " + placement.getStepsCount());
+      parts.add("next is " + next.getAction() + ", because " + next.getReason());
     } else {
       parts.addAll(placement.getWarningsList());
     }

@@ -36,12 +36,12 @@ public final class SettingsCommand extends ListingCommand {
     // The profile shows in heartbeat and election.
     keys.remove(Keys.PROFILE);
     keys.sort(Comparator.comparing(key -> !settings.isMismatch(key)));
-    Table table = new Table("setting", "mismatch", "nodes", "value");
+    Table table = new Table("setting", "nodes", "mismatch", "value");
     for (Keys key : keys) {
       boolean isMismatch = settings.isMismatch(key);
       settings
           .nodesByValue(key)
-          .forEach((value, nodes) -> table.row(key.path(), isMismatch, nodes, value));
+          .forEach((value, nodes) -> table.row(key.path(), nodes, isMismatch, value));
     }
     print(table);
     return keys.stream().anyMatch(settings::isMismatch) ? Exit.NO : Exit.DONE;

@@ -70,6 +70,7 @@ public final class DrainCommand extends WaitingCommand {
     }
     long version = versionOf(await(send(client.admin(), request)));
     if (undo) {
+      nodes.forEach(node -> shell().say("node %d may hold replicas again", node));
       changedReplicas(client, version, "copies cancelled", () -> leaving(client));
     } else {
       announce(client);

@@ -4,7 +4,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.PlacementText;
+import io.flotilla.deploy.command.WaitOption;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import java.io.IOException;
@@ -27,6 +27,7 @@ final class EnablePlacementCommand extends NestedCommand {
   private Optional<Integer> replicas = Optional.empty();
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();
+  @Mixin private final WaitOption wait = new WaitOption();
 
   EnablePlacementCommand(Shell shell) {
     super(shell);
@@ -47,6 +48,6 @@ final class EnablePlacementCommand extends NestedCommand {
                 .setEnabled(true)
                 .setReplicas(replicas.orElse(0))
                 .build()));
-    PlacementText.printSummary(shell().out(), await(admin.placement()));
+    BalanceWait.afterChange(shell(), admin, wait);
   }
 }

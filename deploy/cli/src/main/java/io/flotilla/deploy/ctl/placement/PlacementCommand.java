@@ -1,26 +1,21 @@
 package io.flotilla.deploy.ctl.placement;
 
-import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.ListingCommand;
-import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
-import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SteerPlacementRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,11 +28,6 @@ import picocli.CommandLine.Option;
     description =
         "Show how replicas and leaders are spread, with warnings and the planned steps. Only --leader-zones, --follow-load and --copy-rate change anything.")
 public final class PlacementCommand extends ListingCommand {
-  private static final long POLL_MILLIS = 500;
-
-  /** A server that has just been started registers within this time. */
-  private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   @Option(
       names = "--wait",
       description = "Return when the placement is balanced; there is no time limit.")
@@ -88,7 +78,7 @@ public final class PlacementCommand extends ListingCommand {
     Optional<List<String>> zones = leaderZones.names();
     if (followLoad.isPresent() || copyRate.isPresent()) {
       SteerPlacementRequest.Builder settings = SteerPlacementRequest.newBuilder();
-      followLoad.ifPresent(settings::setFollowLoad);
+      followLoad.map(word -> word.toLowerCase(Locale.ROOT)).ifPresent(settings::setFollowLoad);
       copyRate.map(PlacementCommand::bytesPerSecond).ifPresent(settings::setCopyRate);
       awaitController(client.admin().steerPlacement(settings.build()));
     }
@@ -96,7 +86,8 @@ public final class PlacementCommand extends ListingCommand {
     PlacementResponse placement = awaitController(client.admin().placement());
     if (wait) {
       boolean mayAwaitNode = expected.isEmpty() && zones.isEmpty();
-      placement = awaitBalance(client, mayAwaitNode ? awaitArrival(client, placement) : placement);
+      BalanceWait balance = new BalanceWait(shell(), client.admin(), expected);
+      placement = balance.awaitBalance(mayAwaitNode ? balance.awaitArrival(placement) : placement);
     }
     if (isJson()) {
       JsonText.print(shell().out(), PlacementText.json(placement));
@@ -108,7 +99,7 @@ public final class PlacementCommand extends ListingCommand {
 
   /** Zero is refused, because some would mean "stop" by it, and others "no limit". */
   private static long bytesPerSecond(String rate) {
-    if (rate.equals("unlimited")) {
+    if (rate.equalsIgnoreCase("unlimited")) {
       return 0;
     }
     long bytes = Sizes.parse(rate.replaceFirst("/s$", "")).orElse(0);
@@ -117,68 +108,5 @@ public final class PlacementCommand extends ListingCommand {
           "--copy-rate needs a size above zero, such as 20MiB, or 'unlimited'; 'ctl placement pause' holds a change");
     }
     return bytes;
-  }
-
-  /** Whoever waits expects work. If there is none, the new node may not have registered yet. */
-  private PlacementResponse awaitArrival(FlotillaClient client, PlacementResponse first) {
-    long startNanos = System.nanoTime();
-    PlacementResponse placement = first;
-    while (placement.getEnabled() && placement.getBalanced()) {
-      if (System.nanoTime() - startNanos >= ARRIVAL_NANOS) {
-        shell()
-            .say(
-                "nothing had to move; to wait for a node that has not registered yet, give --node");
-        break;
-      }
-      placement = poll(client).orElse(placement);
-    }
-    return placement;
-  }
-
-  private PlacementResponse awaitBalance(FlotillaClient client, PlacementResponse first) {
-    Progress progress = new Progress(shell(), "steps");
-    PlacementResponse placement = first;
-    while (!placement.getBalanced() || absence(placement).isPresent()) {
-      if (!placement.getEnabled() || placement.getPaused() || placement.getPausedByCount() > 0) {
-        progress.clear();
-        throw CommandFailure.of(Exit.NO, "%s", PlacementText.headline(placement));
-      }
-      String line = absence(placement).orElse(PlacementText.remaining(placement));
-      progress.report(() -> line);
-      placement = poll(client).orElse(placement);
-    }
-    progress.clear();
-    return placement;
-  }
-
-  /** Names an expected node that cannot take its share yet. */
-  private Optional<String> absence(PlacementResponse placement) {
-    for (int node : expected) {
-      String state =
-          placement.getNodesList().stream()
-              .filter(each -> each.getNode() == node)
-              .map(PlacedNode::getState)
-              .findFirst()
-              .orElse("not registered");
-      if (state.equals("drained")) {
-        throw CommandFailure.of(
-            Exit.NO, "node %d is drained; run 'ctl drain %d --undo'", node, node);
-      }
-      if (!state.equals("up")) {
-        return Optional.of("node " + node + " is " + state);
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** An election in the controller is no reason to stop waiting. */
-  private Optional<PlacementResponse> poll(FlotillaClient client) {
-    Await.pause(POLL_MILLIS);
-    try {
-      return Optional.of(await(client.admin().placement()));
-    } catch (FlotillaException failure) {
-      shell().say("still waiting: %s", Reasons.of(failure));
-      return Optional.empty();
-    }
   }
 }

@@ -4,7 +4,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.PlacementText;
+import io.flotilla.deploy.command.WaitOption;
 import io.flotilla.v1.ResizeRequest;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     name = "shrink",
     header = "Keep fewer replicas of each group.",
     description =
-        "Lower the replication factor, and remove the surplus replicas of each group one at a time. 'ctl placement --wait' follows that, and 'ctl placement enable' ends it.")
+        "Lower the replication factor, and remove the surplus replicas of each group one at a time. 'ctl placement enable' ends that.")
 final class ShrinkCommand extends NestedCommand {
   @Option(
       names = "--replicas",
@@ -26,6 +26,7 @@ final class ShrinkCommand extends NestedCommand {
   private int replicas;
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();
+  @Mixin private final WaitOption wait = new WaitOption();
 
   ShrinkCommand(Shell shell) {
     super(shell);
@@ -39,7 +40,7 @@ final class ShrinkCommand extends NestedCommand {
       await(admin.resize(request))
           .getWarningsList()
           .forEach(line -> shell().say("warning: %s", line));
-      PlacementText.printSummary(shell().out(), await(admin.placement()));
+      BalanceWait.afterChange(shell(), admin, wait);
     }
   }
 }
