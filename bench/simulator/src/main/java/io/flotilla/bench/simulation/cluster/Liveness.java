@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import com.google.common.collect.Streams;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
@@ -21,6 +22,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Checks that a cluster recovers in bounded virtual time after the faults end: every group has a
@@ -63,12 +65,38 @@ public final class Liveness {
     this.truth = truth;
   }
 
-  /** Runs until every group has had a leader and every shard was served, each within its bound. */
+  /**
+   * Runs until every group has had a leader and every shard was served, each within its bound. A
+   * new group gets its majority only when its nodes have learned of it from the controller, so its
+   * election follows that of the controller.
+   */
   public void awaitService() {
     long timeout = cluster.config().raft().electionMaxNanos();
-    within(LEADER_TIMEOUTS * timeout, () -> withoutLeader(true));
+    List<GroupId> late =
+        truth.controller().stream()
+            .flatMap(state -> state.map().groups().values().stream())
+            .filter(group -> truth.group(idOf(group)).isAlive() && lacksMostReplicas(group))
+            .map(Liveness::idOf)
+            .toList();
+    within(
+        LEADER_TIMEOUTS * timeout,
+        () -> withoutLeader(id -> truth.group(id).isAlive() && !late.contains(id)));
     served.clear();
-    within((SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout, this::unserved);
+    within(
+        (SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout,
+        () -> unserved().or(() -> withoutLeader(late::contains)));
+  }
+
+  /** One node may have lost its disk before another has created its replica. */
+  private boolean lacksMostReplicas(GroupMembers group) {
+    long created =
+        Streams.zip(
+                group.nodeIds().stream(),
+                group.replicas().stream(),
+                (node, replica) -> cluster.nodes().get(node - 1).home(replica))
+            .filter(truth.group(idOf(group))::wasCreated)
+            .count();
+    return 2 * created < group.replicas().size();
   }
 
   /** Runs until the nodes have seen the space that has just returned to their disks. */
@@ -179,7 +207,7 @@ public final class Liveness {
   /** The first reason why the cluster has not settled. */
   private Optional<Problem> problem() {
     if (truth.controller().isEmpty()) {
-      return withoutLeader(false);
+      return withoutLeader(any -> true);
     }
     ControllerState state = truth.controller().get();
     if (!state.moves().isEmpty()) {
@@ -194,7 +222,7 @@ public final class Liveness {
         return Problem.of("shard " + shard + " has not reached its target", entry);
       }
     }
-    return withoutLeader(false).or(() -> wrongVoters(state)).or(() -> misplaced(state.map()));
+    return withoutLeader(any -> true).or(() -> wrongVoters(state)).or(() -> misplaced(state.map()));
   }
 
   /** A group whose voters are not those that the controller has decided. */
@@ -230,17 +258,13 @@ public final class Liveness {
     return Optional.empty();
   }
 
-  /**
-   * @param livingOnly whether to skip new groups that never had a leader; their nodes may need
-   *     another poll of the map to learn of them
-   */
-  private Optional<Problem> withoutLeader(boolean livingOnly) {
+  private Optional<Problem> withoutLeader(Predicate<GroupId> isJudged) {
     if (truth.controller().isEmpty() || watch.leader(truth.controllerGroup()).isEmpty()) {
       return Problem.of("group without a leader", truth.controllerGroup());
     }
     return truth.controller().get().map().groups().values().stream()
         .map(Liveness::idOf)
-        .filter(id -> !livingOnly || truth.group(id).isAlive())
+        .filter(isJudged)
         .filter(id -> watch.leader(id).isEmpty())
         .findFirst()
         .map(id -> new Problem("group without a leader", id));

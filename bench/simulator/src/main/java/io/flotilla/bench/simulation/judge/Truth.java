@@ -39,6 +39,7 @@ public final class Truth implements Judge {
     public final GroupId id;
 
     final List<ShardState> shards = new ArrayList<>();
+    private final List<ReplicaIdentity> created = new ArrayList<>();
     long expireBefore;
     private Optional<ReplicaView> furthest = Optional.empty();
     private long applied = -1;
@@ -50,6 +51,11 @@ public final class Truth implements Judge {
     /** Whether any of its replicas has ever applied anything. */
     public boolean isAlive() {
       return applied > 0;
+    }
+
+    /** Whether this replica has been created on this disk. */
+    public boolean wasCreated(ReplicaIdentity replica) {
+      return created.contains(replica);
     }
 
     /** The state of each shard known to the group. */
@@ -134,6 +140,9 @@ public final class Truth implements Judge {
 
   @Override
   public void opened(ObservedReplica replica) {
+    if (!replica.isController() && !group(replica.group).wasCreated(replica.home)) {
+      group(replica.group).created.add(replica.home);
+    }
     advance(replica);
   }
 
