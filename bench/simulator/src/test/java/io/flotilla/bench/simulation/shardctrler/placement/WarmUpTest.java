@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class WarmUpTest {
   @ParameterizedTest(name = "down for {0} s")
   @ValueSource(ints = {2, 35})
   void underLoadTheyComeOneByOneWithinAMinute(int secondsDown) {
-    List<Integer> seconds = secondsOfGains(secondsDown, 300);
+    List<Integer> seconds = secondsOfGains(secondsDown, this::keysOfEvenLoad);
 
     assertThat(seconds).hasSize(3);
     assertThat(seconds.get(1) - seconds.get(0)).isBetween(13, 15);
@@ -39,14 +40,25 @@ final class WarmUpTest {
     assertThat(waiting).anyMatch(line -> line.endsWith("one by one, so that it warms up"));
   }
 
+  /** The groups have unequally many of these keys, so a fair share need not be three of them. */
+  @Test
+  void underUnevenLoadNoNodeIsLeftWithTooMuch() {
+    List<Integer> seconds =
+        secondsOfGains(2, () -> IntStream.range(0, 300).mapToObj(get -> key(get % 130)).toList());
+
+    assertThat(seconds.get(1) - seconds.get(0)).isBetween(13, 15);
+    assertThat(cluster.placement().getNodesList())
+        .allSatisfy(each -> assertThat(each.getLoadShare()).isBetween(0.75 / 3, 1.25 / 3));
+  }
+
   @Test
   void idleClusterDoesNotWait() {
-    assertThat(secondsOfGains(2, 0).get(2)).isLessThan(20);
+    assertThat(secondsOfGains(2, List::of).get(2)).isLessThan(20);
     assertThat(waiting).noneMatch(line -> line.contains("warms up"));
   }
 
   /** When the node gained a leadership, in seconds of the first minute after its start. */
-  private List<Integer> secondsOfGains(int secondsDown, int getsPerSecond) {
+  private List<Integer> secondsOfGains(int secondsDown, Supplier<List<ByteString>> load) {
     cluster.enable(3);
     cluster.awaitBalance();
     for (int key = 0; key < 400; key++) {
@@ -54,16 +66,16 @@ final class WarmUpTest {
     }
     cluster.awaitBalance();
     // The nodes count the load of a minute, and the one that crashes forgets its part.
-    IntStream.range(0, 35).forEach(second -> passSecond(getsPerSecond));
+    IntStream.range(0, 35).forEach(second -> passSecond(load.get()));
     int node = cluster.controllerLeader();
     assertThat(leaders(node)).isEqualTo(3);
 
     scene.node(node).crash(true);
-    IntStream.range(0, secondsDown).forEach(second -> passSecond(getsPerSecond));
+    IntStream.range(0, secondsDown).forEach(second -> passSecond(load.get()));
     scene.restart(node);
     List<Integer> gains = new ArrayList<>();
     for (int second = 0; second < 60; second++) {
-      passSecond(getsPerSecond);
+      passSecond(load.get());
       waiting.addAll(cluster.placement().getWaitingList());
       while (gains.size() < leaders(node)) {
         gains.add(second);
@@ -77,10 +89,14 @@ final class WarmUpTest {
   }
 
   /** All groups are equally busy, so even counts are also even load. */
-  private void passSecond(int gets) {
+  private List<ByteString> keysOfEvenLoad() {
     List<ByteString> keys = RequiredProgress.keyOfEachGroup(cluster.state().map(), "k");
-    for (int i = 0; i < gets; i++) {
-      var unused = scene.operator().get(keys.get(i % keys.size()));
+    return IntStream.range(0, 300).mapToObj(get -> keys.get(get % keys.size())).toList();
+  }
+
+  private void passSecond(List<ByteString> gets) {
+    for (ByteString key : gets) {
+      var unused = scene.operator().get(key);
     }
     scene.pass(SECOND);
   }
