@@ -183,6 +183,7 @@ final class FactsBuilder {
         replicas.values().stream().mapToLong(FactsBuilder::fileBytes).max().orElse(0),
         operations.getOrDefault(gid, 0L),
         state.placement().isManual(gid) || state.leaving().contains(gid),
+        state.leaving().contains(gid),
         state.placement().isManualLeader(gid, leader));
   }
 

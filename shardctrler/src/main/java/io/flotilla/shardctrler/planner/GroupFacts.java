@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param bytes of its keys and values
  * @param fileBytes the size of its largest replica on disk, where values are compressed
  * @param operations of clients, in about the last minute
- * @param isManual whether an operator chose its nodes
+ * @param isManual whether an operator chose its nodes, or told it to leave
  * @param isLeaderManual whether an operator chose its present leader
  */
 public record GroupFacts(
@@ -26,6 +26,7 @@ public record GroupFacts(
     long fileBytes,
     long operations,
     boolean isManual,
+    boolean isLeaving,
     boolean isLeaderManual) {
   /** A replacement in progress. {@code from} equals {@code to} while an empty disk is refilled. */
   public record Change(int from, int to) {}

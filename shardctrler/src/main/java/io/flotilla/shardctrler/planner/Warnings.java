@@ -163,6 +163,9 @@ public final class Warnings {
             2 * group.nodes().stream().filter(node -> facts.node(node).responds()).count()
                 <= group.nodes().size(),
         "no majority responds; start the silent nodes, or run 'ctl recover'");
+    warn(
+        group -> group.isLeaving() && facts.load().owners().contains(group.gid()),
+        "its leave has stopped at a held or cancelled move; run 'ctl leave' again to finish it");
     String advice =
         facts.processes(facts.dataNodes().stream()) < Math.max(3, facts.replicas())
             ? "add a node" + (hasSiblings() ? " in another process" : "")
@@ -189,7 +192,7 @@ public final class Warnings {
     String surplus = "more than " + facts.replicas() + " replicas; ";
     if (facts.goals().isShrinking()) {
       warn(
-          group -> facts.hasSurplus(group) && group.isManual(),
+          group -> facts.hasSurplus(group) && group.isManual() && !group.isLeaving(),
           surplus
               + "a shrink spares what was placed by hand, so run 'ctl placement enable' before it");
       warn(

@@ -10,6 +10,7 @@ import io.flotilla.shardctrler.command.CtrlCommand.Ready;
 import io.flotilla.shardctrler.command.CtrlCommand.StartMoves;
 import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.CtrlResult.Refused;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -88,7 +89,10 @@ final class MoveRules {
         state.placement().manualShards.add(move.shard());
       }
     }
-    return shards.changed();
+    return shards.changed(
+        state.leaving.contains(state.entry(move.shard()).target())
+            ? List.of("group " + move.from() + " keeps the shard until you repeat 'ctl leave'")
+            : List.of());
   }
 
   CtrlResult acknowledge(Acknowledge acknowledge) {

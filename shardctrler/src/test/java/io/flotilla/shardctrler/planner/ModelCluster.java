@@ -168,6 +168,7 @@ final class ModelCluster {
                   2 * groupBytes + group.moreBytes,
                   group.operations,
                   group.isManual,
+                  false,
                   group.isLeaderManual));
         });
     return new ClusterFacts(

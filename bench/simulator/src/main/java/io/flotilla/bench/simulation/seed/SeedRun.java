@@ -310,7 +310,8 @@ public final class SeedRun {
     }
     run.liveness.await(HEAL_NANOS_MAX);
     Check.that(
-        simulation.runUntil(() -> workload.isDone() && run.load.isDone(), LOAD_NANOS_MAX),
+        simulation.runUntil(
+            () -> workload.isDone() && run.load.isDone() && mover.isDone(), LOAD_NANOS_MAX),
         "liveness: some calls never ended");
     activities.values().forEach(activity -> activity.finish(run));
     run.liveness.await(HEAL_NANOS_MAX);

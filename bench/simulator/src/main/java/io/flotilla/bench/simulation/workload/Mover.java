@@ -35,6 +35,7 @@ public final class Mover {
   private int favourite;
   private boolean isOver;
   private long changes;
+  private int outstanding;
 
   public Mover(SimCluster cluster, Truth truth, Recorder recorder) {
     this.truth = truth;
@@ -63,6 +64,11 @@ public final class Mover {
 
   public void stop() {
     isOver = true;
+  }
+
+  /** Whether every change has been answered or given up. */
+  public boolean isDone() {
+    return outstanding == 0;
   }
 
   public long changes() {
@@ -146,9 +152,11 @@ public final class Mover {
   }
 
   private void submit(CompletableFuture<?> change) {
+    outstanding++;
     var unused =
         change.whenComplete(
             (answer, failure) -> {
+              outstanding--;
               Throwable cause =
                   failure instanceof CompletionException ? failure.getCause() : failure;
               if (cause != null && !(cause instanceof FlotillaException)) {

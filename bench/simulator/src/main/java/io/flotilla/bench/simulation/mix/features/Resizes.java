@@ -10,9 +10,12 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Replacement;
+import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SteerPlacementRequest;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -22,13 +25,17 @@ import java.util.stream.Stream;
  * An operator who drains several nodes, undoes that, pauses, and changes the copy rate. Beside
  * {@link Placement}, the groups also grow to five replicas and shrink to three.
  */
-record Resizes(RandomGenerator random) implements Activity {
+final class Resizes implements Activity {
   private static final long SECOND = 1_000_000_000L;
   private static final int FEWEST = 3;
   private static final int MOST = 5;
 
-  /** After the repair, the clients' next retries of their orders succeed within this time. */
-  private static final long RETRIES_NANOS = 5 * SECOND;
+  private final RandomGenerator random;
+  private final List<CompletableFuture<?>> orders = new ArrayList<>();
+
+  Resizes(RandomGenerator random) {
+    this.random = random;
+  }
 
   /** The faults are too short for a group to grow and to shrink, so it begins with a surplus. */
   @Override
@@ -45,7 +52,7 @@ record Resizes(RandomGenerator random) implements Activity {
       var unused = admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build());
     }
     for (long at = random.nextLong(SECOND); at < nanos; at += random.nextLong(2 * SECOND)) {
-      run.simulation.at(at, "resize", () -> run.then(order(run), answer -> {}));
+      run.simulation.at(at, "resize", () -> orders.add(order(run)));
     }
     run.simulation.at(nanos, "count the resizes", () -> count(run));
     run.simulation.at(nanos, "end the resizes", () -> release(run));
@@ -117,12 +124,22 @@ record Resizes(RandomGenerator random) implements Activity {
   public void finish(Run run) {
     if (run.has(Feature.PLACEMENT)) {
       // A late order would end the shrink, or place a group by hand, which a shrink spares.
-      run.simulation.runFor(run.simulation.network().longDelayNanosLeft() + RETRIES_NANOS);
+      run.await("the orders end", () -> orders.stream().allMatch(CompletableFuture::isDone));
+      run.simulation.runFor(run.simulation.network().longDelayNanosLeft());
+      finishLeaves(run);
       run.cluster.awaitLatestLevel();
       run.await(admin(run).resize(ResizeRequest.newBuilder().setEnableReplicas(FEWEST).build()));
       run.await(admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build()));
       run.awaitSlowly(
           "the surplus is removed", () -> sizes(state(run)).allMatch(size -> size == FEWEST));
+    }
+  }
+
+  /** A shrink spares a leaving group, and a cancelled move keeps that group in the cluster. */
+  private static void finishLeaves(Run run) {
+    if (!state(run).leaving().isEmpty()) {
+      run.await(
+          admin(run).leave(LeaveRequest.newBuilder().addAllGids(state(run).leaving()).build()));
     }
   }
 

@@ -8,11 +8,13 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.bench.simulation.scene.Noise;
 import io.flotilla.bench.simulation.scene.PlacedCluster;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.AdminClient;
 import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.CopyProgress;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetPlacementRequest;
@@ -103,6 +105,27 @@ final class ResizeTest {
     assertThat(cluster.state().replacements().ended())
         .anyMatch(each -> each.isRemoval() && each.isGivenUp());
     assertThat(groups()).noneMatch(group -> dead.stream().anyMatch(group::isOn));
+  }
+
+  @Test
+  void leaveThatACancelHasStoppedIsNamedAndCanBeFinished() {
+    fill(20);
+    AdminClient admin = scene.operator().admin();
+    int gid = cluster.state().map().shard(0).owner();
+    LeaveRequest leave = LeaveRequest.newBuilder().addGids(gid).build();
+    scene.await(admin.leave(leave));
+    scene.until("a move has begun", () -> !cluster.state().moves().isEmpty());
+
+    long move = cluster.state().moves().iterator().next().id();
+    assertThat(scene.await(admin.cancel(move)).getWarningsList())
+        .anyMatch(line -> line.contains("until you repeat 'ctl leave'"));
+    cluster.awaitBalance();
+    assertThat(cluster.placement().getWarningsList())
+        .anyMatch(line -> line.startsWith("group " + gid + ": its leave has stopped"));
+
+    scene.await(admin.leave(leave));
+    cluster.awaitBalance();
+    assertThat(groups()).noneMatch(group -> group.gid() == gid);
   }
 
   @Test
