@@ -1,7 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.Exit;
@@ -48,7 +47,7 @@ public final class SettingsCommand extends ListingCommand {
   }
 
   private SettingsComparison askNodes() {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       MonitorClient monitor = new MonitorClient(rpc, timeout().dividedBy(2));
       NodeReports reports = reports(monitor);
       SettingsComparison settings = new SettingsComparison(Await.end(monitor.settings(reports)));

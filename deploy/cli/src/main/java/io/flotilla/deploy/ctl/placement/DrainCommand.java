@@ -2,7 +2,6 @@ package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.AdminClient;
@@ -123,7 +122,7 @@ public final class DrainCommand extends WaitingCommand {
   /** Nothing needs a node that is down already. */
   private void awaitDeparture() {
     List<NodeStatus> running = drained.stream().filter(NodeStatus::getReachable).toList();
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
+    try (GrpcRpc rpc = openRpc()) {
       running.forEach(each -> awaitDeletion(new StopCalls(rpc, timeout()), each.getNode()));
     }
     if (running.stream().anyMatch(NodeStatus::getLastKnown)) {
