@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ChildProcess;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.DataCommand;
@@ -32,6 +33,8 @@ import picocli.CommandLine.Parameters;
           + " the lock is lost or a signal comes, COMMAND is ended and the exit code is 4."
     })
 public final class LockCommand extends DataCommand {
+  private static final String TOKEN = "FLOTILLA_LOCK_TOKEN";
+
   /** The holder learns of a loss a tenth of the TTL before the cluster passes the lock on. */
   private static final int GRACES_PER_TTL = 20;
 
@@ -93,7 +96,7 @@ public final class LockCommand extends DataCommand {
 
   /** It only warns, because the outer command may not wait for this one. */
   private void warnIfNested(Coordination coordination) {
-    String inherited = shell().env().getOrDefault(ChildProcess.TOKEN, "");
+    String inherited = shell().env().getOrDefault(TOKEN, "");
     if (!inherited.isEmpty()
         && await(coordination.leader(name))
             .filter(holder -> Long.toString(holder.token()).equals(inherited))
@@ -106,7 +109,9 @@ public final class LockCommand extends DataCommand {
 
   private int runUnder(HeldLock lock, ChildProcess program) {
     Duration grace = ttl.dividedBy(GRACES_PER_TTL);
-    CompletableFuture<Integer> exit = program.start(lock.token(), grace);
+    CompletableFuture<Integer> exit =
+        program.start(
+            builder -> builder.environment().put(TOKEN, Long.toString(lock.token())), grace);
     CompletableFuture<FlotillaException> lost = lock.lost();
     Await.end(CompletableFuture.anyOf(exit, lost));
     if (!lock.isHeld()) {

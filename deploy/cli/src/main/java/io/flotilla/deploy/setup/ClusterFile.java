@@ -13,6 +13,7 @@ import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.config.YamlDocument;
+import io.flotilla.deploy.config.YamlSection;
 import io.flotilla.deploy.setup.ClusterSpec.Host;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,12 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
@@ -83,7 +81,7 @@ final class ClusterFile {
     if (!(root instanceof MappingNode all)) {
       throw document.wrong(root, "the file has no keys; %s", NEEDED);
     }
-    Section top = new Section(all, KEYS);
+    YamlSection top = new YamlSection(document, all, KEYS);
     String name = top.text("cluster", top.need("cluster"));
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw top.wrong("cluster", "takes at most 64 letters, digits, dots and dashes");
@@ -118,7 +116,7 @@ final class ClusterFile {
         otherSite(top));
   }
 
-  private LeaderZones leaderZones(Section top) throws TextException {
+  private LeaderZones leaderZones(YamlSection top) throws TextException {
     Optional<Node> given = top.find("leader-zones");
     if (given.isEmpty()) {
       return LeaderZones.NONE;
@@ -137,7 +135,7 @@ final class ClusterFile {
     return zones;
   }
 
-  private Optional<Path> otherSite(Section top) throws TextException {
+  private Optional<Path> otherSite(YamlSection top) throws TextException {
     Optional<Path> folder = top.text("ca-of").map(file::resolveSibling);
     if (folder.filter(path -> !new ClusterFolder(path).canSign()).isPresent()) {
       throw top.wrong(
@@ -174,7 +172,7 @@ final class ClusterFile {
     if (!(node instanceof MappingNode keys)) {
       throw document.wrong(node, "a host is a name or {name: db1, zone: a}, not %s", form(node));
     }
-    Section section = new Section(keys, HOST_KEYS);
+    YamlSection section = new YamlSection(document, keys, HOST_KEYS);
     String zone = section.text("zone").orElse("").strip();
     if (zone.length() > ZONE_CHARS_MAX) {
       throw section.wrong("zone", "takes at most " + ZONE_CHARS_MAX + " characters");
@@ -201,7 +199,7 @@ final class ClusterFile {
     return host;
   }
 
-  private static Optional<String> backup(Section top) throws TextException {
+  private static Optional<String> backup(YamlSection top) throws TextException {
     Optional<String> given = top.text("backup");
     if (given.isEmpty()) {
       return given;
@@ -226,7 +224,7 @@ final class ClusterFile {
     return Optional.of(dir);
   }
 
-  private Optional<String> secrets(Section top) throws IOException {
+  private Optional<String> secrets(YamlSection top) throws IOException {
     Optional<Path> secrets = beside(top, "backup-secrets");
     if (secrets.isEmpty()) {
       return Optional.empty();
@@ -239,71 +237,11 @@ final class ClusterFile {
   }
 
   /** A relative path starts at the file's folder, so the working directory does not matter. */
-  private Optional<Path> beside(Section top, String key) throws TextException {
+  private Optional<Path> beside(YamlSection top, String key) throws TextException {
     Optional<Path> path = top.text(key).map(file::resolveSibling);
     if (path.isPresent() && !Files.isRegularFile(path.get())) {
       throw top.wrong(key, "names no file; its path starts at the folder of " + file);
     }
     return path;
-  }
-
-  /** The keys of the file or of one host. A key without a value counts as absent. */
-  private final class Section {
-    private final MappingNode node;
-    private final Map<String, Node> values = new TreeMap<>();
-
-    Section(MappingNode node, List<String> known) throws TextException {
-      this.node = node;
-      for (NodeTuple entry : node.getValue()) {
-        Node key = entry.getKeyNode();
-        String name = key instanceof ScalarNode scalar ? scalar.getValue() : form(key);
-        if (name.contains(":")) {
-          throw document.wrong(key, "a space is missing after the colon in '%s'", name);
-        }
-        if (!known.contains(name)) {
-          throw document.wrong(
-              key, "unknown key '%s'; the keys here are %s", name, String.join(", ", known));
-        }
-        if (values.put(name, entry.getValueNode()) != null) {
-          throw document.wrong(key, "duplicate key '%s'", name);
-        }
-      }
-    }
-
-    Optional<Node> find(String key) {
-      return Optional.ofNullable(values.get(key)).filter(value -> !isNull(value));
-    }
-
-    Node need(String key) throws TextException {
-      return find(key).orElseThrow(() -> document.wrong(node, "the key '%s' is missing", key));
-    }
-
-    Optional<String> text(String key) throws TextException {
-      Optional<Node> value = find(key);
-      return value.isEmpty() ? Optional.empty() : Optional.of(text(key, value.get()));
-    }
-
-    String text(String key, Node value) throws TextException {
-      if (!(value instanceof ScalarNode scalar)) {
-        throw wrong(key, "must be one value, not " + form(value));
-      }
-      String text = document.text(key, scalar).strip();
-      if (!Printable.is(text)) {
-        throw wrong(key, "has a line break or a control character");
-      }
-      return text;
-    }
-
-    int number(String key, int fallback) throws TextException {
-      Optional<String> text = text(key);
-      if (text.filter(digits -> !digits.matches("[1-9][0-9]{0,8}")).isPresent()) {
-        throw wrong(key, "must be a whole number from 1");
-      }
-      return text.map(Integer::parseInt).orElse(fallback);
-    }
-
-    TextException wrong(String key, String rule) {
-      return document.wrong(find(key).orElse(node), "'%s' %s", key, rule);
-    }
   }
 }

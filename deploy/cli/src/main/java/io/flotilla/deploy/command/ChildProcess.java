@@ -1,9 +1,6 @@
-package io.flotilla.deploy.lock;
+package io.flotilla.deploy.command;
 
 import io.flotilla.base.text.Reasons;
-import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The program that runs under a lock, with the streams of this process. Thread-safe. */
-final class ChildProcess {
-  static final String TOKEN = "FLOTILLA_LOCK_TOKEN";
-
+/** A user's program, by default with the streams of this process. Thread-safe. */
+public final class ChildProcess {
   private static final String LOCALE = "LC_ALL";
   private static final int LOOK_MILLIS = 10;
   private static final int LOOKS_MAX = 1_000;
@@ -27,7 +23,7 @@ final class ChildProcess {
   private Optional<Process> process = Optional.empty();
   private boolean isEnded;
 
-  ChildProcess(List<String> words, Map<String, String> environment) {
+  public ChildProcess(List<String> words, Map<String, String> environment) {
     // The JDK would pass a question mark for each byte that the locale's encoding lacks.
     boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8);
     Charset encoding = isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII;
@@ -43,13 +39,15 @@ final class ChildProcess {
   /**
    * The result is the exit code.
    *
+   * @param prepare may set its variables and streams
    * @param grace as for {@link #end(Duration)}, if this process is killed
    */
-  synchronized CompletableFuture<Integer> start(long token, Duration grace) {
+  public synchronized CompletableFuture<Integer> start(
+      Consumer<ProcessBuilder> prepare, Duration grace) {
     if (isEnded) {
       throw CommandFailure.of(Exit.UNKNOWN, "interrupted");
     }
-    builder.environment().put(TOKEN, Long.toString(token));
+    prepare.accept(builder);
     Guard guard = new Guard(grace);
     try {
       process = Optional.of(builder.start());
@@ -66,7 +64,7 @@ final class ChildProcess {
   }
 
   /** Asks the program and its children to end, and kills those that remain after {@code grace}. */
-  void end(Duration grace) {
+  public void end(Duration grace) {
     end(stop(), grace);
   }
 

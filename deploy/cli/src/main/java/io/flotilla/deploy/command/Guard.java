@@ -1,4 +1,4 @@
-package io.flotilla.deploy.lock;
+package io.flotilla.deploy.command;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +42,7 @@ final class Guard {
         pipe.flush();
       }
     } catch (IOException gone) {
-      // Somebody has killed the shell. The program still runs under its lock.
+      // Somebody has killed the shell. The program runs on without a guard.
     }
   }
 

@@ -1,0 +1,78 @@
+package io.flotilla.deploy.config;
+
+import static io.flotilla.deploy.config.YamlDocument.form;
+import static io.flotilla.deploy.config.YamlDocument.isNull;
+
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TextException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+
+/** A section of a YAML file with known keys. A key without a value counts as absent. */
+public final class YamlSection {
+  private final YamlDocument document;
+  private final MappingNode node;
+  private final Map<String, Node> values = new TreeMap<>();
+
+  public YamlSection(YamlDocument document, MappingNode node, List<String> known)
+      throws TextException {
+    this.document = document;
+    this.node = node;
+    for (NodeTuple entry : node.getValue()) {
+      Node key = entry.getKeyNode();
+      String name = key instanceof ScalarNode scalar ? scalar.getValue() : form(key);
+      if (name.contains(":")) {
+        throw document.wrong(key, "a space is missing after the colon in '%s'", name);
+      }
+      if (!known.contains(name)) {
+        throw document.wrong(
+            key, "unknown key '%s'; the keys here are %s", name, String.join(", ", known));
+      }
+      if (values.put(name, entry.getValueNode()) != null) {
+        throw document.wrong(key, "duplicate key '%s'", name);
+      }
+    }
+  }
+
+  public Optional<Node> find(String key) {
+    return Optional.ofNullable(values.get(key)).filter(value -> !isNull(value));
+  }
+
+  public Node need(String key) throws TextException {
+    return find(key).orElseThrow(() -> document.wrong(node, "the key '%s' is missing", key));
+  }
+
+  public Optional<String> text(String key) throws TextException {
+    Optional<Node> value = find(key);
+    return value.isEmpty() ? Optional.empty() : Optional.of(text(key, value.get()));
+  }
+
+  public String text(String key, Node value) throws TextException {
+    if (!(value instanceof ScalarNode scalar)) {
+      throw wrong(key, "must be one value, not " + form(value));
+    }
+    String text = document.text(key, scalar).strip();
+    if (!Printable.is(text)) {
+      throw wrong(key, "has a line break or a control character");
+    }
+    return text;
+  }
+
+  public int number(String key, int fallback) throws TextException {
+    Optional<String> text = text(key);
+    if (text.filter(digits -> !digits.matches("[1-9][0-9]{0,8}")).isPresent()) {
+      throw wrong(key, "must be a whole number from 1");
+    }
+    return text.map(Integer::parseInt).orElse(fallback);
+  }
+
+  public TextException wrong(String key, String rule) {
+    return document.wrong(find(key).orElse(node), "'%s' %s", key, rule);
+  }
+}
