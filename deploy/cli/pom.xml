@@ -103,6 +103,9 @@
 
   <build>
     <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
       <!-- `flotilla setup` fills the hosts' folders from the files of the packages. -->
       <resource>
         <directory>../packaging</directory>

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What a drill does to the cluster while the clients run.
@@ -33,6 +34,12 @@ public record DrillScript(
     void play(DrillContext context) throws IOException;
   }
 
+  /** Where the steps of a plan are recorded. */
+  public interface Timeline {
+    /** Records a step while it runs. Its work returns why it has failed, which fails the drill. */
+    boolean passes(String step, Supplier<Optional<String>> work);
+  }
+
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
     this(word, about, isCrowded, steps, (site, progress) -> {});
   }
@@ -40,6 +47,16 @@ public record DrillScript(
   /** A drill that repeats its steps until the time is up. */
   public static DrillScript of(Drill drill) {
     return new DrillScript(drill.word(), drill.about(), drill.isCrowded(), drill::play);
+  }
+
+  /** A drill whose steps come from a plan. */
+  public static DrillScript ofPlan(String name, Runnable preparation, Consumer<Timeline> steps) {
+    return new DrillScript(
+        name,
+        "the plan begins",
+        false,
+        context -> steps.accept((step, work) -> passes(context, step, work)),
+        (site, progress) -> preparation.run());
   }
 
   /** One rolling upgrade of a cluster that runs the previous release. */
@@ -67,6 +84,15 @@ public record DrillScript(
     LargeNode drill = new LargeNode(gigabytes);
     return new DrillScript(
         LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
+  }
+
+  private static boolean passes(
+      DrillContext context, String name, Supplier<Optional<String>> work) {
+    RecordedLoad.Fault step = context.fault("%s", name);
+    Optional<String> failure = work.get();
+    step.over();
+    failure.ifPresent(context::problem);
+    return failure.isEmpty();
   }
 
   private static void follow(DrillContext context, InputStream steps) throws IOException {

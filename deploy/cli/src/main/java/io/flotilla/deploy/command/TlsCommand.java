@@ -12,7 +12,9 @@ import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -68,6 +70,20 @@ public abstract class TlsCommand extends FlotillaCommand {
       }
     }
     return loaded;
+  }
+
+  /** Makes this command use the login of the command that runs it. */
+  public final void shareTls(Tls tls) {
+    loaded = tls;
+  }
+
+  /** The TLS files that options name, as variables for another program. */
+  protected final Map<String, String> tlsVariables() {
+    Map<String, String> variables = new TreeMap<>();
+    caFile.ifPresent(file -> variables.put(CA, file.toAbsolutePath().toString()));
+    certFile.ifPresent(file -> variables.put(CERT, file.toAbsolutePath().toString()));
+    keyFile.ifPresent(file -> variables.put(KEY, file.toAbsolutePath().toString()));
+    return variables;
   }
 
   /** Opens a transport with that TLS, for direct calls to nodes. The caller closes it. */

@@ -10,6 +10,8 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.relay.Relay;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.JoinGroup;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,9 +49,20 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
 
   private DrillGround(Layout layout, boolean withCuts, Consumer<String> progress)
       throws IOException {
+    this(layout, withCuts ? layout.nodes() : 0, progress);
+  }
+
+  /**
+   * @param relayedNodes how many nodes can be cut off, with those that are added later
+   */
+  private DrillGround(Layout layout, int relayedNodes, Consumer<String> progress)
+      throws IOException {
     this.progress = progress;
     this.layout = layout;
-    this.relay = withCuts ? Optional.of(new Relay(nodesOfPorts(layout))) : Optional.empty();
+    this.relay =
+        relayedNodes > 0
+            ? Optional.of(new Relay(nodesOfPorts(layout, relayedNodes)))
+            : Optional.empty();
     PrintStream nowhere =
         new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
     this.servers =
@@ -89,6 +102,22 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
         drill == Drill.REDIS ? layout.withRedis() : layout, drill.needsCuts(), progress);
   }
 
+  /** The same for a plan, whose cluster grows to {@code nodesMax} nodes. */
+  public static DrillGround of(
+      Plan plan, int nodesMax, Path dir, int basePort, Consumer<String> progress)
+      throws IOException {
+    Plan.Cluster shape = plan.cluster();
+    boolean withCuts =
+        plan.allSteps().stream()
+            .anyMatch(
+                step ->
+                    step.action() instanceof Action.Control control
+                        && control.verb() == Action.Verb.PARTITION);
+    Layout layout =
+        new Layout(shape.nodes(), shape.groups(), shape.replicas(), shape.shards(), dir, basePort);
+    return new DrillGround(layout, withCuts ? nodesMax : 0, progress);
+  }
+
   /** The same for three nodes with as many groups as a new cluster has. */
   public static DrillGround withManyGroups(Path dir, int basePort, Consumer<String> progress)
       throws IOException {
@@ -109,7 +138,7 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   public void open() throws IOException {
     playground.start(progress);
     // If the servers bypassed the relay, partitions would have no effect.
-    if (relay.isPresent() && relay.get().carried() < REPLICAS * (REPLICAS - 1)) {
+    if (relay.isPresent() && relay.get().carried() < layout.replicas() * (layout.replicas() - 1)) {
       throw new IOException("the servers do not talk through the relay; no cut would reach them");
     }
   }
@@ -223,11 +252,37 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
 
   @Override
   public int addNode() throws IOException {
+    launchNewNode();
+    await(layout.nodes());
+    return layout.nodes();
+  }
+
+  /** Starts a node with the next id, and does not wait for it. */
+  public void launchNewNode() throws IOException {
     layout = layout.grown();
     int node = layout.nodes();
     Files.writeString(layout.configFile(node), layout.config(node));
-    start(node);
-    return node;
+    launch(node);
+  }
+
+  /** These settings hold for each server from its next start on. */
+  public void set(Map<String, String> settings) {
+    servers.set(settings);
+  }
+
+  /** Ends all faults, and returns when every node serves. */
+  public void revive() throws IOException {
+    relay.ifPresent(Relay::heal);
+    for (int node : nodes()) {
+      if (servers.endOf(node).isEmpty()) {
+        thaw(node);
+      } else {
+        launch(node);
+      }
+    }
+    for (int node : nodes()) {
+      await(node);
+    }
   }
 
   @Override
@@ -260,9 +315,9 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   }
 
   /** Maps client and peer ports to their nodes. Admin ports are not relayed. */
-  private static Map<Integer, Integer> nodesOfPorts(Layout layout) {
+  private static Map<Integer, Integer> nodesOfPorts(Layout layout, int count) {
     Map<Integer, Integer> nodes = new TreeMap<>();
-    for (int node : layout.nodeIds()) {
+    for (int node = 1; node <= count; node++) {
       nodes.put(layout.clientPort(node), node);
       nodes.put(layout.peerPort(node), node);
     }

@@ -48,6 +48,7 @@ final class ProcessServers implements Servers {
   private final IntFunction<List<String>> options;
   private final Map<Integer, Process> processes = new TreeMap<>();
   private final Map<Integer, Path> launchers = new TreeMap<>();
+  private final Map<String, String> settings = new TreeMap<>();
   private boolean isClosed;
 
   ProcessServers(Layout layout, Shell shell) {
@@ -74,6 +75,7 @@ final class ProcessServers implements Servers {
             launcher == null ? thisRelease(options.apply(node)) : List.of(launcher.toString()));
     command.addAll(
         List.of("server", "--config", layout.configFile(node).toString(), "--until-end-of-input"));
+    settings.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
     ProcessBuilder builder = new ProcessBuilder(command);
     // Variables of the user's own servers are not meant for these.
     builder.environment().keySet().removeIf(name -> name.startsWith("FLOTILLA_"));
@@ -89,6 +91,11 @@ final class ProcessServers implements Servers {
    */
   synchronized void install(int node, Optional<Path> launcher) {
     launcher.ifPresentOrElse(path -> launchers.put(node, path), () -> launchers.remove(node));
+  }
+
+  /** These settings hold for each server from its next start on. */
+  synchronized void set(Map<String, String> changed) {
+    settings.putAll(changed);
   }
 
   @Override

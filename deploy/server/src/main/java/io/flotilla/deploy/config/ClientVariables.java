@@ -15,7 +15,8 @@ public final class ClientVariables {
 
   public static final String ZONE = "FLOTILLA_ZONE";
 
-  static final List<String> ALL = List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN, ZONE);
+  public static final List<String> ALL =
+      List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN, ZONE);
 
   private ClientVariables() {}
 

@@ -50,6 +50,22 @@ public final class ConfigReader {
     return nodes;
   }
 
+  /**
+   * The values in force on a node that has only these settings, whose keys must exist.
+   *
+   * @param where begins the message about a wrong value
+   */
+  public static NodeSettings effectOf(String where, Map<String, String> values)
+      throws ConfigException {
+    Path anyDirectory = Path.of(System.getProperty("java.io.tmpdir"), "flotilla-never-created");
+    Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
+    settings.put(Keys.NODE_ID, Setting.raw(where, "1"));
+    settings.put(Keys.NODE_DIR, Setting.raw(where, anyDirectory.toAbsolutePath().toString()));
+    values.forEach(
+        (key, value) -> settings.put(Keys.of(key).orElseThrow(), Setting.raw(where, value)));
+    return NodeSettings.of(ConfigCheck.nodes(new Settings(where, settings)).get(0));
+  }
+
   private static void override(Map<Keys, Setting> settings, String override)
       throws ConfigException {
     int equals = override.indexOf('=');

@@ -2,9 +2,12 @@ package io.flotilla.deploy.config;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /** Which known word a misspelt one is nearest to. */
 public final class Spelling {
+  static final int TYPO_EDITS_MAX = 2;
+
   /** A longer word resembles nothing, and would take long to compare. */
   private static final int COMPARED_CHARS_MAX = 100;
 
@@ -14,6 +17,15 @@ public final class Spelling {
   public static String nearest(String word, List<String> known) {
     String start = word.substring(0, Math.min(word.length(), COMPARED_CHARS_MAX));
     return known.stream().min(Comparator.comparingInt(each -> distance(start, each))).orElse("");
+  }
+
+  /** Asks whether a near word was meant, or else lists all known ones after {@code heading}. */
+  public static String advice(String word, List<String> known, String heading) {
+    String lower = word.toLowerCase(Locale.ROOT);
+    String nearest = nearest(lower, known);
+    return distance(lower, nearest) <= TYPO_EDITS_MAX
+        ? "did you mean '" + nearest + "'?"
+        : heading + " " + String.join(", ", known);
   }
 
   /** Insertions, deletions and replacements that make one word of the other. */

@@ -11,8 +11,6 @@ import java.util.regex.Pattern;
 
 /** Reads settings from the environment, where other software also sets FLOTILLA_* variables. */
 final class Variables {
-  private static final int TYPO_EDITS_MAX = 2;
-
   /** Kubernetes sets these in every pod, for each Service whose name begins with "flotilla". */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(
@@ -47,7 +45,7 @@ final class Variables {
     String upper = name.toUpperCase(Locale.ROOT);
     String nearest = Keys.nearestVariable(upper);
     String section = name.substring(Keys.VARIABLE_PREFIX.length()).split("_", 2)[0];
-    if (Spelling.distance(upper, nearest) <= TYPO_EDITS_MAX
+    if (Spelling.distance(upper, nearest) <= Spelling.TYPO_EDITS_MAX
         || Keys.isSection(section.toLowerCase(Locale.ROOT))) {
       throw new ConfigException(
           "unknown variable '" + name + "'; the nearest known one is '" + nearest + "'");

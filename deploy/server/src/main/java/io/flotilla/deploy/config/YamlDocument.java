@@ -1,12 +1,14 @@
 package io.flotilla.deploy.config;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
@@ -15,6 +17,8 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
@@ -41,6 +45,9 @@ public final class YamlDocument {
       Pattern.compile("^[\u2018-\u201e\u00a0\u200b]|[\u00a0\u200b]$");
 
   private final List<String> lines = new ArrayList<>();
+
+  /** The lines, from 0, that continue a quoted or a block value. They may hold any text. */
+  private final BitSet insideValues = new BitSet();
 
   public YamlDocument(TextLines text) throws IOException {
     int chars = 0;
@@ -103,14 +110,14 @@ public final class YamlDocument {
     return value instanceof SequenceNode ? "a list" : "a section";
   }
 
-  static int lineOf(Node node) {
+  public static int lineOf(Node node) {
     return node.getStartMark().getLine() + 1;
   }
 
   private TextException wrong(int line, String reason) {
     for (int i = 0; i < Math.min(line, lines.size()); i++) {
       for (Mistake each : MISTAKES) {
-        if (each.pattern().matcher(lines.get(i)).find()) {
+        if (!insideValues.get(i) && each.pattern().matcher(lines.get(i)).find()) {
           return new TextException(i + 1L, each.cause());
         }
       }
@@ -124,7 +131,8 @@ public final class YamlDocument {
     List<Node> documents = new ArrayList<>();
     String text = String.join("\n", lines);
     try {
-      YamlSize.check(new Yaml(options).parse(new StringReader(text)));
+      YamlSize.check(
+          Iterables.transform(new Yaml(options).parse(new StringReader(text)), this::noted));
       new Yaml(options).composeAll(new StringReader(text)).forEach(documents::add);
     } catch (MarkedYAMLException malformed) {
       throw wrong(malformed.getProblemMark().getLine() + 1, "not YAML: " + problem(malformed));
@@ -133,6 +141,14 @@ public final class YamlDocument {
     }
     documents.removeIf(each -> each.getTag().equals(Tag.NULL));
     return documents;
+  }
+
+  private Event noted(Event event) {
+    if (event instanceof ScalarEvent value && !value.isPlain()) {
+      int first = value.getStartMark().getLine() + 1;
+      insideValues.set(first, Math.max(first, value.getEndMark().getLine()));
+    }
+    return event;
   }
 
   private static String problem(MarkedYAMLException malformed) {

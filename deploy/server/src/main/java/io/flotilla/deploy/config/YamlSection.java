@@ -5,14 +5,17 @@ import static io.flotilla.deploy.config.YamlDocument.isNull;
 
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /** A section of a YAML file with known keys. A key without a value counts as absent. */
 public final class YamlSection {
@@ -32,7 +35,7 @@ public final class YamlSection {
       }
       if (!known.contains(name)) {
         throw document.wrong(
-            key, "unknown key '%s'; the keys here are %s", name, String.join(", ", known));
+            key, "unknown key '%s'; %s", name, Spelling.advice(name, known, "the keys here are"));
       }
       if (values.put(name, entry.getValueNode()) != null) {
         throw document.wrong(key, "duplicate key '%s'", name);
@@ -70,6 +73,25 @@ public final class YamlSection {
       throw wrong(key, "must be a whole number from 1");
     }
     return text.map(Integer::parseInt).orElse(fallback);
+  }
+
+  /** A span of time above zero. */
+  public Optional<Duration> duration(String key) throws TextException {
+    Optional<String> text = text(key);
+    Optional<Duration> span = text.flatMap(Durations::parse).filter(time -> !time.isZero());
+    if (text.isPresent() && span.isEmpty()) {
+      throw wrong(key, "must be a time above zero with its unit, such as 500ms, 5s or 2m");
+    }
+    return span;
+  }
+
+  /** The section below a key. It is empty if the key is absent. */
+  public YamlSection section(String key, List<String> known) throws TextException {
+    Node value = find(key).orElse(new MappingNode(Tag.MAP, List.of(), FlowStyle.FLOW));
+    if (!(value instanceof MappingNode inner)) {
+      throw wrong(key, "must be a section such as {" + known.get(0) + ": ...}, not " + form(value));
+    }
+    return new YamlSection(document, inner, known);
   }
 
   public TextException wrong(String key, String rule) {

@@ -56,6 +56,12 @@ public final class MonitorClient {
     return search.askAll(seeds).thenApply(done -> search.result());
   }
 
+  /** The report of one node, if it answers. Never fails. */
+  public CompletableFuture<Optional<NodeHealth>> report(String address) {
+    return ask(address, Monitor.HEALTH, HealthRequest.getDefaultInstance())
+        .thenApply(Caller.Result::response);
+  }
+
   /** The newest events of the nodes that gave a report. Never fails. */
   public CompletableFuture<Timeline> events(NodeReports reports) {
     return askEach(reports, Monitor.EVENTS, EventsRequest.getDefaultInstance())

@@ -1,0 +1,111 @@
+package io.flotilla.deploy.plan;
+
+import com.google.common.collect.Maps;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.bench.drill.DrillScript;
+import io.flotilla.bench.drill.DrillScript.Timeline;
+import io.flotilla.deploy.command.Commands;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.deploy.playground.DrillGround;
+import io.flotilla.sim.plan.Plan;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Makes a drill of a plan, for its own cluster or for a running one. */
+public final class PlanDrill {
+  private final Plan plan;
+  private final Map<String, String> environment;
+  private final Function<Shell, Commands> commands;
+  private final Path log;
+  private final PlanRun.StepProgress progress;
+
+  /**
+   * @param environment the variables of the user's commands
+   * @param commands those of {@code flotilla}
+   * @param directory gets the output of the user's commands
+   */
+  public PlanDrill(
+      Plan plan,
+      Map<String, String> environment,
+      Function<Shell, Commands> commands,
+      Path directory,
+      Consumer<String> progress) {
+    this.plan = plan;
+    this.environment = environment;
+    this.commands = commands;
+    this.log = directory.resolve("commands.log");
+    this.progress = new PlanRun.StepProgress(progress);
+  }
+
+  /** The drill turns placement on, and lets it come to rest before the clients start. */
+  public DrillScript onOwn(DrillGround ground) {
+    // The user's login belongs to another cluster.
+    UserShell shell = shell(ground.endpoints(), Maps.toMap(ClientVariables.ALL, name -> ""));
+    return DrillScript.ofPlan(
+        plan.name(),
+        () -> {
+          try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
+            ctl(cluster).await("placement", "enable", "--replicas", plan.cluster().replicas());
+          }
+        },
+        timeline -> {
+          try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
+            play(
+                timeline,
+                PlanState.Start.of(plan.cluster()),
+                new OwnMachines(ground),
+                cluster,
+                shell);
+          }
+        });
+  }
+
+  /**
+   * Checks the plan against the running cluster at once.
+   *
+   * @param login the variables with which the user's commands log in there
+   */
+  public DrillScript onGiven(List<String> endpoints, Tls tls, Map<String, String> login) {
+    PlanState.Start start;
+    try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
+      start = cluster.describe(plan.commands().keySet());
+    }
+    new PlanState(start).checkAll(plan.steps());
+    UserShell shell = shell(endpoints, login);
+    return DrillScript.ofPlan(
+        plan.name(),
+        () -> {},
+        timeline -> {
+          try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
+            play(
+                timeline, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
+          }
+        });
+  }
+
+  private void play(
+      Timeline timeline,
+      PlanState.Start start,
+      Machines machines,
+      ClusterProbe cluster,
+      UserShell shell) {
+    Operator operator = new Operator(new PlanState(start), machines, ctl(cluster), cluster, shell);
+    new PlanRun(operator, timeline, progress).play(plan.steps());
+  }
+
+  private Ctl ctl(ClusterProbe cluster) {
+    var unused = cluster.learnNodes();
+    return new Ctl(commands, cluster, progress);
+  }
+
+  private UserShell shell(List<String> endpoints, Map<String, String> login) {
+    Map<String, String> cluster = new TreeMap<>(login);
+    cluster.put(ClientVariables.ENDPOINTS, String.join(",", endpoints));
+    return new UserShell(environment, cluster, log);
+  }
+}

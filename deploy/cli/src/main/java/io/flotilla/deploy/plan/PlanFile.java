@@ -1,0 +1,114 @@
+package io.flotilla.deploy.plan;
+
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.YamlDocument;
+import io.flotilla.deploy.config.YamlSection;
+import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+
+/** Reads a plan, and refuses its first mistake with the file and the line. */
+public final class PlanFile {
+  /** The ports of a local cluster leave room for so many nodes. */
+  static final int NODES_MAX = 99;
+
+  private static final int CLIENTS_MAX = 1_000;
+  private static final String NEEDED = "a plan needs 'steps:' with a list such as '- wait: 3s'";
+  private static final List<String> KEYS =
+      List.of("name", "cluster", "load", "budget", "commands", "steps");
+
+  /** The name becomes a folder, and a part of each key. */
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+
+  /** An outage must not pass only because its plan says nothing about budgets. */
+  private static final Budget NO_FAILED_CALL =
+      new Budget(Optional.empty(), Optional.of(0L), Optional.empty());
+
+  private PlanFile() {}
+
+  /** Checks the form of the plan. {@link PlanState} checks it against a cluster. */
+  public static Plan read(String file, InputStream in) throws IOException {
+    try {
+      YamlDocument document = new YamlDocument(TextLines.of(in));
+      Node root = document.root(NEEDED);
+      if (!(root instanceof MappingNode all)) {
+        throw document.wrong(root, "the file has no keys; %s", NEEDED);
+      }
+      YamlSection top = new YamlSection(document, all, KEYS);
+      StepReader reader = new StepReader(file, document);
+      return new Plan(
+          name(top, file),
+          cluster(top),
+          upTo(
+              CLIENTS_MAX,
+              top.section("load", List.of("clients")),
+              "clients",
+              Plan.DEFAULT_CLIENTS),
+          top.find("budget").isPresent() ? budget(top) : NO_FAILED_CALL,
+          reader.commands(top),
+          reader.steps(top));
+    } catch (TextException bad) {
+      throw CommandFailure.usage("%s:%d: %s", file, bad.line(), bad.reason());
+    }
+  }
+
+  private static String name(YamlSection top, String file) throws TextException {
+    String stem = file.substring(file.lastIndexOf('/') + 1).replaceFirst("\\.ya?ml$", "");
+    String name = top.text("name").orElse(stem.matches(NAME) ? stem : "plan");
+    if (!name.matches(NAME)) {
+      throw top.wrong(
+          "name", "names a folder, so it takes at most 64 letters, digits, dots and dashes");
+    }
+    return name;
+  }
+
+  private static Plan.Cluster cluster(YamlSection top) throws TextException {
+    YamlSection cluster = top.section("cluster", List.of("nodes", "replicas", "groups", "shards"));
+    Plan.Cluster usual = Plan.Cluster.DEFAULT;
+    int nodes = upTo(NODES_MAX, cluster, "nodes", usual.nodes());
+    int replicas = cluster.number("replicas", Math.min(nodes, usual.replicas()));
+    if (replicas > nodes) {
+      throw cluster.wrong("replicas", "must be at most the number of nodes, " + nodes);
+    }
+    int shards = cluster.number("shards", usual.shards());
+    if (!KeySlot.isValidShardCount(shards)) {
+      throw cluster.wrong("shards", "must be a power of two up to " + KeySlot.SLOTS);
+    }
+    int groups = upTo(shards, cluster, "groups", Math.min(shards, usual.groups()));
+    return new Plan.Cluster(nodes, replicas, groups, shards);
+  }
+
+  private static Budget budget(YamlSection top) throws TextException {
+    YamlSection budget = top.section("budget", List.of("max-pause", "max-failed", "max-p99"));
+    return new Budget(
+        budget.duration("max-pause"),
+        budget.find("max-failed").isPresent()
+            ? Optional.of((long) fromZero(budget, "max-failed"))
+            : Optional.empty(),
+        budget.duration("max-p99"));
+  }
+
+  static int fromZero(YamlSection section, String key) throws TextException {
+    String digits = section.text(key, section.need(key));
+    if (!digits.matches("[0-9]{1,9}")) {
+      throw section.wrong(key, "must be a whole number");
+    }
+    return Integer.parseInt(digits);
+  }
+
+  static int upTo(int most, YamlSection section, String key, int fallback) throws TextException {
+    int number = section.number(key, fallback);
+    if (number > most) {
+      throw section.wrong(key, "must be at most " + most);
+    }
+    return number;
+  }
+}

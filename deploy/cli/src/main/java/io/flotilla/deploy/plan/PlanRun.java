@@ -1,0 +1,144 @@
+package io.flotilla.deploy.plan;
+
+import com.google.common.collect.Iterables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.drill.DrillScript.Timeline;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.Durations;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Plays the steps of a plan in order, each within its time limit, until one fails. One thread. */
+final class PlanRun {
+  /** The groups of a lost node elect new leaders in far less time. */
+  private static final Duration ELECTIONS_MAX = Duration.ofSeconds(20);
+
+  private final Operator operator;
+  private final Timeline timeline;
+  private final StepProgress progress;
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  PlanRun(Operator operator, Timeline timeline, StepProgress progress) {
+    this.operator = operator;
+    this.timeline = timeline;
+    this.progress = progress;
+  }
+
+  void play(List<Step> steps) {
+    if (passAll(steps) && !operator.state().missing().isEmpty()) {
+      // An outage that begins with the last step has not cost the clients anything yet.
+      var unused =
+          passes(
+              Objects.requireNonNull(Iterables.getLast(steps)).place(),
+              "serve without nodes " + operator.state().missing(),
+              ELECTIONS_MAX,
+              operator.cluster()::awaitService);
+    }
+    within(Step.DEFAULT_LIMIT, operator.machines()::finish).ifPresent(progress);
+  }
+
+  private boolean passAll(List<Step> steps) {
+    for (Step step : steps) {
+      if (!passes(step)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean passes(Step step) {
+    if (step.action() instanceof Action.Repeat repeat) {
+      long begun = System.nanoTime();
+      for (int round = 0;
+          round < repeat.times() || System.nanoTime() - begun < repeat.atLeast().toNanos();
+          round++) {
+        if (!passAll(repeat.steps())) {
+          return false;
+        }
+      }
+      return true;
+    }
+    Duration limit =
+        step.action() instanceof Action.Wait wait ? wait.time().plus(step.limit()) : step.limit();
+    return passes(step.place(), step.name(), limit, () -> operator.perform(step));
+  }
+
+  private boolean passes(String place, String name, Duration limit, Work work) {
+    progress.begin(name);
+    return timeline.passes(
+        name, () -> within(limit, work).map(why -> Printable.of(place + ": " + why)));
+  }
+
+  /** Returns why the work has failed. It has ended by then, also if the drill is interrupted. */
+  private Optional<String> within(Duration limit, Work work) {
+    FutureTask<Optional<String>> task = new FutureTask<>(() -> failureOf(work));
+    Thread worker = new Thread(task, "flotilla-drill-step");
+    worker.start();
+    try {
+      return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException late) {
+      return Optional.of(
+          "it did not end within "
+              + Durations.exact(limit.toNanos())
+              + progress.last().map(line -> "; " + line).orElse(""));
+    } catch (ExecutionException defect) {
+      throw new IllegalStateException(defect.getCause());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the drill was interrupted", stop);
+    } finally {
+      worker.interrupt();
+      Uninterruptibles.joinUninterruptibly(worker);
+    }
+  }
+
+  private static Optional<String> failureOf(Work work) {
+    try {
+      work.run();
+      return Optional.empty();
+    } catch (IOException | CommandFailure | FlotillaException failure) {
+      return Optional.of(Reasons.of(failure));
+    }
+  }
+
+  /** Prints the steps, and remembers what the current one has said last. Any thread. */
+  static final class StepProgress implements Consumer<String> {
+    private final Consumer<String> out;
+    private volatile Optional<String> last = Optional.empty();
+
+    StepProgress(Consumer<String> out) {
+      this.out = out;
+    }
+
+    void begin(String step) {
+      last = Optional.empty();
+      out.accept(step);
+    }
+
+    @Override
+    public void accept(String line) {
+      last = Optional.of(line);
+      out.accept("  " + Printable.of(line));
+    }
+
+    Optional<String> last() {
+      return last;
+    }
+  }
+}

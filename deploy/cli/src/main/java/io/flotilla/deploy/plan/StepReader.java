@@ -1,0 +1,226 @@
+package io.flotilla.deploy.plan;
+
+import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TextException;
+import io.flotilla.deploy.config.Durations;
+import io.flotilla.deploy.config.Keys;
+import io.flotilla.deploy.config.Spelling;
+import io.flotilla.deploy.config.YamlDocument;
+import io.flotilla.deploy.config.YamlSection;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Action.Verb;
+import io.flotilla.sim.plan.Step;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/** Reads the steps of a plan, and the commands that stand for them. */
+record StepReader(String file, YamlDocument document) {
+  static final String ADD_NODES = "add-nodes";
+  static final String SET = "set";
+  static final String HEAL = "heal";
+
+  private static final List<String> COMMANDS =
+      Stream.concat(Stream.of(Verb.values()).map(Verb::word), Stream.of(HEAL, ADD_NODES, SET))
+          .toList();
+  private static final List<String> STEPS =
+      Stream.concat(
+              COMMANDS.stream(),
+              Stream.of("drain", "replicas", "join", "leave", "move", "wait", "repeat", "run"))
+          .toList();
+  private static final List<String> OPTIONS = List.of("name", "timeout", "steps");
+
+  /** These differ from node to node, or depend on a node's files and addresses. */
+  private static final String OF_ONE_NODE =
+      "cluster|controllers|insecure|(node|listen|advertise|tls)\\.(?!compression|reflection).*";
+
+  /** A command that begins with the plain path of its program. */
+  private static final Pattern PROGRAM = Pattern.compile("\\.{0,2}/[\\w./-]+(?=\\s|$)");
+
+  Map<String, String> commands(YamlSection top) throws TextException {
+    YamlSection section = top.section("commands", COMMANDS);
+    Map<String, String> commands = new TreeMap<>();
+    for (String word : COMMANDS) {
+      if (section.find(word).isPresent()) {
+        commands.put(word, command(section, word));
+      }
+    }
+    return commands;
+  }
+
+  List<Step> steps(YamlSection parent) throws TextException {
+    if (!(parent.need("steps") instanceof SequenceNode list) || list.getValue().isEmpty()) {
+      throw parent.wrong("steps", "must list at least one step, such as '- wait: 3s'");
+    }
+    List<Step> steps = new ArrayList<>();
+    for (Node each : list.getValue()) {
+      steps.add(step(each));
+    }
+    return steps;
+  }
+
+  private Step step(Node node) throws TextException {
+    String place = file + ":" + YamlDocument.lineOf(node);
+    if (shown(node).equals(HEAL)) {
+      return new Step(place, HEAL, new Action.Heal(), Step.DEFAULT_LIMIT);
+    }
+    if (!(node instanceof MappingNode keys)) {
+      throw document.wrong(
+          node,
+          "a step has a colon, a space and a value, as in 'kill: 1'; found %s",
+          YamlDocument.form(node));
+    }
+    String word = word(keys);
+    List<String> known =
+        switch (word) {
+          case "repeat" -> List.of(word, "name", "steps");
+          case "wait" -> List.of(word, "name");
+          default -> List.of(word, "name", "timeout");
+        };
+    YamlSection step = new YamlSection(document, keys, known);
+    if (step.find(word).isEmpty() && !word.equals(HEAL)) {
+      throw step.wrong(word, "needs a value");
+    }
+    String written = word + step.find(word).map(value -> ": " + shown(value)).orElse("");
+    return new Step(
+        place,
+        step.text("name").orElse(Printable.of(written)),
+        action(step, word),
+        step.duration("timeout").orElse(Step.DEFAULT_LIMIT));
+  }
+
+  /** The one key that says what a step does. */
+  private String word(MappingNode step) throws TextException {
+    List<String> keys = step.getValue().stream().map(entry -> shown(entry.getKeyNode())).toList();
+    List<String> words = keys.stream().filter(STEPS::contains).toList();
+    if (words.size() > 1) {
+      throw document.wrong(
+          step, "'%s' and '%s' are two steps; begin each with a dash", words.get(0), words.get(1));
+    }
+    if (words.isEmpty()) {
+      String typed =
+          keys.stream()
+              .filter(key -> !OPTIONS.contains(key))
+              .findFirst()
+              .orElseThrow(() -> document.wrong(step, "this step does not say what to do"));
+      throw document.wrong(
+          step, "unknown step '%s'; %s", typed, Spelling.advice(typed, STEPS, "the steps are"));
+    }
+    return words.get(0);
+  }
+
+  private Action action(YamlSection step, String word) throws TextException {
+    return switch (word) {
+      case ADD_NODES -> new Action.AddNodes(PlanFile.upTo(PlanFile.NODES_MAX, step, word, 1));
+      case "drain" -> new Action.Drain(nodes(step, word));
+      case "replicas" -> new Action.Replicas(step.number(word, 1));
+      case "join" -> {
+        YamlSection join = step.section(word, List.of("group", "nodes"));
+        yield new Action.Join(PlanFile.fromZero(join, "group"), nodes(join, "nodes"));
+      }
+      case "leave" -> new Action.Leave(step.number(word, 1));
+      case "move" -> {
+        YamlSection move = step.section(word, List.of("shard", "group"));
+        yield new Action.Move(PlanFile.fromZero(move, "shard"), PlanFile.fromZero(move, "group"));
+      }
+      case SET -> roll(step);
+      case HEAL -> {
+        if (!step.text(word).orElse("all").equals("all")) {
+          throw step.wrong(word, "ends all partitions; write '- heal'");
+        }
+        yield new Action.Heal();
+      }
+      case "wait" -> new Action.Wait(step.duration(word).orElseThrow());
+      case "repeat" -> repeat(step, word);
+      case "run" -> new Action.Run(command(step, word));
+      default -> new Action.Control(Verb.valueOf(word.toUpperCase(Locale.ROOT)), nodes(step, word));
+    };
+  }
+
+  private Action repeat(YamlSection step, String word) throws TextException {
+    String value = shown(step.need(word));
+    if (value.matches("[0-9]+")) {
+      return new Action.Repeat(step.number(word, 1), Duration.ZERO, steps(step));
+    }
+    Duration time =
+        Durations.parse(value)
+            .orElseThrow(
+                () -> step.wrong(word, "takes a count or a time, with 'steps:' on the next line"));
+    return new Action.Repeat(1, time, steps(step));
+  }
+
+  private static Action roll(YamlSection step) throws TextException {
+    if (!(step.need(SET) instanceof MappingNode given) || given.getValue().isEmpty()) {
+      throw step.wrong(SET, "takes settings such as {raft.election: 1s-2s}");
+    }
+    List<String> keys = Stream.of(Keys.values()).map(Keys::path).toList();
+    YamlSection section = step.section(SET, keys);
+    SortedMap<String, String> settings = new TreeMap<>();
+    for (NodeTuple entry : given.getValue()) {
+      String key = shown(entry.getKeyNode());
+      if (key.matches(OF_ONE_NODE)) {
+        throw section.wrong(key, "depends on each node; change it with 'run', and then 'restart'");
+      }
+      settings.put(key, section.text(key).orElseThrow(() -> section.wrong(key, "needs a value")));
+    }
+    return new Action.Roll(settings);
+  }
+
+  private static List<Integer> nodes(YamlSection section, String key) throws TextException {
+    List<Integer> nodes = new ArrayList<>();
+    for (String id : shown(section.need(key)).split(" *, *", -1)) {
+      if (!id.matches("[0-9]{1,9}")) {
+        throw section.wrong(key, "takes a node's id or a list such as [4, 5], not '" + id + "'");
+      }
+      if (nodes.contains(Integer.valueOf(id))) {
+        throw section.wrong(key, "names node " + id + " twice");
+      }
+      nodes.add(Integer.valueOf(id));
+    }
+    return List.copyOf(nodes);
+  }
+
+  private String command(YamlSection section, String key) throws TextException {
+    if (!(section.need(key) instanceof ScalarNode text) || text.getValue().isBlank()) {
+      throw section.wrong(key, "must be a shell command; put it in quotes");
+    }
+    String command = document.text(key, text).strip();
+    Matcher program = PROGRAM.matcher(command);
+    if (program.lookingAt() && !Files.isExecutable(Path.of(program.group()))) {
+      throw section.wrong(
+          key,
+          "names "
+              + program.group()
+              + ", which is no executable file; paths start at the working directory");
+    }
+    return command;
+  }
+
+  /** A value in one line, without brackets. */
+  private static String shown(Node value) {
+    if (value instanceof ScalarNode scalar) {
+      return scalar.getValue().strip().replaceFirst("(?s)\n.*", " ...");
+    }
+    Stream<String> parts =
+        value instanceof MappingNode section
+            ? section.getValue().stream()
+                .map(entry -> shown(entry.getKeyNode()) + " " + shown(entry.getValueNode()))
+            : ((SequenceNode) value).getValue().stream().map(StepReader::shown);
+    return parts.collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,85 @@
+package io.flotilla.deploy.plan;
+
+import com.google.common.collect.Maps;
+import com.google.common.io.MoreFiles;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ChildProcess;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs the user's shell commands. Values reach them only as variables.
+ *
+ * @param cluster the variables that lead to the drill's cluster; an empty value removes one
+ * @param log gets the output. A pipe would break under a server that a command leaves running.
+ */
+record UserShell(Map<String, String> environment, Map<String, String> cluster, Path log) {
+  private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final int QUOTED_BYTES_MAX = 300;
+
+  /**
+   * Runs one copy of the command for each set of variables. They run together, because the start of
+   * one node may wait for the others. An interrupt ends them and their children.
+   */
+  void run(String command, List<Map<String, String>> copies) throws IOException {
+    Files.writeString(
+        log, "$ " + command + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    long outputStart = Files.size(log);
+    List<ChildProcess> programs = new ArrayList<>();
+    List<CompletableFuture<Integer>> exits = new ArrayList<>();
+    try {
+      for (Map<String, String> variables : copies) {
+        ChildProcess program = new ChildProcess(List.of("/bin/sh", "-c", command), environment);
+        programs.add(program);
+        exits.add(program.start(builder -> prepare(builder, variables), GRACE));
+      }
+      exits.forEach(Await::end);
+    } finally {
+      // Ending them has to wait too.
+      boolean isInterrupted = Thread.interrupted();
+      programs.forEach(program -> program.end(GRACE));
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    for (CompletableFuture<Integer> exit : exits) {
+      if (exit.join() != 0) {
+        throw CommandFailure.of(
+            Exit.NO, "the command exited with %d%s", exit.join(), lastLine(outputStart));
+      }
+    }
+  }
+
+  private void prepare(ProcessBuilder builder, Map<String, String> variables) {
+    builder.environment().putAll(variables);
+    builder.environment().keySet().removeAll(cluster.keySet());
+    builder.environment().putAll(Maps.filterValues(cluster, value -> !value.isEmpty()));
+    builder
+        .redirectInput(new File("/dev/null"))
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.appendTo(log.toFile()));
+  }
+
+  private String lastLine(long outputStart) throws IOException {
+    long from = Math.max(outputStart, Files.size(log) - QUOTED_BYTES_MAX);
+    String end =
+        MoreFiles.asByteSource(log)
+            .slice(from, QUOTED_BYTES_MAX)
+            .asCharSource(StandardCharsets.UTF_8)
+            .read()
+            .strip();
+    return end.isEmpty() ? "" : ": " + end.substring(end.lastIndexOf('\n') + 1);
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * Reads the plan of a drill, checks it, and plays it on real processes.
+ *
+ * <pre>
+ * PlanFile, StepReader, BuiltInPlans  read a plan; its steps; the plans that ship
+ * PlanState                           follows the steps, and refuses an impossible one
+ * PlanDrill                           makes a drill of a plan
+ * └ PlanRun                           the order of the steps, and their time limits
+ *   └ Operator                        carries out one step
+ *     ├ Ctl, ClusterProbe             changes the cluster; asks it
+ *     ├ Machines                      controls processes: OwnMachines or UserMachines
+ *     └ UserShell                     runs the user's commands
+ * </pre>
+ */
+package io.flotilla.deploy.plan;
