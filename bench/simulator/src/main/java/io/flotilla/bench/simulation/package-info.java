@@ -13,6 +13,7 @@
  * judge     the invariants of every step
  * model     judges the answers of a run against a single copy
  * scenario  scripted runs of a whole cluster
+ * plan      plays the plan of a drill, with one more failure
  * lab       small stories of one Raft group
  * </pre>
  */

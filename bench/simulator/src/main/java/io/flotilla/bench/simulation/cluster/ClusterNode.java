@@ -167,19 +167,24 @@ public final class ClusterNode {
     return running.orElseThrow().controller().group();
   }
 
+  /** The main loop of its latest start. */
+  public EventLoop loop() {
+    return running.orElseThrow().seams().loop();
+  }
+
   /** Runs {@code task} on its main loop, unless the process dies first. */
   public void execute(Runnable task) {
-    running.orElseThrow().seams().loop().execute(task);
+    loop().execute(task);
   }
 
   /** The same after {@code delayNanos}. */
   void schedule(long delayNanos, Runnable task) {
-    running.orElseThrow().seams().loop().schedule(delayNanos, task);
+    loop().schedule(delayNanos, task);
   }
 
   /** The time on its clock. */
   public long nanoTime() {
-    return running.orElseThrow().seams().loop().nanoTime();
+    return loop().nanoTime();
   }
 
   /** What it finds wrong with the time; empty unless it runs as a data node. */

@@ -57,9 +57,14 @@ public final class ReplicaObserver {
   }
 
   public ReplicaObserver(SimCluster cluster) {
-    cluster.nodes().forEach(node -> nodes.add(new Watched(node)));
+    cluster.nodes().forEach(this::observe);
     cluster.simulation().afterEveryEvent(this::look);
     cluster.tap(this::sent);
+  }
+
+  /** Also inspects this node from now on. */
+  public void observe(ClusterNode node) {
+    nodes.add(new Watched(node));
   }
 
   public void add(Judge judge) {

@@ -55,13 +55,21 @@ public final class SimCluster {
     this.simulation = simulation;
     this.config = config;
     for (int id = 1; id <= config.nodes(); id++) {
-      nodes.add(new ClusterNode(simulation, config, site, id, this::sent, frames));
+      addNode();
     }
     this.operator =
         client(
             site + "operator",
             ClientConfig.of(addresses()).withoutFollowing(),
             UnaryOperator.identity());
+  }
+
+  /** Starts a node with the next id. */
+  public ClusterNode addNode() {
+    ClusterNode node =
+        new ClusterNode(simulation, config, site, nodes.size() + 1, this::sent, frames);
+    nodes.add(node);
+    return node;
   }
 
   /** Shows {@code tap} every message between nodes as it is sent. */

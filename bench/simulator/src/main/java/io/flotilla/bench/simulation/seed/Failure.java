@@ -21,7 +21,7 @@ public record Failure(String rule, String text) {
   private static final Pattern NODE = Pattern.compile("node[0-9]+");
 
   /** Describes {@code broken}, which ended a run of {@code seed} at {@code nowNanos}. */
-  static Failure of(long seed, long nowNanos, Trace trace, AssertionError broken) {
+  public static Failure of(long seed, long nowNanos, Trace trace, AssertionError broken) {
     Throwable wrapped = broken instanceof SimulationFailure ? broken.getCause() : null;
     Throwable cause = wrapped == null ? broken : wrapped;
     String message =

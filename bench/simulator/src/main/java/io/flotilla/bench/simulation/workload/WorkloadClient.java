@@ -44,6 +44,7 @@ public final class WorkloadClient {
   private int names;
   private int scans;
   private boolean isBusy;
+  private boolean hasFailed;
 
   /**
    * @param keys all keys of the run, in ascending order
@@ -61,6 +62,11 @@ public final class WorkloadClient {
 
   boolean isBusy() {
     return isBusy;
+  }
+
+  /** Whether its last call has ended without an answer. */
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   /** Ends the pending call with an unknown outcome, because the client's process has died. */
@@ -271,6 +277,7 @@ public final class WorkloadClient {
         answer.whenComplete(
             (value, failure) -> {
               isBusy = false;
+              hasFailed = failure != null;
               try {
                 if (failure == null) {
                   heard.accept(value);

@@ -18,6 +18,7 @@
  * PlainStore                                     all unary calls, behind the library's interface
  * PlainChanges, PlainResponses                   watches and feeds without the library
  * TagLoad                                        steady calls on chosen shards, which nobody judges
+ * ShardProbes                                    light calls that notice when a shard stops serving
  * Mover                                          moves shards and replicas all the time
  * ViewLoss                                       when a view may end without a fault
  * ReadsAtFreeze                                  a frozen shard answers no read

@@ -1,0 +1,182 @@
+package io.flotilla.bench.simulation.plan;
+
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.raft.host.CatchUp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The processes and links of the cluster. The plan and the added failure may meet on one node, and
+ * neither undoes what the other has done.
+ */
+final class SimMachines {
+  /** The time that is assumed for the start of a JVM. */
+  private static final long LAUNCH_NANOS = 2_000_000_000L;
+
+  /** A simulated pause cannot be ended early, so a freeze is a chain of short ones. */
+  private static final long FREEZE_NANOS = 20_000_000L;
+
+  private final Scene scene;
+  private final List<String> zones;
+  private final Set<Integer> stopped = new TreeSet<>();
+  private final Set<Integer> frozen = new TreeSet<>();
+  private final List<List<Integer>> partitions = new ArrayList<>();
+
+  /** At most one node has the added failure. */
+  private final Map<Integer, ExtraFailure.Kind> failed = new TreeMap<>();
+
+  /** The nodes that have caught up since their last start. */
+  private final Set<Integer> caughtUp = new TreeSet<>();
+
+  SimMachines(Scene scene, List<String> zones) {
+    this.scene = scene;
+    this.zones = zones;
+    scene.cluster().nodes().forEach(this::install);
+    ids().forEach(this::boot);
+  }
+
+  List<Integer> ids() {
+    return scene.cluster().nodes().stream().map(ClusterNode::id).toList();
+  }
+
+  ClusterNode node(int id) {
+    return scene.cluster().nodes().get(id - 1);
+  }
+
+  /** Adds a machine whose process has not been started, and returns its id. */
+  int add() {
+    ClusterNode node = scene.cluster().addNode();
+    scene.watch().observe(node);
+    install(node);
+    cutLinks();
+    return node.id();
+  }
+
+  void kill(int id) {
+    stopped.add(id);
+    frozen.remove(id);
+    scene.node(id).crash(false);
+  }
+
+  void stop(int id) {
+    stopped.add(id);
+    frozen.remove(id);
+    node(id).retire();
+  }
+
+  void start(int id) {
+    stopped.remove(id);
+    scene.simulation().at(LAUNCH_NANOS, "a process starts", () -> boot(id));
+  }
+
+  void freeze(int id) {
+    frozen.add(id);
+    keepFrozen(id);
+  }
+
+  void thaw(int id) {
+    frozen.remove(id);
+  }
+
+  void partition(List<Integer> side) {
+    partitions.add(side);
+    cutLinks();
+  }
+
+  void heal() {
+    partitions.clear();
+    cutLinks();
+  }
+
+  void fail(int id, ExtraFailure.Kind kind) {
+    failed.put(id, kind);
+    switch (kind) {
+      case KILL -> scene.node(id).crash(false);
+      case POWER_LOSS -> scene.node(id).crash(true);
+      case FREEZE -> keepFrozen(id);
+      case PARTITION -> cutLinks();
+    }
+  }
+
+  void repair(int id) {
+    failed.remove(id);
+    cutLinks();
+    boot(id);
+  }
+
+  /** Undoes all that the plan has left. */
+  void restore() {
+    heal();
+    frozen.clear();
+    List.copyOf(stopped).forEach(this::start);
+  }
+
+  boolean hasFailure() {
+    return !failed.isEmpty();
+  }
+
+  /** Whether the plan has neither ended nor frozen the node. */
+  boolean shouldRun(int id) {
+    return !stopped.contains(id) && !frozen.contains(id);
+  }
+
+  /** Whether the plan lets these nodes talk to each other. */
+  boolean areLinked(int one, int other) {
+    return shouldRun(one)
+        && shouldRun(other)
+        && partitions.stream().allMatch(side -> side.contains(one) == side.contains(other));
+  }
+
+  /** What a server's readiness probe would answer. */
+  boolean isReady(int id) {
+    return node(id).isStarted() && caughtUp.contains(id) && !failed.containsKey(id);
+  }
+
+  /** A node reads its zone when it starts. */
+  private void install(ClusterNode node) {
+    node.process().crash(false);
+    node.configure(config -> config.withZone(zones.get((node.id() - 1) % zones.size())));
+  }
+
+  private void boot(int id) {
+    if (!scene.node(id).isAlive() && !stopped.contains(id) && !failed.containsKey(id)) {
+      caughtUp.remove(id);
+      node(id).restart();
+      node(id).execute(() -> awaitCatchUp(node(id)));
+    }
+  }
+
+  private void awaitCatchUp(ClusterNode node) {
+    node.host()
+        .ifPresentOrElse(
+            host -> CatchUp.await(node.loop(), host, () -> caughtUp.add(node.id())),
+            () -> node.loop().schedule(StepPlayer.POLL_NANOS, () -> awaitCatchUp(node)));
+  }
+
+  private void keepFrozen(int id) {
+    if (frozen.contains(id) || failed.get(id) == ExtraFailure.Kind.FREEZE) {
+      scene.node(id).pause(FREEZE_NANOS + 1);
+      scene.simulation().at(FREEZE_NANOS, "a freeze goes on", () -> keepFrozen(id));
+    }
+  }
+
+  private void cutLinks() {
+    scene.simulation().network().heal();
+    partitions.forEach(this::cutOff);
+    cutOff(ids().stream().filter(id -> failed.get(id) == ExtraFailure.Kind.PARTITION).toList());
+  }
+
+  private void cutOff(List<Integer> side) {
+    scene
+        .simulation()
+        .network()
+        .partition(
+            side.stream().map(scene::node).toList(),
+            ids().stream().filter(id -> !side.contains(id)).map(scene::node).toList());
+  }
+}

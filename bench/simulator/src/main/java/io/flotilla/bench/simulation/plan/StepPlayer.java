@@ -1,0 +1,260 @@
+package io.flotilla.bench.simulation.plan;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Step;
+import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.JoinGroup;
+import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.ResizeRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Plays one step as an operator would: it gives the orders, and waits for their end. */
+final class StepPlayer {
+  static final long POLL_NANOS = 50_000_000L;
+
+  /** The commands ask the controller as often. */
+  private static final long ASK_NANOS = 500_000_000L;
+
+  /** A smaller group can never spare a node, so a restart does not wait for that. */
+  private static final int SPARING_REPLICAS_MIN = 3;
+
+  private final Scene scene;
+  private final SimMachines machines;
+  private final Setup setup;
+  private final Story story;
+  private final AdminClient admin;
+  private final Map<String, String> settings = new TreeMap<>();
+  private String name = "";
+  private long deadlineNanos;
+
+  /** A step was refused, or has not ended in time. */
+  static final class Unfinished extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Unfinished(String why) {
+      super(why);
+    }
+  }
+
+  StepPlayer(Scene scene, SimMachines machines, Setup setup, Story story) {
+    this.scene = scene;
+    this.machines = machines;
+    this.setup = setup;
+    this.story = story;
+    this.admin = scene.operator().admin();
+  }
+
+  /** Gives the following waits a name for messages, and a common time limit. */
+  void begin(String what, long limitNanos) {
+    name = what;
+    deadlineNanos = scene.simulation().now() + limitNanos;
+  }
+
+  void createCluster() {
+    scene.cluster().bootstrap();
+    scene.cluster().awaitLatestLevel();
+    ask(() -> admin.join(JoinRequest.newBuilder().addAllGroups(setup.groups()).build()));
+    resize(ResizeRequest.newBuilder().setEnableReplicas(setup.replicas()));
+    awaitBalance(List.of());
+  }
+
+  void play(Step step) {
+    Action action = step.action();
+    if (action instanceof Action.AddNodes add) {
+      addNodes(add.count());
+    } else if (action instanceof Action.Drain drain) {
+      resize(
+          ResizeRequest.newBuilder()
+              .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(drain.nodes())));
+      drain
+          .nodes()
+          .forEach(id -> until("node " + id + " still has replicas", () -> !holdsReplicas(id)));
+    } else if (action instanceof Action.Replicas replicas) {
+      changeReplicas(replicas.count());
+    } else if (action instanceof Action.Join join) {
+      JoinGroup.Builder group =
+          JoinGroup.newBuilder().setGid(join.group()).addAllNodes(join.nodes());
+      moveShards(() -> admin.join(JoinRequest.newBuilder().addGroups(group).build()));
+    } else if (action instanceof Action.Leave leave) {
+      moveShards(() -> admin.leave(LeaveRequest.newBuilder().addGids(leave.group()).build()));
+      until("the group is still there", () -> state().group(leave.group()).isEmpty());
+    } else if (action instanceof Action.Move move) {
+      moveShards(() -> admin.move(move.shard(), move.group()));
+    } else if (action instanceof Action.Roll roll) {
+      roll(roll.settings());
+    } else if (action instanceof Action.Control control) {
+      control(control.verb(), control.nodes());
+    } else if (action instanceof Action.Wait wait) {
+      scene.pass(wait.time().toNanos());
+    } else {
+      Check.that(action instanceof Action.Heal, "%s cannot be simulated", step.name());
+      machines.heal();
+    }
+  }
+
+  void awaitReady(int id) {
+    until("node " + id + " is not ready", () -> machines.isReady(id));
+  }
+
+  /** Lets time pass until the condition holds. The obstacle says what is wrong until then. */
+  void until(String obstacle, BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      pass(POLL_NANOS, obstacle);
+    }
+  }
+
+  Stream<GroupMembers> groups() {
+    return Story.groupsOf(state());
+  }
+
+  /** Whether the plan leaves the group a connected majority among the nodes that count. */
+  boolean hasMajority(GroupMembers group, Predicate<Integer> counts) {
+    List<Integer> nodes = group.nodeIds().stream().filter(counts).toList();
+    return nodes.stream()
+        .anyMatch(
+            one ->
+                2 * nodes.stream().filter(other -> machines.areLinked(one, other)).count()
+                    > group.nodes().size());
+  }
+
+  private void addNodes(int count) {
+    List<Integer> added = Stream.generate(machines::add).limit(count).toList();
+    added.forEach(id -> machines.node(id).useRaft(setup.timing().apply(settings)));
+    control(Action.Verb.START, added);
+    until("a new node has not registered", () -> state().nodes().keySet().containsAll(added));
+    if (machines.ids().stream()
+        .filter(this::holdsReplicas)
+        .allMatch(id -> machines.areLinked(id, added.get(0)))) {
+      awaitBalance(added);
+    }
+  }
+
+  private void changeReplicas(int count) {
+    ResizeRequest.Builder request = ResizeRequest.newBuilder();
+    boolean isFewer = count < ask(admin::placement).getReplicas();
+    resize(isFewer ? request.setShrinkReplicas(count) : request.setEnableReplicas(count));
+    awaitBalance(List.of());
+  }
+
+  private void moveShards(Supplier<CompletableFuture<ChangeResponse>> order) {
+    ask(order);
+    until(
+        "shards are still moving",
+        () ->
+            state().moves().isEmpty()
+                && state().map().shards().stream()
+                    .allMatch(shard -> shard.owner() == shard.target()));
+  }
+
+  private void roll(Map<String, String> changed) {
+    settings.putAll(changed);
+    for (int id : machines.ids()) {
+      machines.node(id).useRaft(setup.timing().apply(settings));
+      if (machines.shouldRun(id)) {
+        restart(id);
+      }
+    }
+  }
+
+  private void control(Action.Verb verb, List<Integer> nodes) {
+    switch (verb) {
+      case KILL -> nodes.forEach(machines::kill);
+      case STOP -> {
+        nodes.forEach(machines::stop);
+        nodes.forEach(id -> until("node " + id + " still runs", () -> !scene.node(id).isAlive()));
+      }
+      case START -> {
+        nodes.forEach(machines::start);
+        nodes.forEach(this::awaitReady);
+      }
+      case RESTART -> nodes.forEach(this::restart);
+      case FREEZE -> nodes.forEach(machines::freeze);
+      case THAW -> nodes.forEach(machines::thaw);
+      case PARTITION -> machines.partition(nodes);
+    }
+  }
+
+  private void restart(int id) {
+    until("node " + id + " may not stop", () -> machines.isReady(id) && mayStop(id));
+    story.tell("  node " + id + " restarts");
+    control(Action.Verb.STOP, List.of(id));
+    control(Action.Verb.START, List.of(id));
+  }
+
+  private boolean mayStop(int id) {
+    return groups()
+        .filter(group -> group.isOn(id) && group.nodes().size() >= SPARING_REPLICAS_MIN)
+        .allMatch(group -> hasMajority(group, other -> other != id && machines.isReady(other)));
+  }
+
+  private boolean holdsReplicas(int id) {
+    return groups().anyMatch(group -> group.isOn(id));
+  }
+
+  /** Placement ignores a silent node without replicas, so new nodes must be up too. */
+  private void awaitBalance(List<Integer> added) {
+    while (true) {
+      PlacementResponse placement = ask(admin::placement);
+      if (placement.getBalanced()
+          && placement.getNodesList().stream()
+              .allMatch(node -> !added.contains(node.getNode()) || node.getState().equals("up"))) {
+        return;
+      }
+      pass(
+          ASK_NANOS,
+          placement.getWaitingList().stream().findFirst().orElse("placement is not balanced"));
+    }
+  }
+
+  private void resize(ResizeRequest.Builder request) {
+    ask(() -> admin.resize(request.build()));
+  }
+
+  /** Repeats a call that gets no answer, and one that is refused while the added failure lasts. */
+  private <T> T ask(Supplier<CompletableFuture<T>> call) {
+    while (true) {
+      CompletableFuture<T> answer = call.get();
+      until("the controller does not answer", answer::isDone);
+      try {
+        return answer.join();
+      } catch (CompletionException failure) {
+        if (!(failure.getCause() instanceof FlotillaException known)) {
+          throw failure;
+        }
+        if (known.code() == FlotillaException.Code.INVALID_ARGUMENT && !machines.hasFailure()) {
+          throw new Unfinished(name + " was refused: " + Reasons.of(known));
+        }
+        story.tell("  the operator tries again: " + Reasons.of(known));
+        pass(ASK_NANOS, Reasons.of(known));
+      }
+    }
+  }
+
+  private void pass(long nanos, String obstacle) {
+    if (scene.simulation().now() >= deadlineNanos) {
+      throw new Unfinished(name + " did not end in time: " + obstacle);
+    }
+    scene.pass(nanos);
+  }
+
+  private ControllerState state() {
+    return scene.truth().controller().orElseThrow();
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * Plays the plan of a drill in virtual time, with the timing of real servers and under all judges.
+ *
+ * <pre>
+ * Rehearsal       plays a plan as written, and then draws one more failure for each seed
+ * ├ Setup         the cluster at the start, and what its settings mean
+ * ├ ExtraFailure  what fails, and when
+ * └ SimulatedRun  one run: the load, the order of the steps and the final checks
+ *   ├ StepPlayer  gives the orders of one step, and waits for its end
+ *   ├ SimMachines the processes and links, as the plan and the failure leave them
+ *   ├ Story       the run in sentences
+ *   └ Outcome     what the run has shown
+ * </pre>
+ */
+package io.flotilla.bench.simulation.plan;
