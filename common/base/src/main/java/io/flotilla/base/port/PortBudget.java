@@ -110,6 +110,11 @@ public final class PortBudget {
     return freePlaces() > 0 || placed.count(port) < limits.connections() / ASSURED_SHARE;
   }
 
+  /** The bytes that all connections may hold together. */
+  public long bytesMax() {
+    return limits.bytes();
+  }
+
   /** The bytes that connections hold above their allowances. */
   public long heldBytes() {
     return total;

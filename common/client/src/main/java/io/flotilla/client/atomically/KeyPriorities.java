@@ -165,6 +165,14 @@ public final class KeyPriorities {
         .values();
   }
 
+  /** Asks to keep the priorities for the longest time again. Returns false if they have ended. */
+  public boolean renew() {
+    for (List<PriorityKey> keys : byGroup(new Used(List.copyOf(held), List.of()).inOrder())) {
+      var unused = ask(keys, TransactionLimits.PRIORITY_MILLIS_MAX, true);
+    }
+    return !held.isEmpty();
+  }
+
   /** The commit passes the run's priorities. If it writes, it also ends those on its keys. */
   public Transaction pass(Transaction commit) {
     if (held.isEmpty() || commit.request().getThenCount() == 0) {

@@ -165,6 +165,9 @@ public final class LockQueues {
     long millis = Integer.toUnsignedLong(operation.request().getPriorityMillis());
     for (Part.Claim claim : claims) {
       if (priorities.has(claim.key().bytes(), holder)) {
+        if (isAtOnce && millis >= TransactionLimits.PRIORITY_MILLIS_MAX) {
+          priorities.renew(claim.key().bytes());
+        }
         continue;
       }
       if (awaited(group, operation, List.of(claim)).isEmpty()) {

@@ -29,7 +29,11 @@ final class Priorities {
   /** A holder still has to get its other keys, read them and prepare, perhaps from another zone. */
   private static final int HOLDER_ROUND_TRIPS = 8;
 
-  private record Priority(Part.Claim claim, long holder, Timeout expiry, Runnable onEnd) {}
+  /** After this time, the waiting calls get their turn however often a holder renews. */
+  private static final long RENEWED_NANOS_MAX = 70_000 * MILLI_NANOS;
+
+  private record Priority(
+      Part.Claim claim, long holder, long beganNanos, Timeout expiry, Runnable onEnd) {}
 
   /** A range that is kept for the range delete of one session. */
   private record KeptRange(Part.Claim claim, long session, Runnable onEnd) {}
@@ -120,10 +124,24 @@ final class Priorities {
     ByteString key = claim.key().bytes();
     long nanos = millis < TransactionLimits.PRIORITY_MILLIS_MAX ? millis * MILLI_NANOS : nanosMax();
     Priority priority =
-        new Priority(claim, holder, loop.schedule(nanos, () -> end(key, holder)), onEnd);
+        new Priority(
+            claim, holder, loop.nanoTime(), loop.schedule(nanos, () -> end(key, holder)), onEnd);
     byKey.put(key, priority);
     if (isPrefix) {
       prefixes.add(priority);
+    }
+  }
+
+  /** Gives the priority on a key the longest time again. */
+  void renew(ByteString key) {
+    Priority old = byKey.get(key);
+    if (old != null
+        && old.claim().range().isEmpty()
+        && loop.nanoTime() - old.beganNanos() < RENEWED_NANOS_MAX) {
+      old.expiry().cancel();
+      Timeout expiry = loop.schedule(nanosMax(), () -> end(key, old.holder()));
+      byKey.put(
+          key, new Priority(old.claim(), old.holder(), old.beganNanos(), expiry, old.onEnd()));
     }
   }
 

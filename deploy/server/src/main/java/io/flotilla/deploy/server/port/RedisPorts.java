@@ -10,7 +10,10 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
 import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.port.RedisRole;
+import io.flotilla.shardkv.redis.rows.PageCache;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.shardkv.redis.script.ScriptLanes;
 import io.flotilla.shardkv.redis.store.Store;
 import java.io.IOException;
@@ -55,7 +58,11 @@ public final class RedisPorts implements AutoCloseable {
                   logins,
                   config.advertised(),
                   new Store.Options(
-                      config.isOrdered(), config.mayFlushAll(), new ScriptLanes(loops)),
+                      config.isOrdered(),
+                      config.mayFlushAll(),
+                      new ScriptLanes(loops),
+                      new PageCache(PagedMap.PAGE_BYTES),
+                      WorkLimit.within(budget.bytesMax())),
                   new RedisRole.Host(
                       Resources.version(),
                       RedisPorts::heapBytes,

@@ -46,7 +46,7 @@ final class Eval {
   private static final int COMMAND_STEPS = 50;
   private static final int SOURCE_BYTES_PER_STEP = 8;
 
-  /** With this, the steps run out before the limit of {@link Rows#charge}. */
+  /** The work of commands counts as steps until the run is large. Then its own limit holds. */
   private static final int WORK_PER_STEP = 3;
 
   private static final List<Command> WITHOUT_DATA =
@@ -83,7 +83,7 @@ final class Eval {
     this.keys = keysOf(request);
     this.isReadOnly = isReadOnly;
     this.database = request.database();
-    this.execution = new Execution(attempt.left(), attempt.nextSeed(), this::call);
+    this.execution = new Execution(attempt.left(rows), attempt.nextSeed(), this::call);
     declared.addAll(keys);
   }
 
@@ -242,7 +242,7 @@ final class Eval {
     }
     long workBefore = rows.work();
     Reply reply = rule.applyAsStep(call, rows);
-    execution.charge((rows.work() - workBefore) / WORK_PER_STEP);
+    execution.charge(rows.isLarge() ? 0 : (rows.work() - workBefore) / WORK_PER_STEP);
     return reply;
   }
 

@@ -1,17 +1,21 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.script.ScriptLanes.Lane;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.sweep.OrphanNotes;
+import io.flotilla.v1.GetResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -21,6 +25,9 @@ import java.util.stream.Stream;
  * pipeline on several keys is handed back instead, because its jobs need not be atomic. Owned by
  * the loop.
  *
+ * <p>A large write would lose against any steady writer, and each loss is dear. So it takes
+ * priority on its collections before it has lost, and renews that until it ends.
+ *
  * <pre>
  * CommitReads ──> Draft, or ScriptRuns ──> CommitWrites ──> CommitEnd
  *    ^  ^            │ lacks a row, page or time│ conflict
@@ -29,6 +36,8 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class Commit {
+  private static final long PRIORITY_NANOS = TransactionLimits.PRIORITY_MILLIS_MAX * 1_000_000L;
+
   private final Store store;
   private final CommitJobs jobs;
   private final CommitListener listener;
@@ -112,7 +121,9 @@ public final class Commit {
 
   private void slowDown(ScriptRuns runs) {
     if (!isAside) {
-      Commit alone = alone(store, jobs.first(), end.setAside());
+      LongConsumer over = end.setAside();
+      // The job may become large, which must not use up the time of those behind it.
+      Commit alone = alone(store, jobs.first(), any -> over.accept(store.newDeadlineNanos()));
       alone.isAside = true;
       alone.start();
       return;
@@ -139,6 +150,8 @@ public final class Commit {
       moveToSlowLane();
     } else if (draft.rows().lacksRows()) {
       read();
+    } else if (draft.rows().isLarge() && !jobs.isLarge() && !jobs.first().isRead()) {
+      enlarge(draft);
     } else if (draft.rows().lacksPages()) {
       reads.addPages(draft.rows(), this::run, this::retry);
     } else if (!draft.rows().lackingTime().isEmpty()) {
@@ -146,6 +159,39 @@ public final class Commit {
     } else if (end.admits(draft)) {
       write(draft);
     }
+  }
+
+  private void enlarge(Draft draft) {
+    if (jobs.first().inbound().isPresent()) {
+      // Its origin would not wait that long, and runs it instead.
+      end.giveUp("the command is too large for another node");
+      return;
+    }
+    jobs.enlarge();
+    Rows rows = draft.rows();
+    List<ByteString> paged =
+        rows.keysRead().stream().filter(key -> hasPages(rows.read(key))).toList();
+    if (paged.isEmpty()) {
+      follow(draft);
+      return;
+    }
+    priorities.end();
+    store.when(
+        takePriority(paged, PRIORITY_NANOS).thenCompose(any -> reads.changed(paged)),
+        changed -> {
+          if (changed.isEmpty()) {
+            follow(draft);
+          } else {
+            jobs.held.release();
+            reads.forget();
+            read();
+          }
+        },
+        end::failAll);
+  }
+
+  private static boolean hasPages(GetResponse row) {
+    return row.getCollection() && CollectionRows.idOf(row.getValue()) != 0;
   }
 
   /**
@@ -173,18 +219,42 @@ public final class Commit {
       end.giveUp("other writers keep changing the keys");
       return;
     }
-    priorities =
+    store.when(
+        takePriority(jobs.keys(), jobs.isLarge() ? PRIORITY_NANOS : lostNanos),
+        any -> readInTurn(),
+        failure -> read());
+  }
+
+  private CompletableFuture<?> takePriority(List<ByteString> keys, long runNanos) {
+    KeyPriorities taken =
         new KeyPriorities(
             jobs.inTime().client(), store.client()::groupOf, store.node().random().nextLong() | 1);
+    priorities = taken;
     // A leader takes no more in one request. A script usually reaches its contended keys first.
-    List<ByteString> keys = jobs.keys().stream().limit(TransactionLimits.KEYS_MAX).toList();
-    store.when(
-        priorities.take(keys, lostNanos, () -> false), any -> readInTurn(), failure -> read());
+    List<ByteString> first = keys.stream().limit(TransactionLimits.KEYS_MAX).toList();
+    return taken.take(first, runNanos, () -> false).thenRun(() -> renewLater(taken));
+  }
+
+  private void renewLater(KeyPriorities taken) {
+    if (jobs.isLarge() && !jobs.isTooLate()) {
+      store
+          .loop()
+          .schedule(
+              PRIORITY_NANOS / 5,
+              () -> {
+                if (taken.renew()) {
+                  renewLater(taken);
+                }
+              });
+    }
   }
 
   /** A turn at a key that other nodes want too is dear, so all who wait for it here share it. */
   private void readInTurn() {
-    List<Job> later = jobs.keys().size() == 1 ? listener.takeLater(jobs.all.size()) : List.of();
+    List<Job> later =
+        jobs.keys().size() == 1 && !jobs.isLarge()
+            ? listener.takeLater(jobs.all.size())
+            : List.of();
     if (later.isEmpty()) {
       read();
       return;

@@ -173,6 +173,9 @@ final class CommitEnd {
   }
 
   private List<Job> after(int count) {
-    return jobs.all.subList(count, jobs.all.size());
+    List<Job> rest = jobs.all.subList(count, jobs.all.size());
+    return jobs.isLarge()
+        ? rest.stream().map(job -> job.extendedTo(store.newDeadlineNanos())).toList()
+        : rest;
   }
 }

@@ -14,11 +14,15 @@ import java.util.stream.Stream;
 
 /** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
 final class CommitJobs {
+  /** The further time for a large write. Each of its calls still has only the usual time. */
+  private static final long LARGE_NANOS = 60_000_000_000L;
+
   final List<Job> all;
   final HeldValues held;
   private final Store store;
   private final boolean isOfSlot;
   private List<ByteString> keys;
+  private boolean isLarge;
   private Optional<RowWrites> writes = Optional.empty();
 
   /**
@@ -111,7 +115,7 @@ final class CommitJobs {
    * CommitEnd} tries the jobs apart.
    */
   Store inTime() {
-    Store timed = store.until(first().deadlineNanos());
+    Store timed = store.until(deadlineNanos());
     if (writes.filter(RowWrites::addsNothing).isPresent()) {
       return timed.addingNothing();
     }
@@ -130,6 +134,20 @@ final class CommitJobs {
   }
 
   boolean isTooLate() {
-    return store.isTooLateFor(first().deadlineNanos());
+    return store.isTooLateFor(deadlineNanos());
+  }
+
+  /** Notes that the first job is a large write. */
+  void enlarge() {
+    isLarge = true;
+  }
+
+  boolean isLarge() {
+    return isLarge;
+  }
+
+  private long deadlineNanos() {
+    long usual = first().deadlineNanos();
+    return isLarge ? usual + Math.min(LARGE_NANOS, store.newDeadlineNanos() - usual) : usual;
   }
 }

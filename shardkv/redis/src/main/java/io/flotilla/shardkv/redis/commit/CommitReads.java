@@ -144,27 +144,37 @@ final class CommitReads {
               heads.add(now.get(i).key().head());
             }
           }
-          store.when(
-              changed(List.copyOf(heads)),
-              changed -> {
-                if (changed.isEmpty()) {
-                  unlessBeingCopied(heads, next);
-                } else {
-                  onConflict.run();
-                }
-              },
-              failed);
+          explainWrongPages(List.copyOf(heads), next, onConflict);
         },
         failed);
   }
 
+  /** Runs {@code then} if no head has changed, so that their wrong pages are damaged. */
+  void explainWrongPages(List<ByteString> heads, Runnable then, Runnable onConflict) {
+    store.when(
+        changed(heads),
+        changed -> {
+          if (changed.isEmpty()) {
+            unlessBeingCopied(heads, then);
+          } else {
+            onConflict.run();
+          }
+        },
+        failed);
+  }
+
+  /** The new pages of a staged draft take the place of those that were read. */
+  void dropPages() {
+    pages.drop();
+  }
+
   /** A mirror or a restore may write a head long before its pages, which is no damage. */
-  private void unlessBeingCopied(Set<ByteString> heads, Runnable then) {
+  private void unlessBeingCopied(List<ByteString> heads, Runnable then) {
     if (heads.isEmpty()) {
       then.run();
       return;
     }
-    int slot = KeySlot.slot(heads.iterator().next());
+    int slot = KeySlot.slot(heads.get(0));
     store.when(
         jobs.inTime().client().reservations().roleAt(slot),
         role -> {

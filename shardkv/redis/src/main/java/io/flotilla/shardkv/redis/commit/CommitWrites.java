@@ -3,13 +3,19 @@ package io.flotilla.shardkv.redis.commit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.forward.InboundBatch;
 import io.flotilla.shardkv.redis.forward.Offer;
+import io.flotilla.shardkv.redis.pages.PageFault;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.PagePlan;
 import io.flotilla.shardkv.redis.rows.RowWrites;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.store.WatchedKeys;
@@ -50,13 +56,22 @@ record CommitWrites(
       publish(draft, priorities);
       return;
     }
+    reads.dropPages();
+    Store inTime = jobs.inTime();
     store.when(
-        StagedWrites.start(jobs.inTime().client(), draft.plan().stages),
-        isWritten -> {
-          if (isWritten) {
-            publish(draft, priorities);
-          } else {
+        Futures.all(draft.plan().stages.stream().map(stage -> write(stage, inTime)).toList()),
+        results -> {
+          int wrong = results.indexOf(StagedWrites.Result.WRONG_PAGE);
+          if (wrong >= 0) {
+            Reply damage = Refusal.DAMAGE.error(String.valueOf(PageFault.damaged().getMessage()));
+            reads.explainWrongPages(
+                List.of(draft.plan().stages.get(wrong).source().head()),
+                () -> end.answer(List.of(damage)),
+                onConflict);
+          } else if (results.contains(StagedWrites.Result.GUARD_LOST)) {
             onConflict.run();
+          } else {
+            publish(draft, priorities);
           }
         },
         failure ->
@@ -67,6 +82,23 @@ record CommitWrites(
                     : new FlotillaException(
                         FlotillaException.Code.UNAVAILABLE,
                         "the key's group did not answer in time")));
+  }
+
+  private CompletableFuture<StagedWrites.Result> write(PagePlan.Stage stage, Store inTime) {
+    return new StagedWrites(
+            stage,
+            store.node().options().workLimit().batchBytes(),
+            key ->
+                inTime
+                    .call(key, Requests.get(key, ReadLevel.LINEARIZABLE))
+                    .thenApply(outcome -> outcome.getGet().getValue()),
+            batch ->
+                jobs.isTooLate()
+                    ? CompletableFuture.failedFuture(
+                        new FlotillaException(
+                            FlotillaException.Code.BUSY, "writing the pages has taken too long"))
+                    : inTime.client().transact(batch))
+        .start();
   }
 
   private void publish(Draft draft, KeyPriorities priorities) {

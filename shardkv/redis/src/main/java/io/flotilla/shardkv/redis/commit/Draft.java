@@ -85,7 +85,7 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
         // The jobs before this script commit without it.
         break;
       }
-      if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
+      if (rows.isLarge() || rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         break;
       }
       replyBytes.merge(job.caller().connection(), ReplyWriter.bytesMax(reply), Long::sum);
@@ -117,7 +117,9 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
    * connection counts. A read's single value was counted when it arrived.
    */
   long madeBytes(List<Job> jobs) {
-    long bytes = rows.pageBytes() + rows.writtenBytes() + plan.bytes();
+    long pageBytes =
+        plan.isStaged ? Math.max(rows.pageBytes(), plan.bytes()) : rows.pageBytes() + plan.bytes();
+    long bytes = pageBytes + rows.writtenBytes();
     for (int i = 0; i < replies.size(); i++) {
       Job job = jobs.get(i);
       if (!job.isRead() || replies.get(i) instanceof Reply.Aggregate) {

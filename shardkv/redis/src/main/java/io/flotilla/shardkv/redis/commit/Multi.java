@@ -165,7 +165,7 @@ public final class Multi {
     List<Reply> replies = new ArrayList<>(steps.size());
     for (Step step : steps) {
       Reply reply = step.rule().applyAsStep(step.request(), rows);
-      rows.charge(STEP_WORK + ReplyWriter.bytesMax(reply));
+      rows.charge(rows.light(STEP_WORK) + ReplyWriter.bytesMax(reply));
       replies.add(reply);
     }
     return new Reply.Array(replies);

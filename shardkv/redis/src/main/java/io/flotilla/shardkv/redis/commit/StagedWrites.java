@@ -1,61 +1,137 @@
 package io.flotilla.shardkv.redis.commit;
 
-import io.flotilla.client.FlotillaClient;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.client.handoff.Futures;
-import io.flotilla.shardkv.redis.rows.PagePlan;
+import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.shardkv.redis.pages.PageRef;
+import io.flotilla.shardkv.redis.pages.Revision.Written;
 import io.flotilla.shardkv.redis.rows.PagePlan.Stage;
+import io.flotilla.shardkv.redis.sweep.PageWrites;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** Writes the pages that go ahead of their heads. None of this has a visible effect. */
+/**
+ * Writes the pages of one collection that go ahead of their head, a batch at a time. So a copy of
+ * any size holds only one batch. None of this has a visible effect. Owned by the loop.
+ */
 final class StagedWrites {
-  /** A larger page is a batch of its own. */
-  private static final int BATCH_BYTES_MAX = 256 << 10;
+  /** So many of the longest keys fit a transaction beside the pages. */
+  private static final int BATCH_PAGES_MAX = 128;
 
-  private static final int BATCH_WRITES_MAX = 512;
-
-  private StagedWrites() {}
-
-  /** Completes with false if a guard was lost. */
-  static CompletableFuture<Boolean> start(FlotillaClient client, List<Stage> stages) {
-    return Futures.all(
-            stages.stream().map(stage -> send(client, batches(stage).iterator())).toList())
-        .thenApply(results -> !results.contains(false));
+  /** How a stage has ended. */
+  enum Result {
+    WRITTEN,
+    GUARD_LOST,
+    /** The source of a copy has changed, or is damaged. */
+    WRONG_PAGE
   }
 
-  /** The first transaction writes the guard, and the others need it. */
-  static List<Transaction> batches(Stage stage) {
-    List<Transaction> batches = new ArrayList<>();
-    Transaction condition = Transaction.always();
-    List<Write> batch = new ArrayList<>(List.of(stage.guard()));
-    int bytes = PagePlan.bytesOf(stage.guard());
-    for (Write page : stage.pages()) {
-      if (bytes + PagePlan.bytesOf(page) > BATCH_BYTES_MAX || batch.size() == BATCH_WRITES_MAX) {
-        batches.add(condition.then(batch));
-        // A page that arrived after its note was cleared would stay for good.
-        condition = Transaction.when(stage.isGuarded());
-        batch.clear();
-        bytes = 0;
-      }
-      batch.add(page);
-      bytes += PagePlan.bytesOf(page);
+  private final Stage stage;
+  private final long batchBytes;
+  private final Function<ByteString, CompletableFuture<ByteString>> reader;
+  private final Function<Transaction, CompletableFuture<TransactionResult>> writer;
+  private final ArrayDeque<Written> made;
+  private final ArrayDeque<PageRef> unread;
+
+  StagedWrites(
+      Stage stage,
+      long batchBytes,
+      Function<ByteString, CompletableFuture<ByteString>> reader,
+      Function<Transaction, CompletableFuture<TransactionResult>> writer) {
+    this.stage = stage;
+    this.batchBytes = batchBytes;
+    this.reader = reader;
+    this.writer = writer;
+    this.made = new ArrayDeque<>(stage.pages());
+    this.unread = new ArrayDeque<>(stage.unread());
+  }
+
+  /** The first transaction writes the guard. The others need its version, as a note can be long. */
+  CompletableFuture<Result> start() {
+    boolean hasRoom = stage.guard().getPut().size() < TransactionLimits.FREE_KEY_BYTES;
+    return send(hasRoom ? takeMade() : new ArrayList<>(), 0);
+  }
+
+  private CompletableFuture<Result> send(List<Write> writes, long guardVersion) {
+    ByteString guard = stage.guard().getKey();
+    boolean writesGuard = guardVersion == 0 || stage.place().isClaim();
+    if (writesGuard) {
+      writes.add(0, stage.guard().toBuilder().setReport(true).build());
     }
-    batches.add(condition.then(batch));
-    return batches;
-  }
-
-  private static CompletableFuture<Boolean> send(
-      FlotillaClient client, Iterator<Transaction> batches) {
-    return client
-        .transact(batches.next())
+    List<Compare> compares = new ArrayList<>();
+    // SAFETY redis-batches-need-their-guard: a claim would come back after its pages were swept
+    compares.add(Transaction.version(guard, guardVersion));
+    return writer
+        .apply(Transaction.when(compares).then(writes))
         .thenCompose(
             result ->
-                result.succeeded() && batches.hasNext()
-                    ? send(client, batches)
-                    : CompletableFuture.completedFuture(result.succeeded()));
+                result.succeeded()
+                    ? next(writesGuard ? result.reports().get(0).getVersion() : guardVersion)
+                    : completedFuture(Result.GUARD_LOST));
+  }
+
+  private CompletableFuture<Result> next(long guardVersion) {
+    if (!made.isEmpty()) {
+      return send(takeMade(), guardVersion);
+    } else if (unread.isEmpty()) {
+      return completedFuture(Result.WRITTEN);
+    }
+    List<PageRef> refs = take(unread, ref -> ref);
+    return Futures.all(
+            refs.stream().map(ref -> reader.apply(keyAt(stage.source(), ref).bytes())).toList())
+        .thenCompose(rows -> copy(refs, rows, guardVersion));
+  }
+
+  private CompletableFuture<Result> copy(
+      List<PageRef> refs, List<ByteString> rows, long guardVersion) {
+    List<Write> writes = new ArrayList<>();
+    for (int i = 0; i < refs.size(); i++) {
+      Optional<Page> page = Page.namedBy(refs.get(i), rows.get(i));
+      // SAFETY redis-copied-pages-are-checked: a broken collection would replace a whole one
+      if (page.isEmpty()) {
+        return completedFuture(Result.WRONG_PAGE);
+      }
+      // Children come first, so that few references wait at any time.
+      page.ifPresent(parent -> parent.children().forEach(unread::addFirst));
+      writes.add(PageWrites.put(keyAt(stage.place(), refs.get(i)), rows.get(i)));
+    }
+    return send(writes, guardVersion);
+  }
+
+  private List<Write> takeMade() {
+    List<Write> writes = new ArrayList<>();
+    for (Written each : take(made, Written::ref)) {
+      ByteString row = each.page().encode(each.ref().stamp());
+      writes.add(PageWrites.put(keyAt(stage.place(), each.ref()), row));
+    }
+    return writes;
+  }
+
+  private <T> List<T> take(ArrayDeque<T> waiting, Function<T, PageRef> refOf) {
+    List<T> batch = new ArrayList<>();
+    for (long bytes = 0; !waiting.isEmpty() && batch.size() < BATCH_PAGES_MAX; ) {
+      bytes += refOf.apply(waiting.element()).pageBytes();
+      if (bytes > batchBytes && !batch.isEmpty()) {
+        break;
+      }
+      batch.add(waiting.remove());
+    }
+    return batch;
+  }
+
+  private static PageKey keyAt(PageKey place, PageRef ref) {
+    return new PageKey(place.head(), place.id(), ref.number());
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Makes a new tree from an old one, and shares the pages that stay. A page that is too large is
@@ -23,7 +24,58 @@ record Edits(PageSource source) {
    * @throws PageFault if it lacks a page
    */
   Page replace(Page oldRoot, long from, long to, Page added) {
-    Page root = to - from == oldRoot.count ? added : change(oldRoot, from, to, added);
+    return asRoot(to - from == oldRoot.count ? added : change(oldRoot, from, to, added));
+  }
+
+  /**
+   * Removes the unwanted elements within a range of ranks, and rewrites each leaf at most once.
+   *
+   * @throws PageFault if it lacks a page
+   */
+  Page removeIf(Page oldRoot, long from, long to, Predicate<Element> isUnwanted) {
+    Page root = filter(oldRoot, from, to, isUnwanted);
+    return root.count == 0 ? Page.EMPTY : asRoot(root);
+  }
+
+  private Page filter(Page page, long from, long to, Predicate<Element> isUnwanted) {
+    if (page.height == 0) {
+      return filterLeaf(page, from, to, isUnwanted);
+    }
+    List<Entry> kept = new ArrayList<>();
+    long start = 0;
+    for (int i = 0; i < page.size(); start += page.countOf(i++)) {
+      if (start >= to || start + page.countOf(i) <= from) {
+        kept.add(page.entry(i));
+        continue;
+      }
+      Page child = filter(child(page, i), from - start, to - start, isUnwanted);
+      if (child.count > 0) {
+        kept.add(child.count == page.countOf(i) ? page.entry(i) : Entry.above(page.key(i), child));
+      }
+    }
+    Page result = Page.of(page.height, kept);
+    for (int left = result.size() - 2; left >= 0; left--) {
+      if (result.changed(left).isPresent() || result.changed(left + 1).isPresent()) {
+        result = merged(result, left);
+      }
+    }
+    return result;
+  }
+
+  private Page filterLeaf(Page leaf, long from, long to, Predicate<Element> isUnwanted) {
+    source.chargeLight((long) PagedMap.TEST_WORK * leaf.size() + leaf.pageBytes() / 4);
+    List<Entry> kept = new ArrayList<>(leaf.size());
+    for (int i = 0; i < leaf.size(); i++) {
+      Element element = leaf.element(i);
+      if (i < from || i >= to || !isUnwanted.test(element)) {
+        kept.add(new Entry(element.key(), element.value(), null));
+      }
+    }
+    return kept.size() == leaf.size() ? leaf : Page.of(0, kept);
+  }
+
+  private Page asRoot(Page top) {
+    Page root = top;
     while (isTooLarge(root, 0, root.size())) {
       root = Page.of(root.height + 1, pieces(ByteString.EMPTY, root));
     }

@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,21 @@ public final class Page {
 
   void copyEntriesTo(ByteBuffer out) {
     out.put(data);
+  }
+
+  /** The stored pages directly below this one. */
+  public List<PageRef> children() {
+    return IntStream.range(0, changed.length).mapToObj(this::ref).toList();
+  }
+
+  /** The page in a row, if it is the one that a parent names. */
+  public static Optional<Page> namedBy(PageRef ref, ByteString row) {
+    try {
+      return Optional.of(decode(row))
+          .filter(page -> page.refAs(ref.number(), stampOf(row)).equals(ref));
+    } catch (PageFault noPage) {
+      return Optional.empty();
+    }
   }
 
   PageRef refAs(long number, long stamp) {

@@ -19,6 +19,12 @@ public interface PageSource {
   /** Accounts for work that is about to be done, and throws if that is too much. */
   void charge(long units);
 
+  /** The same for work that hands no element out, of which a large command may do more. */
+  void chargeLight(long units);
+
+  /** Whether {@link #find} has lacked a page, so that the ranks found so far may be made up. */
+  boolean hasLacked();
+
   /** The size above which a page is split. It is no part of the format. */
   int pageBytes();
 }

@@ -5,12 +5,14 @@ import io.flotilla.shardkv.redis.pages.Page.Entry;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +35,12 @@ public final class PagedMap {
 
   /** The work for copying the pages above a change. */
   private static final int CHANGE_WORK = 300;
+
+  /** The work for testing an element where it lies, beside a quarter of its bytes. */
+  static final int TEST_WORK = 16;
+
+  /** After so many elements, a search asks for the pages of half as many more as it has seen. */
+  private static final int READ_AHEAD_FROM = 1_024;
 
   private final PageSource source;
   private final Edits edits;
@@ -141,6 +149,44 @@ public final class PagedMap {
     }
   }
 
+  /** Removes the unwanted elements among a range of ranks, whose pages are read together. */
+  public void removeIf(long from, long to, Predicate<Element> isUnwanted) {
+    // A range that is made up could ask for very many pages in vain.
+    if (!source.hasLacked() && isRead(root, from, to, new LinkedHashSet<>())) {
+      root = ifRead(() -> edits.removeIf(root, from, to, isUnwanted), root);
+    }
+  }
+
+  /** How many full pages its elements would take. */
+  public long fullPages() {
+    return bytes() / source.pageBytes();
+  }
+
+  /**
+   * Finds the first {@code count} elements with a value, among {@code length} at one end.
+   *
+   * @return their distances from that end
+   */
+  public BitSet search(ByteString value, boolean isFromTop, long count, long length) {
+    BitSet found = new BitSet();
+    Walk walk = isFromTop ? new Walk(root, size() - 1, -1) : new Walk(root, 0, 1);
+    long missing = count;
+    long asked = count >= size() ? 0 : READ_AHEAD_FROM;
+    for (int seen = 0; seen < length && missing > 0 && walk.hasNext(); seen++) {
+      if (seen == asked) {
+        asked = Math.min(length, count >= size() ? size() : asked + asked / 2);
+        requireRead(isFromTop ? size() - asked : seen, isFromTop ? size() - seen : asked);
+      }
+      ByteString other = walk.advance().value();
+      source.chargeLight(TEST_WORK + other.size() / 4L);
+      if (other.equals(value)) {
+        found.set(seen);
+        missing--;
+      }
+    }
+    return found;
+  }
+
   /** Replaces all elements. The keys must be ascending, or all empty. */
   public void fill(List<Element> sorted) {
     replace(0, size(), leafOf(sorted));
@@ -166,26 +212,31 @@ public final class PagedMap {
       return List.of();
     }
     source.charge(ELEMENT_WORK * Math.min(end - first, Integer.MAX_VALUE));
+    // What the root shows is paid first, so that too large a range is refused before it is read.
+    long paid = bytesOfChildrenWithin(first, end);
+    source.charge(paid);
     requireRead(first, end);
     List<Element> elements = new ArrayList<>((int) (end - first));
     for (Walk walk = new Walk(root, first, 1); elements.size() < end - first; ) {
-      Element element = walk.advance();
-      source.charge(element.bytes());
-      elements.add(element);
+      elements.add(walk.advance());
     }
+    source.charge(Math.max(0, elements.stream().mapToLong(Element::bytes).sum() - paid));
     return elements;
+  }
+
+  private long bytesOfChildrenWithin(long from, long to) {
+    long bytes = 0;
+    long start = 0;
+    for (int i = 0; root.height > 0 && i < root.size() && start < to; start += root.countOf(i++)) {
+      bytes += start >= from && start + root.countOf(i) <= to ? root.ref(i).bytes() : 0;
+    }
+    return bytes;
   }
 
   /** The elements from a rank upwards, as they are now. */
   public Iterable<Element> ascending(long from) {
     Page tree = root;
     return () -> new Walk(tree, Math.max(0, from), 1);
-  }
-
-  /** The elements from a rank downwards, as they are now. */
-  public Iterable<Element> descending(long from) {
-    Page tree = root;
-    return () -> new Walk(tree, Math.min(tree.count - 1, from), -1);
   }
 
   /** Asks for all pages of a range of ranks, and throws if one was not read yet. */
@@ -211,7 +262,7 @@ public final class PagedMap {
 
   private void replace(long from, long to, Page added) {
     if (from < to || added.size() > 0) {
-      source.charge(CHANGE_WORK);
+      source.chargeLight(CHANGE_WORK);
       root = ifRead(() -> edits.replace(root, from, to, added), root);
     }
   }
@@ -224,7 +275,7 @@ public final class PagedMap {
             Refusal.BYTES,
             "an element of a collection has at most " + ELEMENT_BYTES_MAX + " bytes");
       }
-      source.charge(ELEMENT_WORK + element.bytes());
+      source.chargeLight(ELEMENT_WORK + element.bytes());
       entries.add(new Entry(element.key(), element.value(), null));
     }
     return Page.of(0, entries);
@@ -232,7 +283,7 @@ public final class PagedMap {
 
   /** The index is negative for an absent key. */
   private Place seek(ByteString key) {
-    source.charge(ELEMENT_WORK + (long) key.size());
+    source.chargeLight(ELEMENT_WORK + (long) key.size());
     byte[] bytes = key.toByteArray();
     Page page = root;
     long rank = 0;

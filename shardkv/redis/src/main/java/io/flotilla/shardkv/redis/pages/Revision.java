@@ -19,6 +19,7 @@ public final class Revision {
   private final Function<PageRef, Optional<Page>> known;
   private final long stamp;
   private final List<Written> written = new ArrayList<>();
+  private final List<PageRef> unread = new ArrayList<>();
   private final ArrayDeque<Long> unusedNumbers = new ArrayDeque<>();
   private final List<Loose> loose = new ArrayList<>();
   private long nextNumber;
@@ -73,7 +74,7 @@ public final class Revision {
 
   /**
    * Gives the changed pages their numbers, and returns the head that names them. If the id is not
-   * the head's own, all other pages are copied to it, and must be known.
+   * the head's own, all other pages are copied to it, or else left to {@link #unread}.
    */
   public Head store(Head head, long id) {
     boolean copies = id != head.id();
@@ -96,7 +97,11 @@ public final class Revision {
         written.add(new Written(ref, child));
         stored = stored.with(i, new Entry(page.key(i), ref.encode(), null));
       } else if (copies) {
-        written.add(new Written(page.ref(i), store(known.apply(page.ref(i)).orElseThrow(), true)));
+        PageRef ref = page.ref(i);
+        known
+            .apply(ref)
+            .ifPresentOrElse(
+                child -> written.add(new Written(ref, store(child, true))), () -> unread.add(ref));
       }
     }
     return stored;
@@ -104,6 +109,11 @@ public final class Revision {
 
   public List<Written> written() {
     return written;
+  }
+
+  /** The pages that must still be copied to the new id as they are, with all below them. */
+  public List<PageRef> unread() {
+    return unread;
   }
 
   /** The stored pages that are neither named nor overwritten. */

@@ -33,7 +33,7 @@ public final class KnownPages {
 
   public KnownPages(PageCache cache, WorkLimit workLimit, int level, long seed) {
     this.cache = cache;
-    this.workLimit = workLimit;
+    this.workLimit = workLimit.at(level);
     this.level = level;
     this.seed = seed;
   }
@@ -73,6 +73,11 @@ public final class KnownPages {
     }
     damaged.add(name);
     return false;
+  }
+
+  /** Frees the pages once no further run needs them. */
+  public void drop() {
+    pages.clear();
   }
 
   public void beginRound() {

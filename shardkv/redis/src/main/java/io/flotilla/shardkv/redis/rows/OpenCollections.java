@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.rows;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PageFault;
@@ -10,9 +11,13 @@ import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.OpenCollection.Unsaved;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /** The collections that the running command of some {@link Rows} has opened. Pure. */
@@ -20,6 +25,11 @@ final class OpenCollections {
   private final Rows rows;
   private final PageUse pages;
   private final Map<ByteString, OpenCollection> open = new LinkedHashMap<>();
+
+  /** The keys whose pages are to be copied in batches, and the size of those copies. */
+  private final Set<ByteString> copiedHomes = new LinkedHashSet<>();
+
+  private long copiedBytes;
 
   OpenCollections(Rows rows, PageUse pages) {
     this.rows = rows;
@@ -34,13 +44,14 @@ final class OpenCollections {
       open.forEach(this::save);
       return reply;
     } catch (CommandError error) {
-      throw error;
+      throw naming(error, request);
     } catch (RuntimeException fault) {
       if (rows.lacksPages()) {
         // The run is dropped, but its next commands can still show which pages they need.
         return Reply.NIL;
       } else if (fault instanceof PageFault ofPages) {
-        throw CommandError.of(ofPages.refusal(), String.valueOf(fault.getMessage()));
+        throw naming(
+            CommandError.of(ofPages.refusal(), String.valueOf(fault.getMessage())), request);
       } else if (open.isEmpty()) {
         throw fault;
       }
@@ -49,6 +60,21 @@ final class OpenCollections {
     } finally {
       open.clear();
     }
+  }
+
+  /** Adds the key to a refusal for size, which may stand for a whole EXEC or script. */
+  private CommandError naming(CommandError error, Request request) {
+    if (open.isEmpty()
+        || !(error.reply() instanceof Reply.Failure failure)
+        || failure.refusal().filter(List.of(Refusal.WORK, Refusal.BYTES)::contains).isEmpty()) {
+      return error;
+    }
+    ByteString name = Databases.nameOf(open.keySet().iterator().next(), request.database());
+    String which = open.size() == 1 ? "; the key is '" : "; the first key is '";
+    return new CommandError(
+        new Reply.Failure(
+            failure.line() + which + name.toString(StandardCharsets.ISO_8859_1) + "'",
+            failure.refusal()));
   }
 
   private void requireWritable(OpenCollection collection) {
@@ -101,14 +127,24 @@ final class OpenCollections {
   Rows.Entry copyOf(ByteString key) {
     OpenCollection source = open(key, rows.kind(key).orElseThrow());
     long bytes = source.map().bytes() + source.second().bytes();
-    long bytesMax = rows.known().workLimit.copiedBytes();
-    if (bytes > bytesMax) {
+    WorkLimit limit = rows.known().workLimit;
+    if (bytes > limit.copiedBytes() - copiedBytes) {
       throw CommandError.of(
-          Refusal.BYTES, "RENAME and COPY take a collection of at most " + bytesMax + " bytes");
+          Refusal.BYTES, "RENAME and COPY take at most " + limit.copiedBytes() + " bytes");
     }
-    rows.charge(bytes);
-    source.map().requireRead(0, source.map().size());
-    source.second().requireRead(0, source.second().size());
-    return source.entry().orElseThrow();
+    Rows.Entry copy = source.entry().orElseThrow();
+    if (bytes <= limit.copiedAtOnceBytes()) {
+      rows.charge(bytes);
+      source.map().requireRead(0, source.map().size());
+      source.second().requireRead(0, source.second().size());
+      return copy;
+    }
+    copiedBytes += bytes;
+    rows.charge(rows.light(Math.min(bytes, limit.large())));
+    if (!copiedHomes.add(copy.collection(key).home())) {
+      // A page counts once when it is read, but later commands could change it in each copy.
+      pages.hold(bytes);
+    }
+    return copy;
   }
 }

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.pages.OrphanPages.Loose;
 import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.shardkv.redis.pages.PageRef;
 import io.flotilla.shardkv.redis.pages.Revision;
 import io.flotilla.shardkv.redis.rows.OpenCollection.Unsaved;
 import io.flotilla.shardkv.redis.rows.PageCache.Name;
@@ -31,7 +32,8 @@ import java.util.random.RandomGenerator;
  * <p>Usually the changed pages overwrite their rows, in the transaction that writes the heads. If
  * that would be too large, the plan is <i>staged</i>: the pages go ahead into new rows, which only
  * the new head names. Until that head is written, a guard keeps the sweeper from them. It is the
- * claim of a new id, or else a note that lists them.
+ * claim of a new id, or else a note that lists them. The pages of a large RENAME or COPY are read
+ * only while they are staged.
  */
 public final class PagePlan {
   public static final PagePlan NONE = new PagePlan(false);
@@ -42,11 +44,21 @@ public final class PagePlan {
   /** What a transaction may count for a key, beside its bytes. */
   private static final int KEY_OVERHEAD_BYTES = 64;
 
-  /** It outlasts the deadline of any command. */
+  /** It outlasts the deadline of any call, and each batch of pages renews it. */
   private static final long CLAIM_MILLIS = 30_000;
 
-  /** The pages of one collection that go ahead, after the write of their guard. */
-  public record Stage(Write guard, List<Write> pages) {
+  /**
+   * The pages of one collection that go ahead, after the write of their guard.
+   *
+   * @param place the key of the guard
+   * @param source has the key and id from which the {@code unread} pages are copied
+   */
+  public record Stage(
+      PageKey place,
+      Write guard,
+      List<Revision.Written> pages,
+      PageKey source,
+      List<PageRef> unread) {
     public Compare isGuarded() {
       return Transaction.value(guard.getKey(), guard.getPut());
     }
@@ -68,6 +80,12 @@ public final class PagePlan {
 
   public final boolean isStaged;
 
+  /** The memory for the pages of all stages. */
+  private long stagedBytes;
+
+  /** Whether one collection alone is too much for a plan without stages, which is then not made. */
+  private boolean needsStages;
+
   private PagePlan(boolean isStaged) {
     this.isStaged = isStaged;
   }
@@ -79,7 +97,7 @@ public final class PagePlan {
       return NONE;
     }
     PagePlan plan = of(changes, rows.known(), false);
-    return plan.fitsWith(rows) ? plan : of(changes, rows.known(), true);
+    return !plan.needsStages && plan.fitsWith(rows) ? plan : of(changes, rows.known(), true);
   }
 
   private static PagePlan of(List<HeadChange> changes, KnownPages known, boolean isStaged) {
@@ -117,7 +135,7 @@ public final class PagePlan {
         new PageKey(
             key, id, successor.isPresent() ? random.nextLong(1, OrphanPages.FIRST_PAGE) : 0);
     boolean leavesNote = successor.isPresent() && !deletes && !loose.pages().isEmpty();
-    boolean isGuarded = addPages(revision.written(), guard);
+    boolean isGuarded = addPages(revision, guard, new PageKey(home, homeId, 0), known.workLimit);
     if (leavesNote || isGuarded) {
       writes.add(leavesNote ? put(guard, loose.encode()) : delete(guard));
       if (!guard.isClaim()) {
@@ -127,18 +145,22 @@ public final class PagePlan {
   }
 
   /** Returns whether they go ahead under the guard. */
-  private boolean addPages(List<Revision.Written> written, PageKey guard) {
-    List<Write> puts = isStaged ? new ArrayList<>() : writes;
-    for (Revision.Written page : written) {
-      Name name = new Name(guard.head(), guard.id(), page.ref());
-      puts.add(put(name.key(), page.page().encode(name.stamp())));
-      if (!isStaged) {
+  private boolean addPages(Revision revision, PageKey guard, PageKey source, WorkLimit limit) {
+    List<Revision.Written> written = revision.written();
+    long bytes = written.stream().mapToLong(page -> page.ref().pageBytes()).sum();
+    boolean copies = !revision.unread().isEmpty();
+    needsStages |= copies || bytes > limit.unstagedBytes();
+    if (!isStaged && !needsStages) {
+      for (Revision.Written page : written) {
+        Name name = new Name(guard.head(), guard.id(), page.ref());
+        writes.add(put(name.key(), page.page().encode(name.stamp())));
         pages.put(name, page.page());
       }
     }
-    if (!isStaged || written.isEmpty()) {
+    if (!isStaged || (written.isEmpty() && !copies)) {
       return false;
     }
+    stagedBytes += bytes + (copies ? limit.batchBytes() : 0);
     Write claim =
         put(guard, ByteString.EMPTY).toBuilder()
             .setExpiry(Expiry.newBuilder().setTtlMs(CLAIM_MILLIS))
@@ -146,7 +168,8 @@ public final class PagePlan {
     OrphanPages unnamed =
         new OrphanPages(
             written.stream().map(page -> new Loose(page.ref().number(), false)).toList());
-    return stages.add(new Stage(guard.isClaim() ? claim : put(guard, unnamed.encode()), puts));
+    Write first = guard.isClaim() ? claim : put(guard, unnamed.encode());
+    return stages.add(new Stage(guard, first, written, source, revision.unread()));
   }
 
   private boolean fitsWith(Rows rows) {
@@ -162,16 +185,16 @@ public final class PagePlan {
         && bytes <= TransactionLimits.BYTES_MAX;
   }
 
-  /** The size of all its writes. */
+  /** The memory for all its writes. */
   public long bytes() {
-    return bytesOf(writes) + stages.stream().mapToLong(stage -> bytesOf(stage.pages)).sum();
+    return bytesOf(writes) + stagedBytes;
   }
 
   private static long bytesOf(List<Write> writes) {
     return writes.stream().mapToLong(PagePlan::bytesOf).sum();
   }
 
-  public static int bytesOf(Write write) {
+  private static int bytesOf(Write write) {
     return KEY_OVERHEAD_BYTES + write.getKey().size() + write.getPut().size();
   }
 }

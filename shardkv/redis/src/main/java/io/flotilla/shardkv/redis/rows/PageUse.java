@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.pages.PageRef;
@@ -51,16 +52,36 @@ final class PageUse {
     return new Source(head, id);
   }
 
-  private static PageFault tooMuch() {
+  /** Counts pages that the run holds in memory from now on, or throws. */
+  void hold(long more) {
+    long bytesMax = known.workLimit.pageBytes();
+    if (!rows.allows(bytes + more, bytesMax)) {
+      // The refusal needs none of the pages that this command has asked for.
+      if (!lackedBeforeCommand) {
+        lacking.clear();
+      }
+      throw PageFault.of(
+          Refusal.WORK,
+          "a command or transaction may read "
+              + bytesMax
+              + " bytes of pages at this node; work in parts, such as ranges or scans");
+    }
+    bytes += more;
+  }
+
+  private PageFault tooMuch() {
     return PageFault.of(
         Refusal.WORK,
         "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
-            + " change about 25,000; work in parts, such as ranges or scans");
+            + " change about "
+            + (known.level >= FeatureLevel.SEVENTH ? "80,000 one by one" : "25,000")
+            + "; work in parts, such as ranges or scans");
   }
 
   private final class Source implements PageSource {
     private final ByteString head;
     private final long id;
+    private boolean hasLacked;
 
     Source(ByteString head, long id) {
       this.head = head;
@@ -74,18 +95,12 @@ final class PageUse {
         throw PageFault.damaged();
       }
       if (!used.contains(name)) {
-        if (!rows.allows(bytes + ref.pageBytes())) {
-          // The refusal needs none of the pages that this command has asked for.
-          if (!lackedBeforeCommand) {
-            lacking.clear();
-          }
-          throw tooMuch();
-        }
-        bytes += ref.pageBytes();
+        hold(ref.pageBytes());
         used.add(name);
       }
       Optional<Page> page = known.find(name);
       if (page.isEmpty()) {
+        hasLacked = true;
         lacking.add(name);
       }
       return page;
@@ -112,6 +127,16 @@ final class PageUse {
         throw tooMuch();
       }
       rows.charge(units);
+    }
+
+    @Override
+    public void chargeLight(long units) {
+      charge(rows.light(units));
+    }
+
+    @Override
+    public boolean hasLacked() {
+      return hasLacked;
     }
 
     @Override

@@ -68,6 +68,8 @@ public final class Rows {
     }
   }
 
+  private static final int LIGHT_SHARE = 8;
+
   private final NavigableMap<ByteString, GetResponse> stored;
   private final Map<ByteString, Long> times;
   private final long guessedMillis;
@@ -301,17 +303,36 @@ public final class Rows {
     }
   }
 
-  /** Whether the run may reach so many units of work, or so many bytes of pages. */
+  /**
+   * What to charge for work that takes time, but no memory beyond the request and the pages. A
+   * large run has more time, so only a part of that work counts from there on.
+   */
+  public long light(long units) {
+    long inFull = Math.min(units, Math.max(0, known.workLimit.large() - work));
+    return inFull + (units - inFull + LIGHT_SHARE - 1) / LIGHT_SHARE;
+  }
+
+  /** Whether the run needs a commit of its own, with more time. */
+  public boolean isLarge() {
+    return Math.max(work, pages.bytes()) >= known.workLimit.large();
+  }
+
+  /** Whether the run may reach so many units of work. */
   public boolean allows(long total) {
+    return allows(total, known.workLimit.most());
+  }
+
+  /** The same for work or bytes of pages, with their limit in the slow lane. */
+  boolean allows(long total, long most) {
     WorkLimit limit = known.workLimit;
     if (total > limit.onLoop()
-        && total <= limit.most()
+        && total <= most
         && attempt.filter(ScriptAttempt::isSlow).isEmpty()) {
       needsSlowLane = true;
       attempt.ifPresent(ScriptAttempt::exceed);
       return false;
     }
-    return total <= limit.most();
+    return total <= most;
   }
 
   /** Whether a command was refused work that the slow lane allows. The run then means nothing. */
@@ -338,6 +359,7 @@ public final class Rows {
 
   public boolean hasWorkedEnough() {
     return work > known.workLimit.shared()
+        || isLarge()
         || pages.hasUsedEnough()
         || attempt.filter(ScriptAttempt::hasWorkedEnough).isPresent();
   }

@@ -104,9 +104,12 @@ public final class ScriptAttempt {
     stepsBeforeJob = steps;
   }
 
-  /** The scripts of one EXEC share their steps. */
-  public Limits left() {
-    return new Limits(Math.max(0, lane.steps - (steps - stepsBeforeJob)), lane.bytes);
+  /**
+   * The scripts of one EXEC share their steps. In the slow lane, they may hold as much as pages.
+   */
+  public Limits left(Rows rows) {
+    long bytes = isSlow() ? Math.max(lane.bytes, rows.known().workLimit.pageBytes()) : lane.bytes;
+    return new Limits(Math.max(0, lane.steps - (steps - stepsBeforeJob)), bytes);
   }
 
   public void spend(long more) {

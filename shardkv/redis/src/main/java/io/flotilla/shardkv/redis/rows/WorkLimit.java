@@ -1,14 +1,43 @@
 package io.flotilla.shardkv.redis.rows;
 
+import com.google.common.primitives.Longs;
+import io.flotilla.base.FeatureLevel;
+
 /**
  * How much one command, EXEC or script may do. A unit of work takes a few nanoseconds, and a byte
- * of a page or a reply counts as one.
+ * that is handed out counts as one.
  *
- * @param most the limit in the slow lane, beyond which the command is refused
+ * @param most the work in the slow lane, beyond which the command is refused
+ * @param pageBytes the most pages that it may hold in memory
+ * @param copiedBytes the most that RENAME and COPY may write again
+ * @param large with more work or bytes of pages than this, the command is <i>large</i>
  */
-public record WorkLimit(long most) {
-  /** Only simulations choose a smaller one, so that small commands meet the refusals. */
-  public static final WorkLimit USUAL = new WorkLimit(32 << 20);
+public record WorkLimit(long most, long pageBytes, long copiedBytes, long large) {
+  /** That of the smallest heap. Only simulations choose less, so that small commands meet it. */
+  public static final WorkLimit USUAL = new WorkLimit(32 << 20, 32 << 20, 512 << 20, 4 << 20);
+
+  /** Rewriting more would keep the other writers of the key waiting for too long. */
+  private static final long PAGE_BYTES_MAX = 128 << 20;
+
+  /** A limit under which no command is large, as below feature level 7. */
+  public WorkLimit(long most) {
+    this(most, most, most / 2, Long.MAX_VALUE);
+  }
+
+  /** The limit for a port, which closes a connection that holds half of its budget for long. */
+  public static WorkLimit within(long budgetBytes) {
+    long pageBytes = Longs.constrainToRange(budgetBytes / 5 * 2, USUAL.pageBytes, PAGE_BYTES_MAX);
+    return new WorkLimit(USUAL.most, pageBytes, USUAL.copiedBytes, USUAL.large);
+  }
+
+  /** For simulations with tiny pages, whose small commands then take the ways of large ones. */
+  public WorkLimit largeAbove(long units) {
+    return new WorkLimit(most, pageBytes, copiedBytes, units);
+  }
+
+  public WorkLimit at(int level) {
+    return level >= FeatureLevel.SEVENTH ? this : new WorkLimit(most);
+  }
 
   /** The work after which no further command joins a commit. */
   long shared() {
@@ -20,8 +49,18 @@ public record WorkLimit(long most) {
     return 2 * shared();
   }
 
-  /** The largest collection for RENAME and COPY, which read all its pages and write them again. */
-  long copiedBytes() {
-    return most / 2;
+  /** If a collection has more new pages than this, they are staged. */
+  long unstagedBytes() {
+    return large / 4;
+  }
+
+  /** RENAME and COPY read a collection of up to this size at once, and a larger one in batches. */
+  long copiedAtOnceBytes() {
+    return large / 8;
+  }
+
+  /** The pages in one staged transaction. A larger page is a batch of its own. */
+  public long batchBytes() {
+    return Math.min(large, USUAL.large) / 16;
   }
 }

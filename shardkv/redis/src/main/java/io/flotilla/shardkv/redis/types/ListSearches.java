@@ -3,19 +3,19 @@ package io.flotilla.shardkv.redis.types;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rows;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Iterator;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 
 /** The commands that find the elements of a list by their values. Pure. */
 final class ListSearches {
+  /** The work for a rank in the reply of LPOS. */
+  private static final long RANK_WORK = 128;
+
   private ListSearches() {}
 
   static Reply linsert(Request request, Rows rows) {
@@ -24,22 +24,29 @@ final class ListSearches {
     if (list.size() == 0) {
       return Reply.of(0);
     }
-    List<Long> found = find(list, request.word(3), /* isFromRight= */ false, 1, Long.MAX_VALUE);
+    BitSet found = list.search(request.word(3), /* isFromTop= */ false, 1, Long.MAX_VALUE);
     if (found.isEmpty()) {
       return Reply.of(-1);
     }
-    list.insert(found.get(0) + (isAfter ? 1 : 0), request.word(4));
+    list.insert(found.nextSetBit(0) + (isAfter ? 1L : 0L), request.word(4));
     return Reply.of(list.size());
   }
 
   static Reply lrem(Request request, Rows rows) {
     long count = Arguments.integer(request, 2);
     PagedMap list = Lists.open(request, rows);
-    List<Long> found = find(list, request.word(3), count < 0, limit(count), Long.MAX_VALUE);
-    // A removal changes only the ranks above it.
-    found.sort(Comparator.reverseOrder());
-    found.forEach(rank -> list.removeRange(rank, rank + 1));
-    return Reply.of(found.size());
+    ByteString value = request.word(3);
+    BitSet found = list.search(value, count < 0, limit(count), Long.MAX_VALUE);
+    if (!found.isEmpty()) {
+      int first = found.nextSetBit(0);
+      Span span = new Span(0, list.size()).part(first, (long) found.length() - first, count < 0);
+      if (span.length() == found.cardinality()) {
+        list.removeRange(span.from(), span.to());
+      } else {
+        list.removeIf(span.from(), span.to(), element -> element.value().equals(value));
+      }
+    }
+    return Reply.of(found.cardinality());
   }
 
   static Reply lpos(Request request, Rows rows) {
@@ -60,8 +67,11 @@ final class ListSearches {
     PagedMap list = Lists.open(request, rows);
     long skipped = Math.min(limit(rank) - 1, list.size());
     long wanted = Math.min(limit(count.orElse(1)), list.size());
-    List<Long> found = find(list, request.word(2), rank < 0, skipped + wanted, limit(length));
-    List<Long> ranks = found.stream().skip(skipped).toList();
+    boolean isFromTop = rank < 0;
+    BitSet found = list.search(request.word(2), isFromTop, skipped + wanted, limit(length));
+    rows.charge(RANK_WORK * Math.max(0, found.cardinality() - skipped));
+    List<Long> ranks =
+        found.stream().skip(skipped).mapToObj(at -> isFromTop ? list.size() - 1 - at : at).toList();
     return count.isPresent() ? Replies.array(ranks, Reply::of) : Replies.first(ranks, Reply::of);
   }
 
@@ -78,20 +88,5 @@ final class ListSearches {
   /** The magnitude of a number whose sign is a direction, and for which 0 means no limit. */
   private static long limit(long number) {
     return number == 0 || number == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(number);
-  }
-
-  /** The ranks of the first {@code count} matches among {@code length} elements at one end. */
-  private static List<Long> find(
-      PagedMap list, ByteString value, boolean isFromRight, long count, long length) {
-    List<Long> ranks = new ArrayList<>();
-    long last = list.size() - 1;
-    Iterator<Element> elements =
-        (isFromRight ? list.descending(last) : list.ascending(0)).iterator();
-    for (long seen = 0; seen < length && ranks.size() < count && elements.hasNext(); seen++) {
-      if (elements.next().value().equals(value)) {
-        ranks.add(isFromRight ? last - seen : seen);
-      }
-    }
-    return ranks;
   }
 }

@@ -17,6 +17,14 @@ import java.util.Optional;
  * those of the set. This is a stored format. Pure.
  */
 final class Ranking {
+  /** With more removals than these for each page, one pass over all pages is cheaper. */
+  private static final int REMOVALS_PER_PAGE_MAX = 4;
+
+  /** A set that keeps at most a sixteenth, and at most so many pages, is built anew. */
+  private static final int REBUILT_PAGES_MAX = 256;
+
+  private static final int REBUILT_SHARE = 16;
+
   private final PagedMap scores;
   private final PagedMap order;
 
@@ -85,13 +93,35 @@ final class Ranking {
     scores.remove(Names.key(member)).ifPresent(score -> order.remove(score.concat(member)));
   }
 
+  /**
+   * The second map drops whole subtrees. But the members lie all over the first, so this takes the
+   * cheapest of three ways there.
+   */
   void remove(Span span) {
-    if (span.length() == size()) {
-      scores.removeRange(0, size());
-    } else {
+    long kept = size() - span.length();
+    if (span.length() == 0) {
+      return;
+    } else if (kept <= size() / REBUILT_SHARE
+        && kept * scores.fullPages() <= REBUILT_PAGES_MAX * size()) {
+      List<Scored> rest = new ArrayList<>(read(new Span(0, span.from()), /* isFromTop= */ false));
+      rest.addAll(read(new Span(span.to(), size()), /* isFromTop= */ false));
+      fill(rest);
+    } else if (span.length() < kept
+        && span.length() <= REMOVALS_PER_PAGE_MAX * (scores.fullPages() + 1)) {
       read(span, /* isFromTop= */ false).forEach(each -> scores.remove(Names.key(each.member())));
+      order.removeRange(span.from(), span.to());
+    } else {
+      List<Element> ends = order.at(new long[] {span.from(), span.to() - 1});
+      Scored first = scored(ends.get(0));
+      Scored last = scored(ends.get(1));
+      order.removeRange(span.from(), span.to());
+      scores.removeIf(0, size(), each -> isBetween(each, first, last));
     }
-    order.removeRange(span.from(), span.to());
+  }
+
+  private static boolean isBetween(Element ofScores, Scored first, Scored last) {
+    Scored member = new Scored(Names.name(ofScores.key()), Scores.decode(ofScores.value()));
+    return Scored.ORDER.compare(first, member) <= 0 && Scored.ORDER.compare(member, last) <= 0;
   }
 
   /** Replaces everything. No member may occur twice. */

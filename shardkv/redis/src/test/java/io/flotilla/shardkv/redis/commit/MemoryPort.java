@@ -9,6 +9,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.commands.CommandTable;
 import io.flotilla.shardkv.redis.pages.OrphanPages;
@@ -29,6 +30,7 @@ import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -48,6 +51,7 @@ public final class MemoryPort {
   public static final long NOW = 1_000_000;
 
   public final NavigableMap<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
+  WorkLimit limit = WorkLimit.USUAL;
   int level = FeatureLevel.LATEST;
 
   /** The costs of the last command. */
@@ -57,7 +61,7 @@ public final class MemoryPort {
   int transactions;
   long bytesWritten;
 
-  /** Runs after each batch of the pages that go ahead of their head. */
+  /** Runs after each batch of the pages that go ahead of their head, with their guard. */
   Consumer<List<PageKey>> afterBatch = notes -> {};
 
   private final int pageBytes;
@@ -108,11 +112,16 @@ public final class MemoryPort {
   private Reply call(Rule rule, Request request) {
     Draft draft = draft(rule, request);
     for (PagePlan.Stage stage : draft.plan().stages) {
-      for (Transaction batch : StagedWrites.batches(stage)) {
-        if (batch.request().getComparesList().stream().allMatch(this::holds)) {
-          apply(batch);
-        }
-        afterBatch.accept(draft.plan().notes);
+      StagedWrites.Result result =
+          new StagedWrites(
+                  stage,
+                  limit.batchBytes(),
+                  key -> CompletableFuture.completedFuture(row(key).getValue()),
+                  batch -> CompletableFuture.completedFuture(stage(batch, stage.place())))
+              .start()
+              .join();
+      if (result == StagedWrites.Result.WRONG_PAGE) {
+        return Reply.error("wrong page");
       }
     }
     Transaction last = Transaction.when(draft.compares()).then(draft.writes(level));
@@ -129,13 +138,26 @@ public final class MemoryPort {
     return problem.map(Reply::error).orElse(draft.replies().get(0));
   }
 
+  private TransactionResult stage(Transaction batch, PageKey guard) {
+    boolean holds = batch.request().getComparesList().stream().allMatch(this::holds);
+    if (holds) {
+      apply(batch);
+    }
+    WriteReport report =
+        WriteReport.newBuilder()
+            .setKey(guard.bytes())
+            .setVersion(row(guard.bytes()).getVersion())
+            .build();
+    afterBatch.accept(List.of(guard));
+    return new TransactionResult(holds, List.of(), Optional.empty(), List.of(report));
+  }
+
   private Draft draft(Rule rule, Request request) {
     runs = 0;
     pagesRead = 0;
     transactions = 0;
     bytesWritten = 0;
-    KnownPages known =
-        new KnownPages(new PageCache(pageBytes), WorkLimit.USUAL, level, seeds.nextLong());
+    KnownPages known = new KnownPages(new PageCache(pageBytes), limit, level, seeds.nextLong());
     NavigableMap<ByteString, GetResponse> read = new TreeMap<>(KeyOrder.UNSIGNED);
     Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
     rule.command().keys(request).forEach(key -> read.put(key, row(key)));

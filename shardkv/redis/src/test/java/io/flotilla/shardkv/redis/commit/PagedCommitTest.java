@@ -62,6 +62,7 @@ class PagedCommitTest {
     assertThat(text(port.run(all -> Reply.of(list(all).range(0, 1_000_000).size()), "k")))
         .contains("work in parts");
     assertThat(port.pagesRead).isZero();
+    port.level = FeatureLevel.SIXTH;
     assertThat(text(port.call("RENAME", "k", "l"))).contains("at most 16777216 bytes");
     assertThat(port.transactions).isZero();
 
@@ -290,7 +291,7 @@ class PagedCommitTest {
                   "k"));
 
       // An exception that is no fault of the decoder would be named in parentheses.
-      assertThat(reply).matches("\\+OK|-WRONGTYPE.*|-ERR .*(with DEL|or scans)");
+      assertThat(reply).matches("\\+OK|-WRONGTYPE.*|-ERR .*(with DEL|or scans; the key is 'k')");
       refusals += reply.endsWith("with DEL") ? 1 : 0;
       assertThat(tiny.call("DEL", "k")).isEqualTo(Reply.of(1));
     }

@@ -10,6 +10,7 @@ import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.redis.commit.MemoryPort;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,6 +61,17 @@ public class PagedMapTest {
       int to = from + random.nextInt(80);
       model.keySet().stream().skip(from).limit(to - from).toList().forEach(model::remove);
       return map -> map.removeRange(from, to);
+    } else if (random.nextInt(100) == 0) {
+      int from = random.nextInt(model.size() + 1);
+      int to = from + random.nextInt(200);
+      int length = random.nextInt(12);
+      model.keySet().stream()
+          .skip(from)
+          .limit(to - from)
+          .filter(it -> it.size() <= length)
+          .toList()
+          .forEach(model::remove);
+      return map -> map.removeIf(from, to, it -> it.key().size() <= length);
     } else if (random.nextInt(10) < (grows ? 8 : 1)) {
       ByteString value = word(random);
       Optional<ByteString> old = Optional.ofNullable(model.put(key, value));
@@ -110,10 +122,18 @@ public class PagedMapTest {
       assertThat((Object) read(port, kind, map -> map.at(rank))).isEqualTo(expected.get(rank));
       assertThat((Object) read(port, kind, map -> ImmutableList.copyOf(map.ascending(rank))))
           .isEqualTo(expected.subList(rank, expected.size()));
+      ByteString value = expected.get(rank).value();
+      BitSet fromTop = new BitSet();
+      for (int i = 0; i < expected.size(); i++) {
+        fromTop.set(expected.size() - 1 - i, expected.get(i).value().equals(value));
+      }
       assertThat(
               (Object)
-                  read(port, kind, map -> ImmutableList.copyOf(map.descending(rank)).reverse()))
-          .isEqualTo(expected.subList(0, rank + 1));
+                  read(
+                      port,
+                      kind,
+                      map -> map.search(value, true, fromTop.cardinality(), Long.MAX_VALUE)))
+          .isEqualTo(fromTop);
     }
   }
 

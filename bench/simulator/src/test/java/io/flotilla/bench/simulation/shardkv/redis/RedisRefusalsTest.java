@@ -48,7 +48,7 @@ class RedisRefusalsTest {
             "HSCAN hash 0 MATCH " + "?".repeat(300),
             "COPY half a DB 1",
             "MULTI; " + repeat(60, "GET half") + "; EXEC",
-            "MULTI; " + repeat(9, "LPOS list y") + "; EXEC",
+            "MULTI; " + repeat(600, "LPOS list y") + "; EXEC",
             "MULTI; SET a 1; " + ENDLESS + "; EXEC",
             ENDLESS);
 
