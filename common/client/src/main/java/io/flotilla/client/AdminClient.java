@@ -114,6 +114,14 @@ public final class AdminClient {
     return call(Controller.MOVE, MoveRequest.newBuilder().setShard(shard).setGid(gid).build());
   }
 
+  /** Assigns a shard as placement would, so that an operator's orders stay as they are. */
+  @Internal
+  public CompletableFuture<ChangeResponse> borrow(int shard, int gid) {
+    return call(
+        Controller.MOVE,
+        MoveRequest.newBuilder().setShard(shard).setGid(gid).setTemporary(true).build());
+  }
+
   /** Spreads the shards evenly. A dry run only returns the planned moves. */
   public CompletableFuture<RebalanceResponse> rebalance(boolean dryRun) {
     return rebalance(RebalanceRequest.newBuilder().setDryRun(dryRun).build());

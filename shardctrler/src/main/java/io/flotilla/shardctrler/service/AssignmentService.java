@@ -3,6 +3,8 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlCommand.Assign;
 import io.flotilla.shardctrler.command.CtrlCommand.Replace;
 import io.flotilla.shardctrler.routing.Failures;
@@ -52,7 +54,7 @@ final class AssignmentService {
   void move(MoveRequest request, Reply<ChangeResponse> reply) {
     Assign assign = new Assign(request.getShard(), request.getGid());
     long until = loop.nanoTime() + Math.min(LEADER_WAIT_NANOS, reply.call().remainingNanos() / 2);
-    log.read(reply, () -> assign(assign, until, reply));
+    log.read(reply, () -> assign(assign, request.getTemporary(), until, reply));
   }
 
   /** Moves a replica, unless the node that should take it is above its quota. */
@@ -71,16 +73,25 @@ final class AssignmentService {
   }
 
   private boolean isOwner(Assign assign) {
-    return assign.shard() >= 0
-        && assign.shard() < machine.state().map().shardCount()
-        && machine.state().map().shard(assign.shard()).owner() == assign.gid();
+    return ownerOf(assign.shard()) == assign.gid();
   }
 
-  private void assign(Assign assign, long untilNanos, Reply<ChangeResponse> reply) {
+  /** Returns 0 for a shard that does not exist. */
+  private int ownerOf(int shard) {
+    ShardMap map = machine.state().map();
+    return shard >= 0 && shard < map.shardCount() ? map.shard(shard).owner() : 0;
+  }
+
+  private void assign(
+      Assign assign, boolean isTemporary, long untilNanos, Reply<ChangeResponse> reply) {
     Optional<GroupMembers> group =
         Optional.ofNullable(machine.state().map().groups().get(assign.gid()));
     if (group.isEmpty()) {
       changes.change(assign, reply); // The state machine refuses it.
+      return;
+    }
+    if (isTemporary && machine.state().leaving().contains(ownerOf(assign.shard()))) {
+      reply.fail(Failures.invalid("the shard could not come back, because its group is leaving"));
       return;
     }
     survey.replicas(
@@ -92,9 +103,10 @@ final class AssignmentService {
                 Failures.invalid(
                     "group " + assign.gid() + " cannot take a shard: " + shortage.get()));
           } else if (ShardLoads.of(machine.state().map(), replicas).isKnown(assign.gid())) {
-            changes.change(assign, reply);
+            changes.change(
+                isTemporary ? new CtrlCommand.AssignAll(List.of(assign)) : assign, reply);
           } else if (loop.nanoTime() - untilNanos < 0) {
-            loop.schedule(RETRY_NANOS, () -> assign(assign, untilNanos, reply));
+            loop.schedule(RETRY_NANOS, () -> assign(assign, isTemporary, untilNanos, reply));
           } else {
             reply.fail(Failures.invalid(withoutLeader(assign, group.get(), replicas.keySet())));
           }
