@@ -2,12 +2,16 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.history.StepOutcome;
+import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Drills that change the configuration and inject no faults. One thread. */
 final class ConfigChanges {
@@ -16,24 +20,52 @@ final class ConfigChanges {
 
   private ConfigChanges() {}
 
+  /** Whether the script is one of these drills. */
+  static boolean plays(DrillScript script) {
+    return Stream.of(Drill.JOIN_LEAVE, Drill.MOVE_STORM)
+        .anyMatch(drill -> drill.about().equals(script.about()));
+  }
+
   /** Repeatedly joins a group, waits until it has its shards, and removes it again. */
   static void joinLeave(DrillContext context) {
     while (context.goesOn()) {
-      int gid = context.map().groups().lastKey() + 1;
-      JoinRequest join = JoinRequest.newBuilder().addGroups(context.site().group(gid)).build();
+      int gid =
+          context.loan().map(ShardLoan::gid).orElseGet(() -> context.map().groups().lastKey() + 1);
       RecordedLoad.Fault joins = context.fault("group %d joins", gid);
-      context.ask(() -> context.admin().join(join));
+      join(context, context.site().group(gid));
       context.settle();
       joins.over();
       context.hold(REST_MILLIS);
       RecordedLoad.Fault leaves = context.fault("group %d leaves", gid);
-      LeaveRequest leave = LeaveRequest.newBuilder().addGids(gid).build();
-      context.ask(() -> context.admin().leave(leave));
-      context.settle();
-      context.until("group " + gid + " is gone", () -> !context.map().groups().containsKey(gid));
-      leaves.over();
+      Optional<String> stalled = leave(context, gid);
+      leaves.over(new StepOutcome(stalled, ""));
+      if (stalled.isPresent()) {
+        return;
+      }
       context.hold(REST_MILLIS);
     }
+  }
+
+  private static void join(DrillContext context, JoinGroup group) {
+    if (context.loan().isEmpty()) {
+      context.ask(() -> context.admin().join(JoinRequest.newBuilder().addGroups(group).build()));
+      return;
+    }
+    ShardLoan loan = context.loan().get();
+    loan.join(group);
+    ShardMap map = context.map();
+    int share = Math.max(1, map.shardCount() / map.groups().size());
+    drawn(context, loan.shards(), share).forEach(shard -> loan.move(shard, group.getGid()));
+  }
+
+  /** Returns what has stalled, if anything. */
+  private static Optional<String> leave(DrillContext context, int gid) {
+    if (context.loan().isPresent()) {
+      return context.loan().get().putBack();
+    }
+    context.ask(() -> context.admin().leave(LeaveRequest.newBuilder().addGids(gid).build()));
+    context.settle();
+    return new RetryingAdmin(context.admin()).until(() -> !context.map().groups().containsKey(gid));
   }
 
   /** Moves random shards to random groups, in rounds without a pause. */
@@ -46,21 +78,26 @@ final class ConfigChanges {
   /** Moves random shards to random groups, and waits for them. */
   static void moveSome(DrillContext context) {
     ShardMap map = context.map();
-    List<Integer> gids = List.copyOf(map.groups().keySet());
+    Optional<ShardLoan> loan = context.loan();
+    List<Integer> gids = loan.map(ShardLoan::groups).orElse(List.copyOf(map.groups().keySet()));
+    List<Integer> shards =
+        loan.map(ShardLoan::shards).orElse(IntStream.range(0, map.shardCount()).boxed().toList());
     RecordedLoad.Fault storm = context.fault("%d shards are moved", STORM_SHARDS);
-    for (int shard : drawn(context.random(), map.shardCount())) {
+    for (int shard : drawn(context, shards, STORM_SHARDS)) {
       int to = context.any(gids);
-      context.ask(() -> context.admin().move(shard, to));
+      loan.ifPresentOrElse(
+          lent -> lent.move(shard, to), () -> context.ask(() -> context.admin().move(shard, to)));
     }
     context.settle();
     storm.over();
   }
 
   /** Draws distinct shards, because a moving shard cannot be redirected. */
-  private static NavigableSet<Integer> drawn(RandomGenerator random, int shards) {
+  private static NavigableSet<Integer> drawn(
+      DrillContext context, List<Integer> shards, int count) {
     TreeSet<Integer> drawn = new TreeSet<>();
-    while (drawn.size() < Math.min(STORM_SHARDS, shards)) {
-      drawn.add(random.nextInt(shards));
+    while (drawn.size() < Math.min(count, shards.size())) {
+      drawn.add(context.any(shards));
     }
     return drawn;
   }

@@ -10,6 +10,7 @@ import io.flotilla.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,10 +34,19 @@ final class DrillContext {
   private final TreeMap<Long, MoveMessage> moves = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
   private final long firstMove;
+  private final long begunNanos = System.nanoTime();
+  private final Optional<ShardLoan> loan;
 
   DrillContext(
-      DrillSite site, AdminClient admin, RandomGenerator random, RecordedLoad load, long endNanos) {
+      DrillSite site,
+      AdminClient admin,
+      RandomGenerator random,
+      RecordedLoad load,
+      long endNanos,
+      Optional<ShardLoan> loan) {
+    this.loan = loan;
     this.site = site;
     this.admin = admin;
     this.operator = new RetryingAdmin(admin);
@@ -62,6 +72,16 @@ final class DrillContext {
     return load;
   }
 
+  /** The shards that a built-in drill may move on a user's cluster; empty on its own cluster. */
+  Optional<ShardLoan> loan() {
+    return loan;
+  }
+
+  /** When the clients began. */
+  long begunNanos() {
+    return begunNanos;
+  }
+
   RandomGenerator random() {
     return random;
   }
@@ -73,6 +93,8 @@ final class DrillContext {
 
   /** Whether the drill has time left. */
   boolean goesOn() {
+    // A script that never has to wait must notice a signal too.
+    sleep(0);
     return System.nanoTime() - endNanos < 0;
   }
 
@@ -122,6 +144,15 @@ final class DrillContext {
     return problems;
   }
 
+  /** Records why the drill cannot pass, although nothing is known to be wrong. */
+  void doubt(String why) {
+    doubts.add(why);
+  }
+
+  List<String> doubts() {
+    return doubts;
+  }
+
   /** Adds a result of the script's own to the report. */
   void note(String what) {
     notes.add(what);
@@ -134,6 +165,11 @@ final class DrillContext {
   /** Every move since the drill began, in the state it was last seen in. */
   List<MoveMessage> moves() {
     collectMoves();
+    return movesSeen();
+  }
+
+  /** The same without a call to the cluster. */
+  List<MoveMessage> movesSeen() {
     return List.copyOf(moves.values());
   }
 
@@ -167,7 +203,7 @@ final class DrillContext {
     }
   }
 
-  private static void sleep(long millis) {
+  static void sleep(long millis) {
     try {
       Thread.sleep(Math.max(0, millis));
     } catch (InterruptedException stop) {

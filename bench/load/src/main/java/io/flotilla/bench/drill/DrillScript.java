@@ -1,11 +1,8 @@
 package io.flotilla.bench.drill;
 
 import io.flotilla.bench.drill.history.RecordedLoad;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,12 +68,14 @@ public record DrillScript(
   /**
    * The operator changes the cluster. Each line names the step that begins; a blank one ends it.
    */
-  public static DrillScript manual(InputStream steps) {
+  public static DrillScript manual(InputStream input, boolean hasBudget) {
+    ManualSteps steps = new ManualSteps(input, hasBudget);
     return new DrillScript(
         MANUAL,
         "name each of your steps in a line, and end the input for the verdict",
         false,
-        context -> follow(context, steps));
+        steps::play,
+        (site, progress) -> steps.listen());
   }
 
   /** A node that holds so much data is killed, restarted and replaced, once. */
@@ -93,19 +92,5 @@ public record DrillScript(
     step.over();
     failure.ifPresent(context::problem);
     return failure.isEmpty();
-  }
-
-  private static void follow(DrillContext context, InputStream steps) throws IOException {
-    // TextLines reads ahead to detect the encoding, so it would record the steps too late.
-    BufferedReader lines = new BufferedReader(new InputStreamReader(steps, StandardCharsets.UTF_8));
-    String line = lines.readLine();
-    while (line != null) {
-      Optional<RecordedLoad.Fault> step =
-          Optional.of(line.replace("\ufeff", ""))
-              .filter(name -> !name.isBlank())
-              .map(name -> context.fault("%s", name));
-      line = lines.readLine();
-      step.ifPresent(RecordedLoad.Fault::over);
-    }
   }
 }

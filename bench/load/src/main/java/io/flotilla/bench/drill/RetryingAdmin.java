@@ -36,6 +36,7 @@ public final class RetryingAdmin {
       } catch (CompletionException failure) {
         boolean isTransient =
             failure.getCause() instanceof FlotillaException known
+                && !known.isDenial()
                 && known.code() != FlotillaException.Code.INVALID_ARGUMENT;
         if (!isTransient || System.nanoTime() - begunNanos > STALL_NANOS_MAX) {
           throw failure;

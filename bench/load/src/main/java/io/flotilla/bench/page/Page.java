@@ -1,6 +1,7 @@
 package io.flotilla.bench.page;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -59,6 +60,12 @@ public final class Page {
   /** Adds a paragraph. */
   public void paragraph(String what) {
     add("<p>%s</p>%n", escaped(what));
+  }
+
+  /** Adds what a command has printed, under a title that folds it away. */
+  public void output(String title, String printed, boolean isOpen) {
+    add("<details%s><summary>%s</summary>", isOpen ? " open" : "", escaped(title));
+    add("<pre>%s</pre></details>%n", escaped(printed));
   }
 
   /** Adds a row of headline numbers. */
@@ -129,8 +136,24 @@ public final class Page {
     sink.write(text.toString());
   }
 
-  static String escaped(String text) {
-    return text.replace("&", "&amp;")
+  /**
+   * Makes any text safe in HTML and XML. XML has no way to write most control characters or half a
+   * surrogate pair, so they appear as their code points.
+   */
+  public static String escaped(String text) {
+    StringBuilder shown = new StringBuilder();
+    for (int point : text.replace("\r\n", "\n").codePoints().toArray()) {
+      boolean isControl = Printable.steers(point) && point != '\n' && point != '\t';
+      boolean isNoCharacter =
+          Character.getType(point) == Character.SURROGATE || point == 0xfffe || point == 0xffff;
+      shown.append(
+          isControl || isNoCharacter
+              ? String.format(Locale.ROOT, "<U+%04X>", point)
+              : Character.toString(point));
+    }
+    return shown
+        .toString()
+        .replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
         .replace("\"", "&quot;");

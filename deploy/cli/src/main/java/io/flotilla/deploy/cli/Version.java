@@ -1,8 +1,7 @@
 package io.flotilla.deploy.cli;
 
-import com.google.common.io.Resources;
+import io.flotilla.deploy.command.Origins;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
 /** The versions of Flotilla and Java, for bug reports. */
@@ -10,14 +9,8 @@ final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() throws IOException {
     return new String[] {
-      "flotilla " + ownVersion(),
+      "flotilla " + Origins.release(),
       "Java " + Runtime.version() + " of " + System.getProperty("java.vendor")
     };
-  }
-
-  private static String ownVersion() throws IOException {
-    return Resources.toString(
-            Resources.getResource(Version.class, "/version"), StandardCharsets.UTF_8)
-        .strip();
   }
 }

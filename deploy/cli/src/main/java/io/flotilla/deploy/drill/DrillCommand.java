@@ -1,26 +1,19 @@
 package io.flotilla.deploy.drill;
 
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.bench.drill.DrillScript;
-import io.flotilla.bench.drill.DrillSite;
-import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.bench.drill.report.DrillReport;
-import io.flotilla.client.ClientConfig;
-import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
-import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.command.TlsCommand;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.log.Logs;
+import io.flotilla.sim.plan.Budget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +21,16 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Changes and faults under client load, with a verdict. */
 @Command(
@@ -47,7 +42,7 @@ import picocli.CommandLine.Parameters;
             + " partition, rolling-restart, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk, or all of them;"
             + " upgrade --from DIR; large --gigabytes N; manual, for your own steps on the cluster at --endpoints."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
-            + " once; 1 if not; 5 if undecided.")
+            + " once; 1 if not, or if a step failed or a budget was exceeded; 5 if undecided or cancelled.")
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
   private static final int PORTS_TRIED_MAX = 100;
@@ -76,8 +71,8 @@ public final class DrillCommand extends TlsCommand {
       names = "--report",
       paramLabel = "DIR",
       description =
-          "DIR/NAME gets history.jsonl, report.json and report.html (default: a temporary"
-              + " directory).")
+          "DIR/NAME gets history.jsonl, report.json, report.html and junit.xml (default: a"
+              + " temporary directory).")
   private Optional<Path> report = Optional.empty();
 
   @Option(
@@ -106,6 +101,9 @@ public final class DrillCommand extends TlsCommand {
       description = "For large: the documents that each of its three nodes holds (default 1).")
   private Optional<Long> largeBytes = Optional.empty();
 
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final BudgetOptions budget = new BudgetOptions();
+
   private final Function<Shell, Commands> commands;
 
   /**
@@ -120,7 +118,7 @@ public final class DrillCommand extends TlsCommand {
   public Integer call() throws IOException {
     checkOptions();
     long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
-    return exit(
+    return DrillRunner.exit(
         switch (name) {
           case DrillScript.UPGRADE -> List.of(upgrade(drawn));
           case DrillScript.MANUAL -> List.of(manual(drawn));
@@ -169,7 +167,7 @@ public final class DrillCommand extends TlsCommand {
                     CommandFailure.usage(
                         "--from %s has no bin/flotilla; name an unpacked release or a checkout",
                         old));
-    DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, openHome().resolve(name));
+    DrillRun.Settings plan = settings(drawn, openHome().resolve(name));
     DrillGround ground =
         DrillGround.at(emptyDirectory(plan), freeBasePort(), false, progress(name));
     return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, plan);
@@ -185,7 +183,7 @@ public final class DrillCommand extends TlsCommand {
           "drill large needs %.0f GB in %s, which has %.0f GB free; choose another --report",
           needed, home, free);
     }
-    DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(name));
+    DrillRun.Settings plan = settings(drawn, home.resolve(name));
     DrillGround ground =
         DrillGround.withManyGroups(emptyDirectory(plan), freeBasePort(), progress(name));
     return onOwnCluster(DrillScript.large(size), ground, plan);
@@ -193,8 +191,8 @@ public final class DrillCommand extends TlsCommand {
 
   private DrillReport manual(long drawn) throws IOException {
     return onGiven(
-        DrillScript.manual(shell().in()),
-        new DrillRun.Plan(seconds, drawn, openHome().resolve(name)));
+        DrillScript.manual(shell().in(), !budget.get().equals(Budget.NONE)),
+        settings(drawn, openHome().resolve(name)));
   }
 
   private List<DrillReport> timed(long drawn) throws IOException {
@@ -202,7 +200,7 @@ public final class DrillCommand extends TlsCommand {
     Path home = openHome();
     List<DrillReport> reports = new ArrayList<>();
     for (Drill drill : drills) {
-      DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(drill.word()));
+      DrillRun.Settings plan = settings(drawn, home.resolve(drill.word()));
       DrillScript script = DrillScript.of(drill);
       if (endpoints.isEmpty()) {
         DrillGround ground =
@@ -266,7 +264,7 @@ public final class DrillCommand extends TlsCommand {
     return line -> shell().say("drill %s: %s", word, line);
   }
 
-  private static Path emptyDirectory(DrillRun.Plan plan) throws IOException {
+  private static Path emptyDirectory(DrillRun.Settings plan) throws IOException {
     Path dir = plan.directory().resolve("cluster");
     if (Files.exists(dir)) {
       throw CommandFailure.usage(
@@ -275,65 +273,17 @@ public final class DrillCommand extends TlsCommand {
     return Files.createDirectories(dir);
   }
 
-  private DrillReport onOwnCluster(DrillScript drill, DrillGround ground, DrillRun.Plan plan)
+  private DrillReport onOwnCluster(DrillScript drill, DrillGround ground, DrillRun.Settings plan)
       throws IOException {
-    DrillReport held;
-    // An interrupted drill is undecided.
-    try (ground;
-        SignalStop stop = new SignalStop(shell(), ground::close, Exit.UNDECIDED)) {
-      stop.arm();
-      shell().say("drill %s: starting a cluster", drill.word());
-      ground.offer(commands);
-      ground.open();
-      held = hold(drill, ground, plan);
-    }
-    if (held.held()) {
-      ground.delete();
-    } else {
-      shell()
-          .say(
-              "drill %s: logs and data of the servers are kept in %s",
-              drill.word(), plan.directory().resolve("cluster"));
-    }
-    return held;
+    return new DrillRunner(shell(), spec, drill, plan).onOwnCluster(ground, commands);
   }
 
-  private DrillReport onGiven(DrillScript drill, DrillRun.Plan plan) throws IOException {
-    ShardMap map;
-    try (FlotillaClient client =
-        FlotillaClient.connect(ClientConfig.of(endpoints).withTls(tls()))) {
-      Optional<String> unfit = DrillRun.unfit(client);
-      if (unfit.isPresent()) {
-        throw CommandFailure.of(
-            Exit.UNAVAILABLE, "the cluster is not fit for a drill: %s", unfit.get());
-      }
-      map = client.admin().query(-1).join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof FlotillaException known ? known : failure;
-    }
-    return hold(
-        drill, new GivenCluster(endpoints, tls(), map.groups().values().iterator().next()), plan);
+  private DrillReport onGiven(DrillScript drill, DrillRun.Settings plan) throws IOException {
+    return new DrillRunner(shell(), spec, drill, plan).onGiven(endpoints, tls());
   }
 
-  private DrillReport hold(DrillScript drill, DrillSite site, DrillRun.Plan plan)
-      throws IOException {
-    try {
-      DrillReport result = new DrillRun(drill, site, plan).run(progress(drill.word()));
-      print(result, plan);
-      return result;
-    } catch (CompletionException failure) {
-      // The operator's own calls failed, not those of the clients: there is no verdict.
-      throw failure.getCause() instanceof FlotillaException known
-          ? CommandFailure.of(
-              Exit.UNDECIDED,
-              "drill %s was aborted, the cluster does not answer: %s",
-              drill.word(),
-              Reasons.of(known))
-          : failure;
-    } catch (IOException failure) {
-      throw CommandFailure.of(
-          Exit.UNDECIDED, "drill %s was aborted: %s", drill.word(), Reasons.of(failure));
-    }
+  private DrillRun.Settings settings(long drawn, Path directory) {
+    return new DrillRun.Settings(seconds, drawn, directory, DrillRun.CLIENTS, budget.get());
   }
 
   private int freeBasePort() {
@@ -347,40 +297,5 @@ public final class DrillCommand extends TlsCommand {
       }
     }
     throw CommandFailure.usage("no free ports were found; choose a --base-port");
-  }
-
-  private void print(DrillReport held, DrillRun.Plan plan) {
-    shell()
-        .print(
-            "%s: %s, %d ops (%.0f/s), errors %d, unknown %d, lost %d, duplicated %d, moves %d,"
-                + " faults %d, unavailable %.0f ms, without a write %.0f ms; %s",
-            held.drill(),
-            held.verdict(),
-            held.seen().all().acknowledged(),
-            held.seen().all().acknowledged() / held.seen().seconds(),
-            held.seen().all().errors(),
-            held.seen().all().unknown(),
-            held.audit().lost(),
-            held.audit().duplicated(),
-            held.moves().size(),
-            held.seen().faults().size(),
-            held.seen().all().unavailableMillis(),
-            held.seen().all().withoutWriteMillis(),
-            plan.directory());
-    held.notes().forEach(note -> shell().out().println("  " + note));
-    for (String problem : held.problems()) {
-      shell().print("  %s", problem);
-    }
-    if (held.judgement().kind() != Judgement.Kind.LINEARIZABLE) {
-      shell().print("  %s", held.judgement().text());
-    }
-    shell().out().flush();
-  }
-
-  private static int exit(List<DrillReport> reports) {
-    if (reports.stream().anyMatch(each -> !each.held() && !each.isUndecided())) {
-      return Exit.NO;
-    }
-    return reports.stream().allMatch(DrillReport::held) ? Exit.DONE : Exit.UNDECIDED;
   }
 }

@@ -41,12 +41,16 @@ final class RecordedClient {
   private final RecordedLoad.Book book;
   private final RandomGenerator random;
   private final boolean isCasUser;
+  private final boolean insists;
   private final String hot;
   private final Map<String, Optional<String>> lastSeen = new TreeMap<>();
   private String name;
   private long counter;
+  private Optional<Operation> failed = Optional.empty();
 
   /**
+   * @param insists whether it stays with a key until that is served. Without such clients, nobody
+   *     would see how long the pause of a rarely used shard lasts.
    * @param hot the prefix of the contended keys
    */
   RecordedClient(
@@ -54,8 +58,10 @@ final class RecordedClient {
       RecordedLoad.Book book,
       RandomGenerator random,
       boolean isCasUser,
+      boolean insists,
       String hot) {
     this.client = client;
+    this.insists = insists;
     this.hot = hot;
     this.book = book;
     this.random = random;
@@ -79,6 +85,10 @@ final class RecordedClient {
 
   /** Starts the next operation. */
   void next() {
+    if (retries()) {
+      retry(failed.orElseThrow());
+      return;
+    }
     boolean isRead = random.nextInt(100) < READ_PERCENT;
     if (book.isCrowd()) {
       meet(hot + CROWDED_KEY, isRead);
@@ -101,6 +111,21 @@ final class RecordedClient {
       } else {
         cas(key);
       }
+    }
+  }
+
+  /** Whether the next operation follows up one that has failed. */
+  boolean retries() {
+    return insists && failed.isPresent();
+  }
+
+  /** Writes a new value, because the failed write may still take effect. */
+  private void retry(Operation last) {
+    switch (last.kind()) {
+      case GET -> get(last.key());
+      case APPEND -> append(last.key());
+      case CAS -> cas(last.key());
+      case PUT, DELETE -> put(last.key());
     }
   }
 
@@ -140,15 +165,19 @@ final class RecordedClient {
     if (isRead) {
       get(key);
     } else if (isAppend) {
-      String value = "[" + value() + "]";
-      Operation asked = Operation.append(name, key, value, book.nanoTime());
-      run(asked, client.append(bytes(key), bytes(value)), (done, now) -> asked.done(now));
+      append(key);
     } else if (random.nextInt(100) < DELETE_PERCENT) {
       Operation asked = Operation.delete(name, key, book.nanoTime());
       run(asked, client.delete(bytes(key)), asked::answered);
     } else {
       put(key);
     }
+  }
+
+  private void append(String key) {
+    String value = "[" + value() + "]";
+    Operation asked = Operation.append(name, key, value, book.nanoTime());
+    run(asked, client.append(bytes(key), bytes(value)), (done, now) -> asked.done(now));
   }
 
   private void put(String key) {
@@ -158,7 +187,7 @@ final class RecordedClient {
   }
 
   private void cas(String key) {
-    Optional<String> expected = Optional.ofNullable(lastSeen.remove(key)).orElseThrow();
+    Optional<String> expected = Optional.ofNullable(lastSeen.remove(key)).flatMap(seen -> seen);
     String value = value();
     Operation asked = Operation.cas(name, key, expected, value, book.nanoTime());
     run(
@@ -169,6 +198,7 @@ final class RecordedClient {
 
   private <T> void run(
       Operation asked, CompletableFuture<T> call, BiFunction<T, Long, Operation> answered) {
+    failed = Optional.empty();
     var unused =
         call.whenComplete(
             (result, failure) -> {
@@ -184,6 +214,7 @@ final class RecordedClient {
   }
 
   private Operation ended(Operation asked, Throwable failure, long now) {
+    failed = Optional.of(asked);
     Throwable root = Futures.causeOf(failure);
     book.refused(
         root instanceof FlotillaException known

@@ -34,6 +34,7 @@ public final class RecordedLoad implements AutoCloseable {
   private static final int CAS_USERS_MAX = 12;
 
   private static final int FINAL_READERS = 64;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * The CPU time limit of the check. A million operations take seconds, so a check this long will
@@ -55,12 +56,14 @@ public final class RecordedLoad implements AutoCloseable {
   private final GrowingKeys growing = new GrowingKeys();
   private final SplittableRandom random;
   private final Map<String, Long> refusals = new TreeMap<>();
+  private final Map<Long, StepOutcome> outcomes = new TreeMap<>();
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final CompletableFuture<Void> died = new CompletableFuture<>();
   private final Book book = new Book();
   private StepMeter meter = new StepMeter(System.nanoTime());
   private Optional<FinalReads> finalReads = Optional.empty();
   private boolean isStopping;
+  private boolean isAbandoned;
   private long stoppedNanos;
   private int running;
   private int names;
@@ -101,7 +104,12 @@ public final class RecordedLoad implements AutoCloseable {
   /** A fault or change that is in progress. */
   public interface Fault {
     /** Records its end. */
-    void over();
+    default void over() {
+      over(StepOutcome.DONE);
+    }
+
+    /** Records its end, and how it went. */
+    void over(StepOutcome outcome);
   }
 
   /** Lets {@code clients} run until {@link #finish}. */
@@ -111,7 +119,7 @@ public final class RecordedLoad implements AutoCloseable {
           meter = new StepMeter(loop.nanoTime());
           for (int i = 0; i < clients; i++) {
             running++;
-            user(i < CAS_USERS_MAX).next();
+            user(i < CAS_USERS_MAX, i % 2 == 0).next();
           }
           return 0;
         });
@@ -134,10 +142,11 @@ public final class RecordedLoad implements AutoCloseable {
         () -> {
           FaultLine fault = new FaultLine(what, loop.nanoTime(), OptionalLong.empty());
           history.begin(fault);
-          return () ->
+          return outcome ->
               onLoop(
                   () -> {
                     history.end(fault, loop.nanoTime());
+                    outcomes.put(fault.call(), outcome);
                     return 0;
                   });
         });
@@ -166,9 +175,9 @@ public final class RecordedLoad implements AutoCloseable {
     return onLoop(() -> new TreeMap<>(refusals));
   }
 
-  /** Every key that the load may have written. */
-  public List<String> keysWritten() {
-    return onLoop(this::allKeys);
+  /** The outcomes of the faults and changes that have ended, by the time of their start. */
+  public SortedMap<Long, StepOutcome> outcomes() {
+    return onLoop(() -> new TreeMap<>(outcomes));
   }
 
   /** Stops clients from starting operations, and returns when that was first asked. */
@@ -188,6 +197,13 @@ public final class RecordedLoad implements AutoCloseable {
     stop();
     await(drained);
     return step();
+  }
+
+  /** Ends the load without the final reads, and waits for the calls that are under way. */
+  public void abandon() {
+    loop.execute(() -> isAbandoned = true);
+    stop();
+    await(drained);
   }
 
   /** How many keys could not be read at the end. Call after {@link #finish}. */
@@ -243,14 +259,15 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** Chooses a client's next action after its operation has ended. */
   private void proceed(RecordedClient user) {
-    if (finalReads.isPresent()) {
+    if (finalReads.isPresent() && !isAbandoned) {
       Optional<String> key = finalReads.get().next(loop.nanoTime());
       if (key.isPresent()) {
         user.get(key.get());
         return;
       }
     } else if (!isStopping) {
-      loop.schedule(book.isCrowd() ? 0 : habits.pauseNanos(), () -> begin(user));
+      long pause = book.isCrowd() ? 0 : habits.pauseNanos();
+      loop.schedule(user.retries() ? RETRY_NANOS : pause, () -> begin(user));
       return;
     }
     retire();
@@ -270,7 +287,7 @@ public final class RecordedLoad implements AutoCloseable {
     if (running > 0) {
       return;
     }
-    if (finalReads.isPresent()) {
+    if (finalReads.isPresent() || isAbandoned) {
       drained.complete(null);
     } else {
       readAll();
@@ -288,14 +305,14 @@ public final class RecordedLoad implements AutoCloseable {
     finalReads = Optional.of(new FinalReads(allKeys(), loop.nanoTime()));
     List<RecordedClient> readers = new ArrayList<>();
     for (int i = 0; i < FINAL_READERS; i++) {
-      readers.add(user(false));
+      readers.add(user(false, false));
       running++;
     }
     readers.forEach(this::proceed);
   }
 
-  private RecordedClient user(boolean isCasUser) {
-    return new RecordedClient(client, book, random.split(), isCasUser, habits.hot());
+  private RecordedClient user(boolean isCasUser, boolean insists) {
+    return new RecordedClient(client, book, random.split(), isCasUser, insists, habits.hot());
   }
 
   private <T> T onLoop(Supplier<T> task) {

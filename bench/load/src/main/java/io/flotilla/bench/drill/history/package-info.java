@@ -6,6 +6,7 @@
  * RecordedLoad                   clients that read and write all the time
  * ├ RecordedClient, GrowingKeys  one of them; the keys for its appends
  * ├ StepMeter, StepCost          what a step of the drill costs them
+ * ├ StepOutcome                  how a step has ended
  * ├ FinalReads                   reads every key at the end
  * └ HistoryFile                  writes the history while it grows
  * HistoryCheck, Judgement        checks it for linearizability; the result

@@ -1,14 +1,15 @@
 package io.flotilla.bench.drill.report;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -17,14 +18,16 @@ import java.util.function.Consumer;
  *
  * @param seconds the duration of the load, without the final reads
  * @param all the cost of the whole load
+ * @param pause the longest one, in times from the start of the load
  * @param reads acknowledged reads
  * @param moments the load in intervals of equal length
  * @param faults each fault with its cost
- * @param shards the longest wait on each shard, in descending order
+ * @param shards the longest pause of each shard, in descending order
  */
 public record Analysis(
     double seconds,
     Cost all,
+    Pause pause,
     long reads,
     List<Moment> moments,
     List<FaultCost> faults,
@@ -48,11 +51,29 @@ public record Analysis(
    * @param atSeconds when it began
    * @param seconds its duration, or 0 if it has none
    * @param cost of all operations pending between its start and the next fault's
+   * @param pauseMillis the whole length of the longest pause that reaches into that time
+   * @param outcome empty if its end was not recorded
    */
-  public record FaultCost(String what, double atSeconds, double seconds, Cost cost) {}
+  public record FaultCost(
+      String what,
+      double atSeconds,
+      double seconds,
+      Cost cost,
+      double pauseMillis,
+      Optional<StepOutcome> outcome) {
+    Optional<String> failure() {
+      return outcome.flatMap(StepOutcome::failure);
+    }
+  }
 
-  /** The longest wait of an operation on a shard. */
-  public record ShardWait(int shard, double unavailableMillis) {}
+  /** The longest wait of an acknowledged operation on a shard, and its longest pause. */
+  public record ShardWait(int shard, double unavailableMillis, double pauseMillis) {}
+
+  /** The shard of the longest pause, and when that began. */
+  String placeOfPause() {
+    return String.format(
+        Locale.ROOT, "shard %d, from %.1f s on", pause.shard(), pause.fromNanos() / NANOS_A_SECOND);
+  }
 
   /** Collects the lines of one history in any order and computes the analysis. One thread. */
   public static final class Collector implements Consumer<HistoryLine> {
@@ -76,28 +97,30 @@ public record Analysis(
       if (line instanceof FaultLine fault) {
         faults.add(fault);
       } else if (line instanceof Operation operation && operation.call() < end) {
-        OperationTiming seen = OperationTiming.of(operation);
+        OperationTiming seen = OperationTiming.of(operation, shardCount);
         operations.add(seen);
         if (seen.isAcknowledged()) {
-          int shard = KeySlot.shard(ByteString.copyFromUtf8(operation.key()), shardCount);
-          longestWaits.merge(shard, seen.returned() - seen.call(), Math::max);
+          longestWaits.merge(seen.shard(), seen.returned() - seen.call(), Math::max);
         }
       }
     }
 
-    /** The analysis of the lines so far. */
-    public Analysis analysis() {
+    /** The analysis of the lines so far, with the outcomes of the faults by their start. */
+    public Analysis analysis(Map<Long, StepOutcome> outcomes) {
       operations.sort(Comparator.comparingLong(OperationTiming::call));
       faults.sort(Comparator.comparingLong(FaultLine::call));
       long start = operations.isEmpty() ? end : operations.get(0).call();
       double seconds = Math.max(MOMENT_SECONDS_MIN, (end - start) / NANOS_A_SECOND);
+      List<Pause> pauses = Pause.all(operations);
+      Pause longest = Pause.longest(pauses.stream());
       return new Analysis(
           seconds,
           Cost.of(operations, start, end),
+          new Pause(longest.shard(), longest.fromNanos() - start, longest.toNanos() - start),
           operations.stream().filter(each -> each.isRead() && each.isAcknowledged()).count(),
           moments(operations, start, seconds),
-          faults(operations, faults, start, end),
-          shards(longestWaits));
+          faults(operations, pauses, faults, outcomes, start, end),
+          shards(longestWaits, pauses));
     }
   }
 
@@ -123,7 +146,12 @@ public record Analysis(
   }
 
   private static List<FaultCost> faults(
-      List<OperationTiming> operations, List<FaultLine> faults, long start, long end) {
+      List<OperationTiming> operations,
+      List<Pause> pauses,
+      List<FaultLine> faults,
+      Map<Long, StepOutcome> outcomes,
+      long start,
+      long end) {
     List<FaultCost> costs = new ArrayList<>();
     for (int i = 0; i < faults.size(); i++) {
       FaultLine fault = faults.get(i);
@@ -131,20 +159,32 @@ public record Analysis(
       long to = i + 1 < faults.size() ? faults.get(i + 1).call() : Math.max(from, end);
       List<OperationTiming> open =
           operations.stream().filter(each -> each.call() < to && each.returned() >= from).toList();
+      Pause pause =
+          Pause.longest(
+              pauses.stream().filter(each -> each.fromNanos() < to && each.toNanos() >= from));
       costs.add(
           new FaultCost(
               fault.what(),
               (from - start) / NANOS_A_SECOND,
               (fault.returned().orElse(from) - from) / NANOS_A_SECOND,
-              Cost.of(open, from, to)));
+              Cost.of(open, from, to),
+              pause.millis(),
+              Optional.ofNullable(outcomes.get(from))));
     }
     return costs;
   }
 
-  private static List<ShardWait> shards(Map<Integer, Long> longestWaits) {
-    return longestWaits.entrySet().stream()
-        .map(each -> new ShardWait(each.getKey(), each.getValue() / Cost.NANOS_A_MILLI))
-        .sorted(Comparator.comparingDouble(ShardWait::unavailableMillis).reversed())
+  private static List<ShardWait> shards(Map<Integer, Long> longestWaits, List<Pause> pauses) {
+    Map<Integer, Double> longest = new TreeMap<>();
+    pauses.forEach(pause -> longest.merge(pause.shard(), pause.millis(), Math::max));
+    return longest.entrySet().stream()
+        .map(
+            each ->
+                new ShardWait(
+                    each.getKey(),
+                    longestWaits.getOrDefault(each.getKey(), 0L) / Cost.NANOS_A_MILLI,
+                    each.getValue()))
+        .sorted(Comparator.comparingDouble(ShardWait::pauseMillis).reversed())
         .toList();
   }
 }

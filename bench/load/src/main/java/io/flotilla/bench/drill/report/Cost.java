@@ -12,7 +12,7 @@ import java.util.List;
  * @param unknown operations that may have taken effect
  * @param p50Millis median latency of successful operations
  * @param p99Millis their p99 latency
- * @param unavailableMillis their maximum latency, which is the longest time a shard was unavailable
+ * @param unavailableMillis their maximum latency
  * @param withoutWriteMillis the longest time without any acknowledged write
  */
 public record Cost(

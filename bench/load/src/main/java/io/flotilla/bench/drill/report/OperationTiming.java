@@ -1,20 +1,24 @@
 package io.flotilla.bench.drill.report;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.sim.history.OpKind;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
 
 /**
- * Only the times and status of an operation, because a history has millions.
+ * Only the shard, times and status of an operation, because a history has millions.
  *
  * @param returned when the response arrived; {@link #OPEN} if it never did
  */
-record OperationTiming(long call, long returned, OpStatus status, boolean isRead) {
+public record OperationTiming(
+    int shard, long call, long returned, OpStatus status, boolean isRead) {
   /** Later than any time of a history. */
   static final long OPEN = Long.MAX_VALUE;
 
-  static OperationTiming of(Operation operation) {
+  public static OperationTiming of(Operation operation, int shardCount) {
     return new OperationTiming(
+        KeySlot.shard(ByteString.copyFromUtf8(operation.key()), shardCount),
         operation.call(),
         operation.returned().orElse(OPEN),
         operation.status(),

@@ -2,6 +2,7 @@ package io.flotilla.bench.drill.report;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.io.Writer;
@@ -34,6 +35,9 @@ public final class ReportJson {
     json.writeStringField("drill", report.drill());
     json.writeStringField("verdict", report.verdict());
     json.writeStringField("explanation", report.judgement().text());
+    for (Map.Entry<String, String> field : report.origin().fields().entrySet()) {
+      json.writeStringField(field.getKey(), field.getValue());
+    }
     json.writeNumberField("seed", report.seed());
     json.writeNumberField("clients", report.clients());
     number("seconds", seen.seconds());
@@ -46,6 +50,7 @@ public final class ReportJson {
     json.writeNumberField("duplicated", report.audit().duplicated());
     json.writeNumberField("unread", report.audit().unread());
     latencies(seen.all());
+    number("pause_ms", seen.pause().millis());
     moves();
     faults();
     shards();
@@ -54,7 +59,8 @@ public final class ReportJson {
       json.writeNumberField(each.getKey(), each.getValue());
     }
     json.writeEndObject();
-    texts("problems", report.problems());
+    texts("problems", report.failures());
+    texts("doubts", report.doubts());
     texts("notes", report.notes());
     json.writeEndObject();
   }
@@ -104,6 +110,9 @@ public final class ReportJson {
       json.writeNumberField("errors", fault.cost().errors());
       json.writeNumberField("unknown", fault.cost().unknown());
       latencies(fault.cost());
+      number("pause_ms", fault.pauseMillis());
+      json.writeStringField("failure", fault.failure().orElse(""));
+      json.writeStringField("output", fault.outcome().map(StepOutcome::output).orElse(""));
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -115,6 +124,7 @@ public final class ReportJson {
       json.writeStartObject();
       json.writeNumberField("shard", shard.shard());
       number("unavailable_ms", shard.unavailableMillis());
+      number("pause_ms", shard.pauseMillis());
       json.writeEndObject();
     }
     json.writeEndArray();

@@ -1,15 +1,19 @@
 package io.flotilla.bench.drill.report;
 
+import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.bench.page.Axis;
 import io.flotilla.bench.page.Figure;
 import io.flotilla.bench.page.Page;
 import io.flotilla.bench.page.Page.Tile;
+import io.flotilla.sim.plan.Budget;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.io.Writer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /** A report as one self-contained HTML page. One thread. */
@@ -17,6 +21,9 @@ public final class ReportPage {
   private static final int ROWS_MAX = 1_000;
   private static final int SHARDS_MAX = 12;
   private static final int HEIGHT = 220;
+
+  /** A step that takes less of the timeline has room only for its number. */
+  private static final double LABELLED_SHARE_MIN = 0.09;
 
   private final DrillReport report;
   private final Page page;
@@ -43,28 +50,55 @@ public final class ReportPage {
     Analysis seen = report.seen();
     String tone = report.held() ? "good" : report.isUndecided() ? "open" : "bad";
     page.head(report.drill(), tone, report.verdict());
-    page.reason(report.judgement().text());
+    page.reason(report.origin().line());
+    report.failures().forEach(page::problem);
+    report.doubts().forEach(page::paragraph);
+    if (report.judgement().kind() != Judgement.Kind.VIOLATION) {
+      page.reason("History: " + report.judgement().text());
+    }
     report.notes().forEach(page::reason);
-    report.problems().forEach(page::problem);
+    Budget budget = report.budget();
     Cost all = seen.all();
     page.tiles(
         List.of(
+            limited(
+                "longest pause",
+                millis(seen.pause().millis()),
+                seen.placeOfPause(),
+                Budgets.PAUSE,
+                budget.maxPause().map(ReportPage::span)),
+            limited(
+                "failed calls",
+                count(all.errors() + all.unknown()),
+                count(all.unknown()) + " may have taken effect",
+                Budgets.FAILED,
+                budget.maxFailed().map(ReportPage::count)),
+            limited(
+                "p99",
+                millis(all.p99Millis()),
+                "p50 " + millis(all.p50Millis()),
+                Budgets.P99,
+                budget.maxP99().map(ReportPage::span)),
+            alarm("lost", report.audit().lost(), "acknowledged writes"),
+            alarm("duplicated", report.audit().duplicated(), "appends"),
             new Tile("acknowledged", count(all.acknowledged()), "operations"),
             new Tile(
                 "throughput", count(Math.round(all.acknowledged() / seen.seconds())), "per second"),
-            alarm("lost", report.audit().lost(), "acknowledged writes"),
-            alarm("duplicated", report.audit().duplicated(), "appends"),
-            new Tile("errors", count(all.errors()), "never took effect"),
-            new Tile("unknown", count(all.unknown()), "may have taken effect"),
-            new Tile("unavailable", millis(all.unavailableMillis()), "longest wait"),
+            new Tile("longest wait", millis(all.unavailableMillis()), "of an acknowledged call"),
             new Tile("without a write", millis(all.withoutWriteMillis()), "longest time"),
-            new Tile("p99", millis(all.p99Millis()), "p50 " + millis(all.p50Millis())),
             new Tile(
                 "moves",
                 count(report.moves().size()),
                 report.moves().isEmpty()
                     ? "no shard moved"
                     : "longest pause " + millis(longestPause()))));
+  }
+
+  private Tile limited(
+      String name, String value, String note, String check, Optional<String> limit) {
+    boolean isExceeded =
+        report.budgets().stream().anyMatch(each -> each.name().equals(check) && each.hasFailed());
+    return new Tile(name, value, note + limit.map(max -> "\nbudget " + max).orElse(""), isExceeded);
   }
 
   private static Tile alarm(String name, long value, String note) {
@@ -88,7 +122,7 @@ public final class ReportPage {
             Axis.powers(1, highest(ReportPage::latency)),
             ReportPage::latency));
     if (!report.seen().faults().isEmpty()) {
-      page.legend("faults and changes, numbered as in the table below");
+      page.legend("steps with their longest pause, numbered as in the table below");
     }
   }
 
@@ -111,8 +145,18 @@ public final class ReportPage {
       figure.band(
           fault.atSeconds(),
           fault.atSeconds() + fault.seconds(),
-          Integer.toString(number),
-          fault.what() + ", at " + seconds(fault.atSeconds()) + " for " + seconds(fault.seconds()));
+          number
+              + (fault.seconds() >= end * LABELLED_SHARE_MIN
+                  ? ": " + millis(fault.pauseMillis())
+                  : ""),
+          String.format(
+              Locale.ROOT,
+              "%s, at %s for %s: pause %s, %d failed calls",
+              fault.what(),
+              seconds(fault.atSeconds()),
+              seconds(fault.seconds()),
+              millis(fault.pauseMillis()),
+              fault.cost().errors() + fault.cost().unknown()));
     }
     return figure.area(
         seen.moments().stream()
@@ -131,20 +175,44 @@ public final class ReportPage {
 
   private void faults() {
     List<List<String>> rows = new ArrayList<>();
-    report.seen().faults().forEach(fault -> rows.add(row(rows.size() + 1, fault)));
-    page.section("Faults and changes", "");
+    List<TestCase> steps = report.steps();
+    for (int i = 0; i < steps.size(); i++) {
+      rows.add(row(i + 1, report.seen().faults().get(i), steps.get(i).result()));
+    }
+    page.section("Steps", "the cost of each counts until the next one begins");
     page.table(
-        List.of("", "at", "lasted", "what", "ops", "errors", "unknown", "p99", "wait", "no write"),
+        List.of(
+            "",
+            "at",
+            "lasted",
+            "what",
+            "outcome",
+            "pause",
+            "ops",
+            "errors",
+            "unknown",
+            "p99",
+            "wait",
+            "no write"),
         rows);
+    steps.stream()
+        .filter(step -> !step.output().isBlank())
+        .forEach(step -> page.output("Output of " + step.name(), step.output(), step.hasFailed()));
   }
 
-  private static List<String> row(int number, Analysis.FaultCost fault) {
+  private static List<String> row(int number, Analysis.FaultCost fault, TestCase.Result result) {
     Cost cost = fault.cost();
     return List.of(
         Integer.toString(number),
         seconds(fault.atSeconds()),
         seconds(fault.seconds()),
         fault.what(),
+        switch (result) {
+          case PASSED -> "done";
+          case FAILED -> "FAILED";
+          case SKIPPED, UNDECIDED -> "unfinished";
+        },
+        millis(fault.pauseMillis()),
         count(cost.acknowledged()),
         count(cost.errors()),
         count(cost.unknown()),
@@ -181,12 +249,17 @@ public final class ReportPage {
   }
 
   private void shards() {
-    page.section("Shards that waited longest", "");
+    page.section("Shards that paused longest", "");
     page.table(
-        List.of("shard", "longest wait of an operation"),
+        List.of("shard", "pause", "longest wait of an acknowledged call"),
         report.seen().shards().stream()
             .limit(SHARDS_MAX)
-            .map(each -> List.of(Integer.toString(each.shard()), millis(each.unavailableMillis())))
+            .map(
+                each ->
+                    List.of(
+                        Integer.toString(each.shard()),
+                        millis(each.pauseMillis()),
+                        millis(each.unavailableMillis())))
             .toList());
   }
 
@@ -206,7 +279,7 @@ public final class ReportPage {
             + seconds(report.seen().seconds())
             + ", seed "
             + report.seed(),
-        "flotilla drill " + report.drill() + " --seed " + report.seed());
+        report.origin().command());
   }
 
   private double longestPause() {
@@ -219,6 +292,10 @@ public final class ReportPage {
 
   private static String millis(double value) {
     return String.format(Locale.ROOT, value < 10 ? "%.1f ms" : "%,.0f ms", value);
+  }
+
+  private static String span(Duration value) {
+    return millis(value.toNanos() / Cost.NANOS_A_MILLI);
   }
 
   private static String seconds(double value) {

@@ -1,2 +1,12 @@
-/** Computes the cost of a drill from its history, and reports it as JSON and HTML. */
+/**
+ * Computes the cost and the verdict of a drill from its history, and reports them.
+ *
+ * <pre>
+ * DrillReport, TestCase             the result; one of its steps or checks
+ * ├ Analysis, OperationTiming       what the clients saw; one of their calls
+ * ├ Cost, Pause, Budgets            counts and latencies; the wait for a shard; their limits
+ * └ WriteAudit                      lost and duplicated writes
+ * ReportPage, ReportJson, JunitXml  the result for people, programs and build servers
+ * </pre>
+ */
 package io.flotilla.bench.drill.report;

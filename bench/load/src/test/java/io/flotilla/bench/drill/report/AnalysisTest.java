@@ -5,24 +5,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.bench.drill.history.Judgement;
+import io.flotilla.bench.drill.history.StepOutcome;
+import io.flotilla.bench.page.Origin;
 import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.Operation;
+import io.flotilla.sim.plan.Budget;
 import io.flotilla.v1.MoveMessage;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Element;
 
 /** One second of writes every 10 ms, with a gap of 300 ms after a fault. */
 final class AnalysisTest {
   private static final long MILLI = 1_000_000;
 
   private final List<HistoryLine> history = new ArrayList<>();
+  private final Map<Long, StepOutcome> outcomes = new TreeMap<>();
+  private final List<String> doubts = new ArrayList<>();
+  private Budget budget = Budget.NONE;
   private long end = 1_000 * MILLI;
 
   AnalysisTest() {
@@ -95,15 +108,67 @@ final class AnalysisTest {
     assertThat(move.has("rows") && move.has("rounds")).isTrue();
   }
 
+  @Test
+  void eachBudgetHoldsAtItsLimitAndFailsAboveIt() {
+    budget = budget(300, 1);
+    assertThat(report("").held()).isTrue();
+    budget = budget(299, 0);
+    assertThat(report("").verdict()).isEqualTo("failed");
+    assertThat(String.join("\n", report("").failures()))
+        .contains("max-pause is exceeded", "from 0.4 s on", "1 call failed", "max-p99 is exceeded");
+  }
+
+  @Test
+  void doubtLeavesTheDrillUndecidedButHidesNoFailure() {
+    doubts.add("cancelled");
+    assertThat(report("").verdict()).isEqualTo("undecided");
+    budget = budget(300, 0);
+    assertThat(report("").verdict()).isEqualTo("failed");
+  }
+
+  @Test
+  void failedStepIsAFailureInWellFormedXmlWhateverItHasPrinted() throws Exception {
+    outcomes.put(
+        400 * MILLI,
+        new StepOutcome(
+            Optional.of("exit \"3\" & <b>"), "\0\u001b[31m]]>\r\n\uffff\ud800 \ud83d\ude00"));
+    DrillReport report = report("");
+    StringWriter text = new StringWriter();
+    JunitXml.write("a<b", report.origin(), 1, report.cases(), text);
+
+    Element suite =
+        (Element)
+            DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(new ByteArrayInputStream(text.toString().getBytes(StandardCharsets.UTF_8)))
+                .getElementsByTagName("testsuite")
+                .item(0);
+    assertThat(report.verdict()).isEqualTo("failed");
+    assertThat(suite.getAttribute("failures")).isEqualTo("1");
+    assertThat(suite.getAttribute("tests")).isEqualTo("4");
+    assertThat(suite.getAttribute("timestamp")).isEqualTo("1970-01-01T00:00:00");
+    assertThat(suite.getElementsByTagName("failure").item(0).getTextContent())
+        .isEqualTo("step 1 (kill -9) failed: exit \"3\" & <b>");
+    assertThat(suite.getElementsByTagName("system-out").item(0).getTextContent())
+        .isEqualTo("<U+0000><U+001B>[31m]]>\n<U+FFFF><U+D800> \ud83d\ude00");
+  }
+
+  private static Budget budget(long millis, long failed) {
+    Optional<Duration> time = Optional.of(Duration.ofMillis(millis));
+    return new Budget(time, Optional.of(failed), time);
+  }
+
   private Analysis seen(long endNanos) {
     Analysis.Collector watch = new Analysis.Collector(endNanos, 16);
     history.forEach(watch);
-    return watch.analysis();
+    return watch.analysis(outcomes);
   }
 
   private DrillReport report(String words) {
     return new DrillReport(
         "kill-leaders",
+        new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla drill kill-leaders --seconds 1"),
+        budget,
         7,
         64,
         new Judgement(Judgement.Kind.LINEARIZABLE, words),
@@ -112,6 +177,7 @@ final class AnalysisTest {
         List.of(MoveMessage.newBuilder().setBytes(5).setPauseMs(1.5).build()),
         new TreeMap<>(),
         List.of(),
+        doubts,
         List.of());
   }
 }
