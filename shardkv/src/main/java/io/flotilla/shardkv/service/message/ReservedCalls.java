@@ -64,6 +64,7 @@ public final class ReservedCalls {
       Reservation reservation = machine.reservation(shard);
       ReservationResponse.Builder response =
           ReservationResponse.newBuilder()
+              .setFeatureLevel(level)
               .setPurposeValue(reservation.use().code())
               .setLineage(ReservedCodec.message(reservation.lineage()));
       // SAFETY a-role-shows-no-memo: every user may ask, and a standby's memo has password hashes
@@ -71,7 +72,6 @@ public final class ReservedCalls {
         return Outcome.newBuilder().setRole(response).build();
       }
       response
-          .setFeatureLevel(level)
           .setWriter(reservation.writer())
           .setRecovered(reservation.content() == Reservation.Content.RECOVERED)
           .setMemo(reservation.memo())

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.RpcFailure;
@@ -242,6 +243,7 @@ final class ReservationTest {
             ReservationResponse.newBuilder()
                 .setPurpose(Purpose.STANDBY)
                 .setLineage(SUCCEEDED)
+                .setFeatureLevel(FeatureLevel.LATEST)
                 .build());
 
     Lineage promoted = Lineage.newBuilder().setPromotions(5).addPredecessors("other").build();
