@@ -76,6 +76,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jedis.version>8.0.2</jedis.version>
     <jline.version>4.6.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
@@ -313,6 +314,11 @@
         <groupId>com.google.crypto.tink</groupId>
         <artifactId>tink</artifactId>
         <version>${tink.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -70,6 +70,17 @@
       <artifactId>sts</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The import uses one plain connection, and so none of the libraries for pools, JSON or tokens. -->
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>

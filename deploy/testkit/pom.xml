@@ -40,6 +40,10 @@
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
+          <groupId>redis.clients</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>org.jline</groupId>
           <artifactId>*</artifactId>
         </exclusion>

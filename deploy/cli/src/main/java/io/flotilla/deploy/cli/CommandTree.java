@@ -79,6 +79,9 @@ public final class CommandTree implements Commands {
   private static final String COMPLETION = "generate-completion";
   private static final String HELP = "help";
 
+  /** The parser quotes a URL that it did not expect, which may have a password. */
+  private static final Pattern LOGIN_IN_URL = Pattern.compile("://.*@");
+
   private final Shell shell;
   private final Map<String, Function<Shell, CommandLine>> commands = new LinkedHashMap<>();
 
@@ -267,7 +270,7 @@ public final class CommandTree implements Commands {
           "flotilla: other users can see arguments; give a password or token in a file, see --help");
       return Exit.USAGE;
     }
-    if (debug) {
+    if (debug && !LOGIN_IN_URL.matcher(Reasons.of(failure)).find()) {
       failure.printStackTrace(shell.err());
     }
     CommandSpec command = failure.getCommandLine().getCommandSpec();
@@ -287,7 +290,13 @@ public final class CommandTree implements Commands {
                         .flatMap(word -> Suggestions.of(word, failure.getCommandLine()))
                         .map(each -> "try '" + each + "', or "))
             .orElse("");
-    shell.error(oneLine(what) + "; " + hint + "see " + command.qualifiedName() + " --help");
+    shell.error(
+        oneLine(LOGIN_IN_URL.matcher(what).replaceAll("://...@"))
+            + "; "
+            + hint
+            + "see "
+            + command.qualifiedName()
+            + " --help");
     return Exit.USAGE;
   }
 

@@ -17,9 +17,7 @@ public final class Databases {
   public static final Reply OUT_OF_RANGE = Reply.error("DB index is out of range");
 
   private static final List<ByteString> PREFIXES =
-      IntStream.range(0, COUNT)
-          .mapToObj(number -> ByteString.copyFromUtf8(number == 0 ? "" : "redis-db" + number + "/"))
-          .toList();
+      IntStream.range(0, COUNT).mapToObj(Databases::anyPrefix).toList();
 
   private Databases() {}
 
@@ -29,6 +27,11 @@ public final class Databases {
 
   public static ByteString prefix(int database) {
     return PREFIXES.get(database);
+  }
+
+  /** The same, also for a database that only another server has. */
+  public static ByteString anyPrefix(int database) {
+    return ByteString.copyFromUtf8(database == 0 ? "" : "redis-db" + database + "/");
   }
 
   /** The name of a stored key for the clients of its database. */

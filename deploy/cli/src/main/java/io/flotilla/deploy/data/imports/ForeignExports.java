@@ -8,12 +8,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the JSON of other stores. Its values are base64 under plain names, so a user who only
- * removed the refused fields would store the encoded text.
+ * Recognizes the files of other stores. The values in their JSON are base64 under plain names, so a
+ * user who only removed the refused fields would store the encoded text.
  */
 final class ForeignExports {
   /** The telling fields follow the first key at the latest. */
   private static final int START_BYTES = 16 << 10;
+
+  private static final Pattern RDB = Pattern.compile("REDIS\\d{4}|VALKEY\\d{3}");
+
+  private static final String RDB_ADVICE =
+      "this is an RDB file of Redis; serve it with 'redis-server --bind 127.0.0.1 --port 6390"
+          + " --save \"\" --dir FOLDER --dbfilename NAME', and run 'flotilla import --from redis://127.0.0.1:6390'";
 
   private record Shape(Pattern mark, String name, String filter) {}
 
@@ -40,6 +46,9 @@ final class ForeignExports {
     // Without its zero bytes, the UTF-16 that PowerShell writes has the same names.
     String start =
         new String(file.readNBytes(START_BYTES), StandardCharsets.ISO_8859_1).replace("\0", "");
+    if (RDB.matcher(start).lookingAt()) {
+      return Optional.of(RDB_ADVICE);
+    }
     return SHAPES.stream()
         .filter(shape -> shape.mark().matcher(start).find())
         .findFirst()

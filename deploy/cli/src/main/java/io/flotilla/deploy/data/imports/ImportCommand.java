@@ -17,7 +17,10 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.data.Arguments;
 import io.flotilla.deploy.data.imports.LostWritesReplay.OnConflict;
+import io.flotilla.deploy.data.imports.redis.RedisImport;
+import io.flotilla.deploy.data.imports.redis.SourceOptions;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,18 +30,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Puts every record of a file, or replays a file of lost writes. */
+/** Puts every record of a file, replays a file of lost writes, or copies a Redis. */
 @Command(
     name = "import",
-    header = "Load keys from a TSV, CSV or JSON Lines file.",
+    header = "Load keys from a TSV, CSV or JSON Lines file, or from Redis.",
     description =
         "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
             + " UTF-8. The whole file is checked first: with a bad line nothing is stored."
-            + " A file of lost writes is replayed only if none of its keys has changed since.")
+            + " A file of lost writes is replayed only if none of its keys has changed since."
+            + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left.")
 public final class ImportCommand extends DataCommand {
 
   @Mixin private ImportOptions options = new ImportOptions();
+  @Mixin private SourceOptions redis = new SourceOptions();
 
   @Option(
       names = "--dry-run",
@@ -62,7 +67,7 @@ public final class ImportCommand extends DataCommand {
 
   @Option(
       names = "--overwrite-conflicts",
-      description = "Lost writes: also write the keys that have changed.")
+      description = "Lost writes, Redis: also write the keys that have changed or differ.")
   private boolean overwritesConflicts;
 
   @Option(
@@ -71,8 +76,8 @@ public final class ImportCommand extends DataCommand {
       description = "Lost writes: write their values beside the live keys, with Q before each key.")
   private Optional<String> into = Optional.empty();
 
-  @Parameters(paramLabel = "FILE")
-  private String name = "";
+  @Parameters(paramLabel = "FILE", arity = "0..1")
+  private Optional<String> name = Optional.empty();
 
   public ImportCommand(Shell shell) {
     super(shell);
@@ -80,7 +85,15 @@ public final class ImportCommand extends DataCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    InputFile file = new InputFile(name);
+    if (redis.hasAny()) {
+      return copyRedis(client);
+    }
+    InputFile file =
+        new InputFile(
+            name.filter(given -> !given.matches("(?s)rediss?://.*"))
+                .orElseThrow(
+                    () -> CommandFailure.usage("give a FILE, or --from redis://HOST:PORT")));
+    refuseForeign(file);
     options.check(file);
     if (skipsConflicts && overwritesConflicts) {
       throw CommandFailure.usage("give --skip-conflicts or --overwrite-conflicts, not both");
@@ -116,6 +129,31 @@ public final class ImportCommand extends DataCommand {
       checked.expired.report(shell());
     }
     return Exit.DONE;
+  }
+
+  private int copyRedis(FlotillaClient client) {
+    if (name.isPresent()
+        || options.hasAny()
+        || keepsLaterDeadlines
+        || isLostWrites
+        || skipsConflicts
+        || into.isPresent()) {
+      throw CommandFailure.usage(
+          "an import from Redis takes no FILE, and no option for files or lost writes");
+    }
+    return new RedisImport(shell(), client, isDryRun, overwritesConflicts).run(redis, timeout());
+  }
+
+  /** A file such as dump.rdb gets its recipe, and not the question about its format. */
+  private void refuseForeign(InputFile file) throws IOException {
+    if (!options.hasFormat(file) && file.isRegular()) {
+      try (InputStream in = file.open(shell())) {
+        Optional<String> advice = ForeignExports.adviceFor(in);
+        if (advice.isPresent()) {
+          throw CommandFailure.usage("%s: %s; nothing was imported", file, advice.get());
+        }
+      }
+    }
   }
 
   /** A file has either plain records or lost writes. */

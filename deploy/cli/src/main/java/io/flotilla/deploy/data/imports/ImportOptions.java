@@ -44,6 +44,20 @@ final class ImportOptions {
           "csv: what separates the columns (default: the comma, semicolon or tab of the first row).")
   private Optional<Character> delimiter = Optional.empty();
 
+  boolean hasAny() {
+    return format.isPresent()
+        || encoding.isPresent()
+        || delimiter.isPresent()
+        || hasHeader
+        || isQuoted
+        || isRaw
+        || isEscaped;
+  }
+
+  boolean hasFormat(InputFile file) {
+    return format.isPresent() || RecordFormat.of(file.argument()).isPresent();
+  }
+
   /** Ends the command if the options do not fit together or do not fit the file. */
   void check(InputFile file) {
     if (format(file) == RecordFormat.JSONL && (hasHeader || isQuoted)) {

@@ -1,5 +1,6 @@
 /**
- * {@code flotilla import}: reads records or lost writes from a file, and puts them.
+ * {@code flotilla import}: reads records or lost writes from a file, and puts them. The package
+ * {@code redis} copies a running Redis.
  *
  * <pre>
  * ImportCommand, ImportOptions  import a file
@@ -13,7 +14,7 @@
  * ├ ExpiredRecords              leaves out what would delete a live key
  * │ └ ReplacedRecords           the earlier lines of such keys
  * ├ LaterDeadlines              the live keys that would outlast their records
- * ├ ForeignExports              recognizes the JSON of Consul and etcd
+ * ├ ForeignExports              recognizes RDB, and the JSON of Consul and etcd
  * ├ LostWritesReplay            replays the lost writes of a LostWritesInput
  * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run
  * └ Importer                    puts many records at a time

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
@@ -166,6 +167,27 @@ final class ImportTest {
     for (byte[] saved : List.of(text.getBytes(UTF_8), ("\ufeff" + text).getBytes(UTF_16LE))) {
       node.run(saved, "import", "--format", "jsonl", "-").refused(store, "base64", recipe);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[{'key':'port','flags':0,'value':'NTQzMg=='},{'key':'dir/','flags':0,'value':''}]",
+        "[{'LockIndex':0,'Key':'port','Value':'NTQzMg=='},{'LockIndex':0,'Key':'dir/','Value':null}]",
+        "{'header':{'revision':3},'kvs':[{'key':'ZGlyLw==','create_revision':3},"
+            + "{'key':'cG9ydA==','create_revision':2,'value':'NTQzMg=='}],'count':2}"
+      })
+  void thePrintedRecipeConvertsTheJson(String json) throws Exception {
+    assumeTrue(new ProcessBuilder("sh", "-c", "command -v jq").start().waitFor() == 0, "needs jq");
+    Path file = Files.writeString(temp.resolve("export.json"), json.replace('\'', '"'));
+    String advice = node.run("import", file.toString()).err();
+    String recipe = advice.substring(advice.indexOf("jq -c"), advice.lastIndexOf(';'));
+
+    Process jq = new ProcessBuilder("sh", "-c", recipe).redirectInput(file.toFile()).start();
+    node.run(jq.getInputStream().readAllBytes(), "import", "--format", "jsonl", "-").succeeded();
+
+    assertThat(stored("port").toStringUtf8()).isEqualTo("5432");
+    assertThat(stored("dir/")).isEmpty();
   }
 
   @Test

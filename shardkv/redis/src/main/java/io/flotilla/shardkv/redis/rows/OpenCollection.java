@@ -20,7 +20,7 @@ public final class OpenCollection {
    *
    * @param home the key under which its unchanged pages are stored
    */
-  record Unsaved(ByteString home, Head head) {}
+  public record Unsaved(ByteString home, Head head) {}
 
   private final Unsaved before;
   private final Deadline deadline;
