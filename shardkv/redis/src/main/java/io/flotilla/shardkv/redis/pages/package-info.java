@@ -7,5 +7,7 @@
  * Edits}. A parent names a child by a {@code PageRef}, and a {@code PageSource} finds it. A {@code
  * Revision} turns a changed head into the pages to write, and into an {@code OrphanPages} of those
  * that it no longer names.
+ *
+ * <p>A {@code Comparison} tells an import whether a stored collection equals one in memory.
  */
 package io.flotilla.shardkv.redis.pages;
