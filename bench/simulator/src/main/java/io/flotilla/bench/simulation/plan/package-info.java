@@ -2,7 +2,7 @@
  * Plays the plan of a drill in virtual time, with the timing of real servers and under all judges.
  *
  * <pre>
- * Rehearsal       plays a plan as written, and then draws one more failure for each seed
+ * PlanSeeds       plays a plan as written, and then draws one more failure for each seed
  * ├ Setup         the cluster at the start, and what its settings mean
  * ├ ExtraFailure  what fails, and when
  * └ SimulatedRun  one run: the load, the order of the steps and the final checks

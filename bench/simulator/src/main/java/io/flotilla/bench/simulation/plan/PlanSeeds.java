@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * A plan that has been played as written. That run shows how long each step takes, so that a seed
  * can aim its failure at one. Several threads may play seeds at once.
  */
-public final class Rehearsal {
+public final class PlanSeeds {
   /** A move or a copy of the simulation's few keys ends about so long after it was decided. */
   private static final long CHANGE_NANOS = 30_000_000L;
 
@@ -26,7 +26,7 @@ public final class Rehearsal {
   private final List<Step> steps;
 
   /** Plays the steps without a further failure. None of them may run a command. */
-  public Rehearsal(Setup setup, List<Step> plan) {
+  public PlanSeeds(Setup setup, List<Step> plan) {
     this.setup = setup;
     this.asWritten = new SimulatedRun(setup, 0, Optional.empty()).run(plan);
     this.turns = asWritten.turns().stream().map(Outcome.Turn::step).toList();
