@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The available drills. */
+/**
+ * The built-in drills that draw their steps at random or have checks of their own, unlike plans.
+ */
 public enum Drill {
   JOIN_LEAVE("a group joins, and leaves again", false),
   MOVE_STORM("shards are moved continuously", false),
@@ -15,7 +17,6 @@ public enum Drill {
   KILL_ANY("kill -9 of one, some or all nodes at random times, also during startup", true),
   PAUSE("a node is suspended for a while and then resumed", true),
   PARTITION("a node is cut off, in both directions or in one", true),
-  ROLLING_RESTART("the nodes are restarted one by one", true),
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
   REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
   TRANSFERS("money is transferred during kills, moves and partitions", true),
@@ -81,7 +82,6 @@ public enum Drill {
       case KILL_ANY -> NodeFaults.killAny(context);
       case PAUSE -> NodeFaults.pause(context);
       case PARTITION -> NodeFaults.partition(context);
-      case ROLLING_RESTART -> NodeFaults.rollingRestart(context);
       case WIPE_NODE -> ReplicaChanges.wipeNode(context);
       case REPLACE_NODE -> ReplicaChanges.replaceNode(context);
       case TRANSFERS -> Transfers.play(context);

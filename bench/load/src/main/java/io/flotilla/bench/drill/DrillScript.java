@@ -3,10 +3,8 @@ package io.flotilla.bench.drill;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * What a drill does to the cluster while the clients run.
@@ -31,12 +29,6 @@ public record DrillScript(
     void play(DrillContext context) throws IOException;
   }
 
-  /** Where the steps of a plan are recorded. */
-  public interface Timeline {
-    /** Records a step while it runs. Its work returns why it has failed, which fails the drill. */
-    boolean passes(String step, Supplier<Optional<String>> work);
-  }
-
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
     this(word, about, isCrowded, steps, (site, progress) -> {});
   }
@@ -46,13 +38,14 @@ public record DrillScript(
     return new DrillScript(drill.word(), drill.about(), drill.isCrowded(), drill::play);
   }
 
-  /** A drill whose steps come from a plan. */
-  public static DrillScript ofPlan(String name, Runnable preparation, Consumer<Timeline> steps) {
+  /** A drill whose steps come from a plan. They record themselves in the load's history. */
+  public static DrillScript ofPlan(
+      String name, Runnable preparation, Consumer<RecordedLoad> steps) {
     return new DrillScript(
         name,
         "the plan begins",
         false,
-        context -> steps.accept((step, work) -> passes(context, step, work)),
+        context -> steps.accept(context.load()),
         (site, progress) -> preparation.run());
   }
 
@@ -83,14 +76,5 @@ public record DrillScript(
     LargeNode drill = new LargeNode(gigabytes);
     return new DrillScript(
         LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
-  }
-
-  private static boolean passes(
-      DrillContext context, String name, Supplier<Optional<String>> work) {
-    RecordedLoad.Fault step = context.fault("%s", name);
-    Optional<String> failure = work.get();
-    step.over();
-    failure.ifPresent(context::problem);
-    return failure.isEmpty();
   }
 }

@@ -45,9 +45,14 @@ final class FinalChecks {
    * Compares all rows between the replicas of each group, and reports any difference as a problem.
    */
   void compareReplicas() {
-    for (GroupMembers group : context.map().groups().values()) {
+    for (int gid : context.map().groups().keySet()) {
+      // Placement may move a replica meanwhile, so each try takes the members anew.
       context.until(
-          "every replica of group " + group.gid() + " could be compared", () -> isCompared(group));
+          "every replica of group " + gid + " could be compared",
+          () ->
+              Optional.ofNullable(context.map().groups().get(gid))
+                  .map(this::isCompared)
+                  .orElse(true));
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/** Drills that kill, pause, isolate or restart nodes. One thread. */
+/** Drills that kill, pause or isolate nodes. One thread. */
 final class NodeFaults {
   private static final long DEAD_MILLIS_MIN = 2_500;
   private static final int DEAD_MILLIS_SPREAD = 1_500;
@@ -135,21 +135,6 @@ final class NodeFaults {
       context.servers().heal();
     }
     cut.over();
-  }
-
-  /** Restarts the nodes one by one, as for an upgrade. */
-  static void rollingRestart(DrillContext context) throws IOException {
-    while (context.goesOn()) {
-      for (int node : context.site().nodes()) {
-        if (context.goesOn()) {
-          RecordedLoad.Fault restart = context.fault("restart of node %d", node);
-          context.servers().stop(node);
-          context.servers().start(node);
-          restart.over();
-          context.hold(REST_MILLIS);
-        }
-      }
-    }
   }
 
   /** Picks a group's leader, the controller's leader, or a random node. */

@@ -9,12 +9,21 @@ import io.flotilla.bench.drill.report.DrillReport;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
+import io.flotilla.deploy.config.Spelling;
+import io.flotilla.deploy.plan.BuiltInPlans;
+import io.flotilla.deploy.plan.PlanDrill;
+import io.flotilla.deploy.plan.PlanFile;
+import io.flotilla.deploy.plan.PlanState;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,14 +46,16 @@ import picocli.CommandLine.Spec;
     name = "drill",
     header = "Inject faults under load, and check the outcome.",
     description =
-        "Reconfigure a cluster and inject faults under client load, then check the"
-            + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk, or all of them;"
-            + " upgrade --from DIR; large --gigabytes N; manual, for your own steps on the cluster at --endpoints."
+        "Reconfigure a cluster and inject faults under client load, then check the history."
+            + " 'drill plan FILE' runs your own steps. The built-in drills are join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
+            + " partition, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk,"
+            + " rolling-restart, scale-out, scale-in, change-setting, or all of them;"
+            + " upgrade --from DIR; large --gigabytes N; manual, while you change the cluster at --endpoints by hand."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not, or if a step failed or a budget was exceeded; 5 if undecided or cancelled.")
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
+  private static final String PLAN = "plan";
   private static final int PORTS_TRIED_MAX = 100;
   private static final double SECONDS_MAX = 86_400;
   private static final double GIGABYTES_MAX = 2_000;
@@ -54,14 +65,26 @@ public final class DrillCommand extends TlsCommand {
 
   private static final double LOG_GIGABYTES = 3;
 
-  @Parameters(paramLabel = "NAME", description = "A drill, or all.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "A drill, all, or plan.")
   private String name = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "For plan: the YAML file with the steps.")
+  private Optional<String> file = Optional.empty();
+
+  @Option(
+      names = "--print-plan",
+      description = "Print the plan of a built-in drill, to start your own from.")
+  private boolean printsPlan;
 
   @Option(
       names = "--seconds",
       converter = Converters.Seconds.class,
       paramLabel = "S",
-      description = "For each drill (default 60).")
+      description = "For each built-in drill that repeats (default 60).")
   private double seconds = 60;
 
   @Option(names = "--seed", paramLabel = "N", description = "Seed for the random actions.")
@@ -79,7 +102,7 @@ public final class DrillCommand extends TlsCommand {
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Use this running cluster; its processes are left alone.")
+      description = "Use this running cluster; only a plan's commands touch its processes.")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
@@ -116,15 +139,42 @@ public final class DrillCommand extends TlsCommand {
 
   @Override
   public Integer call() throws IOException {
+    checkName();
     checkOptions();
+    if (printsPlan) {
+      shell().out().print(BuiltInPlans.text(name, seconds));
+      return Exit.DONE;
+    }
     long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
     return DrillRunner.exit(
         switch (name) {
           case DrillScript.UPGRADE -> List.of(upgrade(drawn));
           case DrillScript.MANUAL -> List.of(manual(drawn));
           case DrillScript.LARGE -> List.of(large(drawn));
-          default -> timed(drawn);
+          case PLAN -> List.of(play(readPlan(), drawn, openHome()));
+          default -> builtIn(drawn);
         });
+  }
+
+  private void checkName() {
+    List<String> known = new ArrayList<>(partsOfAll());
+    known.addAll(List.of(ALL, PLAN, DrillScript.UPGRADE, DrillScript.LARGE, DrillScript.MANUAL));
+    if (!known.contains(name)) {
+      throw CommandFailure.usage(
+          "there is no drill '%s': %s",
+          name,
+          name.matches(".*\\.ya?ml")
+              ? "write 'drill plan FILE'"
+              : Spelling.advice(name, known, "choose one of"));
+    }
+    if (printsPlan && !BuiltInPlans.NAMES.contains(name)) {
+      throw CommandFailure.usage(
+          "drill %s is not a built-in plan; --print-plan takes %s",
+          name, String.join(", ", BuiltInPlans.NAMES));
+    }
+    if (name.equals(PLAN) != file.isPresent()) {
+      throw CommandFailure.usage("drill plan needs a FILE, and no other drill takes one");
+    }
   }
 
   private void checkOptions() {
@@ -167,10 +217,10 @@ public final class DrillCommand extends TlsCommand {
                     CommandFailure.usage(
                         "--from %s has no bin/flotilla; name an unpacked release or a checkout",
                         old));
-    DrillRun.Settings plan = settings(drawn, openHome().resolve(name));
+    DrillRun.Settings settings = settings(drawn, openHome().resolve(name));
     DrillGround ground =
-        DrillGround.at(emptyDirectory(plan), freeBasePort(), false, progress(name));
-    return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, plan);
+        DrillGround.at(emptyDirectory(settings), freeBasePort(), false, progress(name));
+    return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, settings);
   }
 
   private DrillReport large(long drawn) throws IOException {
@@ -183,10 +233,10 @@ public final class DrillCommand extends TlsCommand {
           "drill large needs %.0f GB in %s, which has %.0f GB free; choose another --report",
           needed, home, free);
     }
-    DrillRun.Settings plan = settings(drawn, home.resolve(name));
+    DrillRun.Settings settings = settings(drawn, home.resolve(name));
     DrillGround ground =
-        DrillGround.withManyGroups(emptyDirectory(plan), freeBasePort(), progress(name));
-    return onOwnCluster(DrillScript.large(size), ground, plan);
+        DrillGround.withManyGroups(emptyDirectory(settings), freeBasePort(), progress(name));
+    return onOwnCluster(DrillScript.large(size), ground, settings);
   }
 
   private DrillReport manual(long drawn) throws IOException {
@@ -195,51 +245,80 @@ public final class DrillCommand extends TlsCommand {
         settings(drawn, openHome().resolve(name)));
   }
 
-  private List<DrillReport> timed(long drawn) throws IOException {
-    List<Drill> drills = chosen();
+  /** A plan for a running cluster is checked against that one later. */
+  private Plan readPlan() throws IOException {
+    InputFile input = new InputFile(file.orElseThrow());
+    try (InputStream in = input.open(shell())) {
+      Plan plan = PlanFile.read(input.toString(), in);
+      if (endpoints.isEmpty()) {
+        PlanState.check(plan);
+      }
+      return plan;
+    }
+  }
+
+  private DrillReport play(Plan plan, long drawn, Path home) throws IOException {
+    Path directory = home.resolve(plan.name());
+    DrillRun.Settings settings =
+        new DrillRun.Settings(
+            seconds, drawn, directory, plan.clients(), budget.get().or(plan.budget()));
+    PlanDrill drill =
+        new PlanDrill(plan, shell().env(), commands, directory, progress(plan.name()));
+    if (!endpoints.isEmpty()) {
+      return onGiven(drill.onGiven(endpoints, tls(), tlsVariables()), settings);
+    }
+    DrillGround ground =
+        DrillGround.of(
+            plan,
+            PlanState.check(plan),
+            emptyDirectory(settings),
+            freeBasePort(),
+            progress(plan.name()));
+    return onOwnCluster(drill.onOwn(ground), ground, settings);
+  }
+
+  private List<DrillReport> builtIn(long drawn) throws IOException {
+    List<String> named = name.equals(ALL) ? partsOfAll() : List.of(name);
+    if (named.stream().noneMatch(this::canRun)) {
+      throw CommandFailure.usage(
+          "drill %s needs servers that it may end or add, which a given cluster does not have;"
+              + " leave --endpoints out, or write a plan with your own commands",
+          name);
+    }
     Path home = openHome();
     List<DrillReport> reports = new ArrayList<>();
-    for (Drill drill : drills) {
-      DrillRun.Settings plan = settings(drawn, home.resolve(drill.word()));
-      DrillScript script = DrillScript.of(drill);
-      if (endpoints.isEmpty()) {
-        DrillGround ground =
-            DrillGround.of(drill, emptyDirectory(plan), freeBasePort(), progress(drill.word()));
-        reports.add(onOwnCluster(script, ground, plan));
+    List<String> notRun = new ArrayList<>();
+    for (String word : named) {
+      if (!canRun(word)) {
+        notRun.add(word);
+      } else if (BuiltInPlans.NAMES.contains(word)) {
+        reports.add(play(BuiltInPlans.read(word, seconds), drawn, home));
       } else {
-        reports.add(onGiven(script, plan));
+        reports.add(timed(Drill.named(word).orElseThrow(), settings(drawn, home.resolve(word))));
       }
     }
-    if (name.equals(ALL)) {
-      List<String> notRun = new ArrayList<>(Drill.words());
-      drills.forEach(drill -> notRun.remove(drill.word()));
-      if (!notRun.isEmpty()) {
-        shell()
-            .print("not run, as they need a cluster of their own: %s", String.join(", ", notRun));
-      }
+    if (!notRun.isEmpty()) {
+      shell().print("not run, as they need a cluster of their own: %s", String.join(", ", notRun));
     }
     return reports;
   }
 
-  private List<Drill> chosen() {
-    List<Drill> drills =
-        name.equals(ALL) ? List.of(Drill.values()) : Drill.named(name).stream().toList();
-    if (drills.isEmpty()) {
-      throw CommandFailure.usage(
-          "there is no drill '%s': choose one of %s, all, upgrade, large, manual",
-          name, String.join(", ", Drill.words()));
+  private DrillReport timed(Drill drill, DrillRun.Settings settings) throws IOException {
+    DrillScript script = DrillScript.of(drill);
+    if (!endpoints.isEmpty()) {
+      return onGiven(script, settings);
     }
-    if (endpoints.isEmpty()) {
-      return drills;
-    }
-    List<Drill> harmless = drills.stream().filter(each -> !each.needsProcesses()).toList();
-    if (harmless.isEmpty()) {
-      throw CommandFailure.usage(
-          "drill %s needs servers that it may end or add, which a given cluster does not have;"
-              + " leave --endpoints out",
-          name);
-    }
-    return harmless;
+    DrillGround ground =
+        DrillGround.of(drill, emptyDirectory(settings), freeBasePort(), progress(drill.word()));
+    return onOwnCluster(script, ground, settings);
+  }
+
+  private boolean canRun(String word) {
+    return endpoints.isEmpty() || !Drill.named(word).map(Drill::needsProcesses).orElse(true);
+  }
+
+  private static List<String> partsOfAll() {
+    return Stream.concat(Drill.words().stream(), BuiltInPlans.NAMES.stream()).toList();
   }
 
   private Path openHome() throws IOException {
@@ -264,22 +343,23 @@ public final class DrillCommand extends TlsCommand {
     return line -> shell().say("drill %s: %s", word, line);
   }
 
-  private static Path emptyDirectory(DrillRun.Settings plan) throws IOException {
-    Path dir = plan.directory().resolve("cluster");
+  private static Path emptyDirectory(DrillRun.Settings settings) throws IOException {
+    Path dir = settings.directory().resolve("cluster");
     if (Files.exists(dir)) {
       throw CommandFailure.usage(
-          "%s holds the cluster of an earlier drill; choose another --report", plan.directory());
+          "%s holds the cluster of an earlier drill; choose another --report",
+          settings.directory());
     }
     return Files.createDirectories(dir);
   }
 
-  private DrillReport onOwnCluster(DrillScript drill, DrillGround ground, DrillRun.Settings plan)
-      throws IOException {
-    return new DrillRunner(shell(), spec, drill, plan).onOwnCluster(ground, commands);
+  private DrillReport onOwnCluster(
+      DrillScript drill, DrillGround ground, DrillRun.Settings settings) throws IOException {
+    return new DrillRunner(shell(), spec, drill, settings).onOwnCluster(ground, commands);
   }
 
-  private DrillReport onGiven(DrillScript drill, DrillRun.Settings plan) throws IOException {
-    return new DrillRunner(shell(), spec, drill, plan).onGiven(endpoints, tls());
+  private DrillReport onGiven(DrillScript drill, DrillRun.Settings settings) throws IOException {
+    return new DrillRunner(shell(), spec, drill, settings).onGiven(endpoints, tls());
   }
 
   private DrillRun.Settings settings(long drawn, Path directory) {

@@ -3,7 +3,7 @@ package io.flotilla.deploy.plan;
 import com.google.common.collect.Maps;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.bench.drill.DrillScript;
-import io.flotilla.bench.drill.DrillScript.Timeline;
+import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ClientVariables;
@@ -53,14 +53,9 @@ public final class PlanDrill {
             ctl(cluster).await("placement", "enable", "--replicas", plan.cluster().replicas());
           }
         },
-        timeline -> {
+        load -> {
           try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
-            play(
-                timeline,
-                PlanState.Start.of(plan.cluster()),
-                new OwnMachines(ground),
-                cluster,
-                shell);
+            play(load, PlanState.Start.of(plan.cluster()), new OwnMachines(ground), cluster, shell);
           }
         });
   }
@@ -80,22 +75,21 @@ public final class PlanDrill {
     return DrillScript.ofPlan(
         plan.name(),
         () -> {},
-        timeline -> {
+        load -> {
           try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
-            play(
-                timeline, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
+            play(load, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
           }
         });
   }
 
   private void play(
-      Timeline timeline,
+      RecordedLoad load,
       PlanState.Start start,
       Machines machines,
       ClusterProbe cluster,
       UserShell shell) {
     Operator operator = new Operator(new PlanState(start), machines, ctl(cluster), cluster, shell);
-    new PlanRun(operator, timeline, progress).play(plan.steps());
+    new PlanRun(operator, load, progress).play(plan.steps());
   }
 
   private Ctl ctl(ClusterProbe cluster) {

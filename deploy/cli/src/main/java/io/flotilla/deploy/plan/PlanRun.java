@@ -4,7 +4,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
-import io.flotilla.bench.drill.DrillScript.Timeline;
+import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.Durations;
@@ -27,16 +28,16 @@ final class PlanRun {
   private static final Duration ELECTIONS_MAX = Duration.ofSeconds(20);
 
   private final Operator operator;
-  private final Timeline timeline;
+  private final RecordedLoad load;
   private final StepProgress progress;
 
   private interface Work {
     void run() throws IOException;
   }
 
-  PlanRun(Operator operator, Timeline timeline, StepProgress progress) {
+  PlanRun(Operator operator, RecordedLoad load, StepProgress progress) {
     this.operator = operator;
-    this.timeline = timeline;
+    this.load = load;
     this.progress = progress;
   }
 
@@ -81,8 +82,11 @@ final class PlanRun {
 
   private boolean passes(String place, String name, Duration limit, Work work) {
     progress.begin(name);
-    return timeline.passes(
-        name, () -> within(limit, work).map(why -> Printable.of(place + ": " + why)));
+    long outputStart = operator.shell().outputEnd();
+    RecordedLoad.Fault step = load.fault(name);
+    Optional<String> failure = within(limit, work).map(why -> place + ": " + why);
+    step.over(new StepOutcome(failure, operator.shell().outputSince(outputStart)));
+    return failure.isEmpty();
   }
 
   /** Returns why the work has failed. It has ended by then, also if the drill is interrupted. */

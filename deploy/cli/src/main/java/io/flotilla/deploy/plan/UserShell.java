@@ -2,6 +2,7 @@ package io.flotilla.deploy.plan;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ChildProcess;
 import io.flotilla.deploy.command.CommandFailure;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record UserShell(Map<String, String> environment, Map<String, String> cluster, Path log) {
   private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final int OUTPUT_BYTES_MAX = 8 << 10;
   private static final int QUOTED_BYTES_MAX = 300;
 
   /**
@@ -36,7 +38,7 @@ record UserShell(Map<String, String> environment, Map<String, String> cluster, P
   void run(String command, List<Map<String, String>> copies) throws IOException {
     Files.writeString(
         log, "$ " + command + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    long outputStart = Files.size(log);
+    long outputStart = outputEnd();
     List<ChildProcess> programs = new ArrayList<>();
     List<CompletableFuture<Integer>> exits = new ArrayList<>();
     try {
@@ -72,14 +74,27 @@ record UserShell(Map<String, String> environment, Map<String, String> cluster, P
         .redirectOutput(Redirect.appendTo(log.toFile()));
   }
 
-  private String lastLine(long outputStart) throws IOException {
-    long from = Math.max(outputStart, Files.size(log) - QUOTED_BYTES_MAX);
-    String end =
-        MoreFiles.asByteSource(log)
-            .slice(from, QUOTED_BYTES_MAX)
-            .asCharSource(StandardCharsets.UTF_8)
-            .read()
-            .strip();
+  long outputEnd() {
+    return log.toFile().length();
+  }
+
+  /** The end of what the commands have printed since that position. */
+  String outputSince(long start) {
+    long from = Math.max(start, outputEnd() - OUTPUT_BYTES_MAX);
+    try {
+      return from == outputEnd()
+          ? ""
+          : MoreFiles.asByteSource(log)
+              .slice(from, OUTPUT_BYTES_MAX)
+              .asCharSource(StandardCharsets.UTF_8)
+              .read();
+    } catch (IOException unreadable) {
+      return Reasons.of(unreadable);
+    }
+  }
+
+  private String lastLine(long outputStart) {
+    String end = outputSince(Math.max(outputStart, outputEnd() - QUOTED_BYTES_MAX)).strip();
     return end.isEmpty() ? "" : ": " + end.substring(end.lastIndexOf('\n') + 1);
   }
 }

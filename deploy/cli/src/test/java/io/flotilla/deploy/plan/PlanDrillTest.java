@@ -1,0 +1,135 @@
+package io.flotilla.deploy.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.Ports;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans as a user runs them. */
+final class PlanDrillTest {
+  @TempDir Path temp;
+
+  @Test
+  void mistakeInTheLastStepStartsNothing() throws IOException {
+    play("steps:\n- run: touch $OUT/ran\n- kill: 4").refused("change.yaml:3: there is no node 4");
+
+    assertThat(temp.toFile().list()).containsExactly("change.yaml");
+  }
+
+  @Test
+  void onlyBuiltInPlansArePrinted() {
+    assertThat(
+            CommandResult.run("drill", "rolling-restart", "--print-plan", "--seconds=90")
+                .succeeded()
+                .out())
+        .contains("repeat: 90s");
+    CommandResult.run("drill", "backup", "--print-plan")
+        .refused("not a built-in plan", "scale-out");
+    CommandResult.run("drill", "scaleout").refused("did you mean 'scale-out'?");
+    CommandResult.run("drill", "plan").refused("needs a FILE");
+  }
+
+  @Test
+  @Tag("process")
+  void grownClusterFailsWhenItsMajorityIsCutOff() throws IOException {
+    CommandResult result =
+        play(
+            """
+            cluster: {nodes: 1, groups: 2, shards: 4}
+            load: {clients: 4}
+            budget: {}
+            steps:
+              - set: {log.slow-operation: 1000ms}
+              - add-nodes: 2
+              - replicas: 3
+              - partition: 3
+              - kill: 2
+            """,
+            "--base-port=" + Ports.base(3));
+
+    assertThat(result.out())
+        .as(result.err())
+        .contains("serve without nodes [2, 3]", "lost 0, duplicated 0");
+    assertThat(result.exit()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("process")
+  void hangingCommandEndsWithItsChildAndFailsThePlan() throws IOException {
+    CommandResult result =
+        playOnSecuredNode(
+            """
+            load: {clients: 2}
+            steps:
+              - join: {group: 3, nodes: 1}
+              - move: {shard: 0, group: 3}
+              - leave: 3
+              - repeat: 2
+                steps:
+                  - run: test -f "$FLOTILLA_KEY" && echo "$FLOTILLA_ENDPOINTS" >>$OUT/rounds
+              - run: sleep 600 & echo $! >$OUT/child; wait
+                timeout: 2s
+              - run: touch $OUT/later
+            """);
+
+    assertThat(result.out()).as(result.err()).contains("change.yaml:9: it did not end within 2s");
+    assertThat(result.exit()).isEqualTo(1);
+    assertThat(temp.resolve("rounds")).content().hasLineCount(2).startsWith("127.0.0.1:");
+    assertThat(temp.resolve("later")).doesNotExist();
+    long child = Long.parseLong(Files.readString(temp.resolve("child")).strip());
+    assertThat(ProcessHandle.of(child).flatMap(process -> process.info().command())).isEmpty();
+  }
+
+  @Test
+  @Tag("process")
+  void commandThatChangesNothingFailsItsStep() throws IOException {
+    CommandResult result =
+        playOnSecuredNode(
+            """
+            load: {clients: 2}
+            commands:
+              set: echo "$DRILL_NODE on $DRILL_HOST gets $DRILL_SETTING=$DRILL_VALUE"
+              restart: "true"
+            steps:
+              - set: {log.slow-operation: 1s}
+            """);
+
+    assertThat(result.out()).as(result.err()).contains("log.slow-operation 100ms, not 1s");
+    assertThat(result.exit()).isEqualTo(1);
+    assertThat(temp.resolve("reports/change/junit.xml"))
+        .content()
+        .contains("1 on 127.0.0.1 gets log.slow-operation=1s");
+  }
+
+  private CommandResult playOnSecuredNode(String plan) throws IOException {
+    try (SingleNode node = new SingleNode(temp.resolve("given"), true)) {
+      Path certs = temp.resolve("given/certs");
+      return play(
+          plan,
+          "--endpoints=" + node.endpoint(),
+          "--ca=" + certs.resolve("ca.crt"),
+          "--cert=" + certs.resolve("admin.crt"),
+          "--key=" + certs.resolve("admin.key"));
+    }
+  }
+
+  private CommandResult play(String plan, String... options) throws IOException {
+    Path file = Files.writeString(temp.resolve("change.yaml"), plan);
+    List<String> words =
+        new ArrayList<>(
+            List.of("drill", "plan", file.toString(), "--report=" + temp.resolve("reports")));
+    words.addAll(List.of(options));
+    return CommandResult.run(
+        Map.of("OUT", temp.toString()), new byte[0], words.toArray(String[]::new));
+  }
+}
