@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.shardkv.redis.BlockedCommand;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.RequestReader;
 import java.nio.ByteBuffer;
@@ -18,14 +19,23 @@ import java.util.function.Consumer;
  * One client's connection. It starts commands while there is room for their replies, and stops
  * reading when there is none. Owned by the loop.
  *
- * <p>Many libraries write a whole pipeline before they read. So unread replies stop the reading
- * only when they fill the connection's share of the port's budget.
+ * <p>Many libraries write a whole pipeline before they read. While replies stay unread, it
+ * therefore reads on, and keeps the requests instead of their replies if those are larger. If that
+ * fills the connection's share of the port's budget, both sides wait for each other, so it ends
+ * with an error.
  *
  * <p>Only a connection that reads learns that its client has left. So it reads on behind a blocking
  * command, and ends that command if it cannot.
  */
 final class RedisConnection implements ByteStream.Listener {
+  /** It warns when both sides have waited for so long. */
   private static final long STUCK_NANOS = 5_000_000_000L;
+
+  /** After the warning, a client that has only paused gets this much more time. */
+  private static final long GRACE_NANOS = 15_000_000_000L;
+
+  /** The {@link #surplusBytes} may reach this, and a quarter of the backlog more. */
+  private static final long SURPLUS_BYTES = 4 << 20;
 
   private static final long BLOCKED_BACKLOG_BYTES_MAX = 1 << 20;
 
@@ -35,6 +45,10 @@ final class RedisConnection implements ByteStream.Listener {
   private static final Reply STOPPING = new Reply.Failure("LOADING this node is stopping");
   private static final Reply CROWDED =
       new Reply.Failure("TRYAGAIN too many commands wait behind this blocking command");
+  private static final Reply OVERFULL =
+      Refusal.BYTES.error(
+          "the pipeline and its unread replies fill the connection's memory, so this command and"
+              + " all later ones have not run; send smaller pipelines");
 
   private final EventLoop loop;
   private final ByteStream stream;
@@ -54,6 +68,10 @@ final class RedisConnection implements ByteStream.Listener {
   private final ArrayDeque<ByteBuffer> backlog = new ArrayDeque<>();
 
   private long backlogBytes;
+
+  /** About how much larger the unread replies are than their requests were. */
+  private long surplusBytes;
+
   private boolean isPaused;
   private boolean isAdvanceQueued;
   private boolean hasClientEnded;
@@ -72,8 +90,8 @@ final class RedisConnection implements ByteStream.Listener {
     String problem =
         "the Redis connection "
             + id
-            + " has filled its memory with replies that its client does not read, so the node reads"
-            + " no more commands. A library that writes a whole pipeline first now hangs; send smaller pipelines";
+            + " has filled its memory with a pipeline whose replies its client does not read."
+            + " The node closes it unless the client reads soon; send smaller pipelines";
     this.warning = Optional.of(() -> port.log().accept(problem));
     this.replies = new ReplyQueue(loop, stream, port.meter(), port.refusals(), this::advanceSoon);
     this.dispatcher = new Dispatcher(port, stream, replies, id, this::advanceSoon, this::end);
@@ -160,6 +178,7 @@ final class RedisConnection implements ByteStream.Listener {
 
   @Override
   public void onWritable() {
+    surplusBytes = 0;
     forgetStuck();
     advanceSoon();
   }
@@ -192,7 +211,10 @@ final class RedisConnection implements ByteStream.Listener {
 
   private void take(ByteBuffer bytes) {
     while (bytes.hasRemaining() && canStart()) {
-      reader.next(bytes, dispatcher.isAnonymous()).ifPresent(this::found);
+      int from = bytes.position();
+      Optional<RequestReader.Found> found = reader.next(bytes, dispatcher.isAnonymous());
+      surplusBytes = Math.max(0, surplusBytes - (bytes.position() - from));
+      found.ifPresent(this::found);
     }
   }
 
@@ -217,6 +239,9 @@ final class RedisConnection implements ByteStream.Listener {
     if (isEnding || dispatcher.isWaiting() || replies.isDiscarded()) {
       return false;
     }
+    if (!stream.isWritable() && surplusBytes > SURPLUS_BYTES + backlogBytes / 4) {
+      return false;
+    }
     return replies.isEmpty()
         ? stream.isWritable() || hasRoom()
         : replies.isWindowOpen() && hasRoom();
@@ -224,7 +249,7 @@ final class RedisConnection implements ByteStream.Listener {
 
   /** Asking takes one of the port's places, which a stranger must not get. */
   private boolean hasRoom() {
-    return dispatcher.isAnonymous() || stream.memory().hasRoom(0);
+    return dispatcher.isAnonymous() || replies.hasRoom(0);
   }
 
   /** All replies of one turn of the loop share a write. */
@@ -238,7 +263,8 @@ final class RedisConnection implements ByteStream.Listener {
   private void advance() {
     isAdvanceQueued = false;
     activeNanos = loop.nanoTime();
-    replies.flush();
+    long sentBytes = replies.flush();
+    surplusBytes = stream.isWritable() ? 0 : surplusBytes + sentBytes;
     while (!backlog.isEmpty() && canStart()) {
       take(backlog.element());
       if (!backlog.element().hasRemaining()) {
@@ -254,14 +280,14 @@ final class RedisConnection implements ByteStream.Listener {
       backlog.clear();
       backlogBytes = 0;
     }
-    replies.holdInput(backlogBytes + reader.heldBytes() + dispatcher.heldBytes());
+    replies.holdInput(backlogBytes, reader.heldBytes() + dispatcher.heldBytes());
     if (isPaused == mayRead()) {
       isPaused = !isPaused;
       stream.pause(isPaused);
     }
     if (!isPaused || stream.isWritable()) {
       forgetStuck();
-    } else if (stuck.isEmpty() && warning.isPresent()) {
+    } else if (stuck.isEmpty()) {
       stuck = Optional.of(loop.schedule(STUCK_NANOS, this::warn));
     }
     if ((isEnding || hasClientEnded) && backlog.isEmpty() && replies.isEmpty()) {
@@ -270,10 +296,14 @@ final class RedisConnection implements ByteStream.Listener {
   }
 
   private boolean mayRead() {
-    return backlog.isEmpty()
-        || (dispatcher.blocked().isPresent()
-            && backlogBytes < BLOCKED_BACKLOG_BYTES_MAX
-            && hasRoom());
+    if (backlog.isEmpty()) {
+      return true;
+    }
+    boolean watchesClient =
+        dispatcher.blocked().isPresent() && backlogBytes < BLOCKED_BACKLOG_BYTES_MAX;
+    return (watchesClient || !stream.isWritable())
+        && !dispatcher.isAnonymous()
+        && stream.memory().hasRoom(0);
   }
 
   /** As in Redis, the commands behind a blocked one do not run for a client that has left. */
@@ -294,5 +324,17 @@ final class RedisConnection implements ByteStream.Listener {
   private void warn() {
     warning.ifPresent(Runnable::run);
     warning = Optional.empty();
+    stuck = Optional.of(loop.schedule(GRACE_NANOS, this::giveUp));
+    // No event tells it that other connections have left room.
+    settle();
+  }
+
+  /** The rest of the input is dropped, so the client ends its write, and then reads the reason. */
+  private void giveUp() {
+    settle();
+    if (stuck.isPresent()) {
+      dispatcher.refuse(OVERFULL, replies.add(0));
+      end();
+    }
   }
 }

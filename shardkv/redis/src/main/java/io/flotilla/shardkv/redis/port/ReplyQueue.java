@@ -64,6 +64,7 @@ final class ReplyQueue {
   private Optional<Place> confirmation = Optional.empty();
 
   private long queuedBytes;
+  private long backlogBytes;
   private long inputBytes;
   private long reportedBytes;
   private long expectedBytes = FIRST_EXPECTED_BYTES;
@@ -98,7 +99,7 @@ final class ReplyQueue {
     /** The replies behind the first cannot leave without it, so it may take what it sets free. */
     @Override
     public boolean hasRoom(long more) {
-      return memory.hasRoom(more) || (hasWaited && more <= laterReplyBytes());
+      return ReplyQueue.this.hasRoom(more) || (hasWaited && more <= laterReplyBytes());
     }
 
     private long laterReplyBytes() {
@@ -226,8 +227,18 @@ final class ReplyQueue {
     return !isDiscarded;
   }
 
+  /**
+   * A backlog may fill the connection's share, and shrinks only if its commands run. So while the
+   * client reads, it counts only against the budget of the whole port.
+   */
   boolean hasRoom(long bytes) {
-    return memory.hasRoom(bytes);
+    boolean hasRoom = memory.hasRoom(bytes);
+    if (hasRoom || backlogBytes <= UNREPORTED_BYTES_MAX || isDiscarded || !stream.isWritable()) {
+      return hasRoom;
+    }
+    memory.add(-backlogBytes);
+    hasRoom = memory.hasRoom(backlogBytes + bytes);
+    return memory.add(backlogBytes) && hasRoom;
   }
 
   boolean isEmpty() {
@@ -246,13 +257,17 @@ final class ReplyQueue {
   }
 
   /** Counts the bytes that have been read and are not yet a command. */
-  void holdInput(long bytes) {
-    inputBytes = bytes;
+  void holdInput(long backlog, long other) {
+    backlogBytes = backlog;
+    inputBytes = backlog + other;
     report();
   }
 
-  /** Sends the replies that are next in order, in one write, and wakes the next command. */
-  void flush() {
+  /**
+   * Sends the replies that are next in order, in one write, and wakes the next command. Returns
+   * their size.
+   */
+  long flush() {
     ByteString ready = ByteString.EMPTY;
     int count = 0;
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
@@ -275,6 +290,7 @@ final class ReplyQueue {
     if (!places.isEmpty() && stream.isWritable()) {
       places.element().wake();
     }
+    return ready.size();
   }
 
   void discard() {

@@ -105,6 +105,11 @@ public final class RedisLink {
     stream.pause(isPaused);
   }
 
+  /** Whether the node has taken nearly all requests, so that a blocking write would return. */
+  public boolean isWritable() {
+    return stream.isWritable();
+  }
+
   public boolean isClosed() {
     return isClosed;
   }

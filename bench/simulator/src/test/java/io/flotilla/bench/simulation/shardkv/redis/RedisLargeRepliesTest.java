@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,39 @@ final class RedisLargeRepliesTest {
       assertThat(replies.get(2 * i).length()).isEqualTo(VALUE_BYTES + i);
       assertThat(replies.get(2 * i + 1)).isEqualTo(Integer.toString(VALUE_BYTES + i + 1));
     }
+  }
+
+  @Test
+  void aPipelineThatIsWrittenBeforeItIsReadEnds() {
+    List<String> replies = writeAndThenRead(20_000_000);
+
+    assertThat(replies).allMatch(reply -> reply.length() >= VALUE_BYTES);
+  }
+
+  @Test
+  void aPipelineBeyondTheMemoryEndsWithItsReason() {
+    List<String> replies = writeAndThenRead(6_000_000);
+
+    assertThat(replies.stream().dropWhile(reply -> reply.length() >= VALUE_BYTES))
+        .first()
+        .asString()
+        .contains("this command and all later ones have not run");
+  }
+
+  private List<String> writeAndThenRead(long roomBytes) {
+    RedisLink link = warm(2);
+    memory(2).limit(roomBytes);
+    link.pause(true);
+    String get = "MGET k#" + (" " + "a".repeat(1_000)).repeat(10);
+    CompletableFuture<List<String>> pending = redis.send(link, repeated(get, 1_000));
+    redis.scene.pass(MILLI);
+    assertThat(link.isWritable()).isFalse();
+    redis.scene.until(
+        "the node has taken the pipeline", () -> link.isWritable() || link.isClosed());
+    link.pause(false);
+    List<String> replies = redis.scene.await(pending);
+    memory(2).limit(Long.MAX_VALUE);
+    return replies;
   }
 
   /** After small replies, the node takes many commands at once. */
