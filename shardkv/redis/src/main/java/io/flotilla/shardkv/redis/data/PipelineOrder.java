@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.scheduling.KeyQueues;
 import io.flotilla.shardkv.redis.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +26,12 @@ final class PipelineOrder implements CommandOrder {
 
   /** Every feature level takes a transaction of this many keys. */
   private static final int WIDTH_MAX = TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+
+  /** Fewer scripts of one queue do better in a batch with their other neighbours. */
+  private static final int SERIES_MIN = 4;
+
+  /** The scripts of a series share their deadline, so they must need only a few commits. */
+  private static final int SERIES_MAX = 100;
 
   private sealed interface Entry {}
 
@@ -99,9 +106,38 @@ final class PipelineOrder implements CommandOrder {
               FlotillaException.Code.BUSY,
               "earlier commands of the connection have taken too long"));
       goOn();
-    } else {
-      start(batchFrom(job));
+      return;
     }
+    List<Job> series = seriesFrom(job);
+    if (series.size() < SERIES_MIN) {
+      start(batchFrom(job));
+      return;
+    }
+    series.stream().skip(1).forEach(taken -> waiting.remove());
+    unanswered = series.size();
+    queues.addSeries(
+        series.stream().map(each -> started(each, false, this::answeredInQueue)).toList());
+  }
+
+  /**
+   * The scripts from this one on that have a key in common with it, as those of one job queue do.
+   * In a batch, each that uses an undeclared key would need a commit of its own.
+   */
+  private List<Job> seriesFrom(Job first) {
+    if (!KeyQueues.fitsSeries(first)) {
+      return List.of();
+    }
+    List<Job> series = new ArrayList<>(List.of(first));
+    for (Entry entry : waiting) {
+      if (series.size() == SERIES_MAX
+          || !(entry instanceof Batched next)
+          || !KeyQueues.fitsSeries(next.job())
+          || Collections.disjoint(first.keys(), next.job().keys())) {
+        break;
+      }
+      series.add(next.job());
+    }
+    return series;
   }
 
   private List<Job> batchFrom(Job first) {

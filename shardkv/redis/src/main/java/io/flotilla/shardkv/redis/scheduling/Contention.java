@@ -38,7 +38,7 @@ final class Contention {
   private static final int WIDE_KEYS_MIN = 6;
 
   /** A job with more keys in several slots would hold up its queue for too long. */
-  private static final int WIDE_KEYS_MAX = 32;
+  static final int WIDE_KEYS_MAX = 32;
 
   /** It keeps its end when it is passed on, so that none outlives the jobs that gave rise to it. */
   private record Anchor(ByteString key, boolean isOfConflict, long untilNanos) {}

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.commit.Commit;
 import io.flotilla.shardkv.redis.commit.CommitListener;
 import io.flotilla.shardkv.redis.commit.Job;
@@ -64,6 +65,23 @@ public final class KeyQueues {
     } else {
       new Commit(store, List.of(job), new Unqueued()).start();
     }
+  }
+
+  /** Whether {@link #addSeries} takes the job. */
+  public static boolean fitsSeries(Job job) {
+    return job.has(Flag.SCRIPT)
+        && !job.isRead()
+        && job.guards().isEmpty()
+        && job.keys().size() > 1
+        && job.keys().size() <= Contention.WIDE_KEYS_MAX;
+  }
+
+  /** Executes scripts of one connection in their order, in the queue where the first belongs. */
+  public void addSeries(List<Job> scripts) {
+    Job first = scripts.get(0);
+    ByteString anchor = contention.place(first).orElse(first.keys().get(0));
+    findLeader(anchor, first);
+    scripts.forEach(queueAt(anchor)::add);
   }
 
   /** An anchor may belong to a group that this node has no other reason to call. */
@@ -192,7 +210,13 @@ public final class KeyQueues {
         ofSlots.remove(KeySlot.slot(key), this);
       }
       while (!waiting.isEmpty()) {
-        KeyQueues.this.add(waiting.remove());
+        Job job = waiting.remove();
+        // SAFETY redis-series-stay-together: scripts without an anchor would all start at once
+        if (fitsSeries(job)) {
+          queueAt(key).add(job);
+          continue;
+        }
+        KeyQueues.this.add(job);
       }
     }
 

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +58,47 @@ class RedisScriptQueueTest {
     assertThat(errors).isEmpty();
     assertThat(taken).doesNotHaveDuplicates();
     assertThat(redis.simulation.now() - begin).isLessThan(JOBS * 100 * RedisScene.MILLI);
+  }
+
+  /** BullMQ's {@code addBulk} sends this. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{bull}:jobs:", "bull:jobs:"})
+  void pipelinedScriptsShareTheirCommits(String prefix) {
+    RedisLink link = redis.connect(1);
+    // Each script returns the millisecond of its commit.
+    String add =
+        ADD.replace("@", prefix)
+            .replace("return id", "local t = redis.call('time') return t[1] * 1000 + t[2] / 1000");
+
+    List<String> moments = redis.scene.await(redis.send(link, times(500, add)));
+
+    assertThat(moments.stream().distinct().count()).isLessThan(25);
+    assertThat(redis.ask(link, "LLEN " + prefix + "wait")).isEqualTo("500");
+  }
+
+  /**
+   * The reads of another connection make the queue of the scripts dissolve when their key cools
+   * down.
+   */
+  @Test
+  void pipelinedScriptsKeepTheirOrderWhenTheirKeyCoolsDown() {
+    redis.simulation.network().jitterCalls(60 * RedisScene.MILLI);
+    String next = "EVAL `for i = 1, 3000 do end return redis.call('incr', KEYS[2])` 2 {q}a {q}id";
+    for (int node = 1; node <= 2; node++) {
+      var unused = redis.send(redis.connect(node), "APPEND {q}a x");
+      repeat(redis.connect(node), "GET {q}a");
+    }
+
+    assertThat(redis.ask(redis.connect(1), times(600, next))).isEqualTo(numbers(1, 600));
+  }
+
+  private static String times(int count, String command) {
+    return String.join("; ", Collections.nCopies(count, command));
+  }
+
+  private static String numbers(int first, int last) {
+    return String.join(
+        "; ", IntStream.rangeClosed(first, last).mapToObj(Integer::toString).toList());
   }
 
   private void repeat(RedisLink link, String command) {
