@@ -1,6 +1,9 @@
 package io.flotilla.shardkv.redis;
 
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.Optional;
 
 /**
  * The memory of a connection, as one command sees it. A command that finds no room has had no
@@ -18,4 +21,9 @@ public interface ReplyRoom extends CallerMemory {
 
   /** Whether the connection has ended. */
   boolean isClosed();
+
+  /** The error for the command, if it would remove what its pipeline has failed to read. */
+  default Optional<Reply> vetoOn(Command command, Request request) {
+    return Optional.empty();
+  }
 }

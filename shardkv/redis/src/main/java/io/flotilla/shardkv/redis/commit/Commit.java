@@ -74,6 +74,10 @@ public final class Commit {
   }
 
   public void start() {
+    // SAFETY redis-unread-keys-stay: a pipeline would delete what it was refused to read
+    if (end.meetsVeto()) {
+      return;
+    }
     if (!jobs.all.stream().allMatch(Job::isRead)) {
       reads.saveConfirmation();
     }
@@ -262,7 +266,9 @@ public final class Commit {
     Commit larger =
         new Commit(store, Stream.concat(jobs.all.stream(), later.stream()).toList(), listener);
     larger.priorities = priorities;
-    larger.read();
+    if (!larger.end.meetsVeto()) {
+      larger.read();
+    }
   }
 
   private void release() {

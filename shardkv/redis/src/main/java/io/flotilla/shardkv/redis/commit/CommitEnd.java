@@ -61,6 +61,15 @@ final class CommitEnd {
     return false;
   }
 
+  /** Returns whether a job has a {@linkplain Job#veto veto}. If so, the commit has ended. */
+  boolean meetsVeto() {
+    if (jobs.all.stream().allMatch(job -> job.veto().isEmpty())) {
+      return false;
+    }
+    jobs.first().veto().ifPresentOrElse(error -> answer(List.of(error)), this::handBack);
+    return true;
+  }
+
   /** Returns whether all jobs still want these replies. If not, the others must begin again. */
   boolean hasConsent(List<Reply> replies) {
     List<Job> rest = new ArrayList<>(jobs.all.size());

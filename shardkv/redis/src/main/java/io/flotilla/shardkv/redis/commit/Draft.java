@@ -69,7 +69,10 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
     int sharing = 1;
     for (Job job : jobs) {
       boolean hasEnough = replyBytes.getOrDefault(job.caller().connection(), 0L) > REPLY_BYTES_MAX;
-      if (!replies.isEmpty() && (hasEnough || mustWait(job, rows))) {
+      // The connection must learn of a refusal before a DEL runs that relies on that command.
+      boolean followsRefusal =
+          !replies.isEmpty() && Reply.isRefusal(replies.get(replies.size() - 1));
+      if (!replies.isEmpty() && (hasEnough || followsRefusal || mustWait(job, rows))) {
         break;
       }
       rows.attempt().ifPresent(ScriptAttempt::beginJob);

@@ -113,6 +113,11 @@ public record Job(
     return !(caller.connection instanceof Retrier retrier) || retrier.mayCommit(reply);
   }
 
+  /** Its error, if it must not run. That is known once the earlier reads have their replies. */
+  public Optional<Reply> veto() {
+    return caller.memory.vetoOn(rule.command(), request);
+  }
+
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
   public Optional<WatchedKeys> absent() {
     return guards.filter(WatchedKeys::hasAbsentKeys);

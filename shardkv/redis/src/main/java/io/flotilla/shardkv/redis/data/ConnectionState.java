@@ -108,7 +108,7 @@ final class ConnectionState implements DataConnection {
       addAlone(
           caller.memory(),
           done,
-          reply -> new ManyKeys(store, rule, request, caller.memory(), reply).next());
+          reply -> new ManyKeys(store, rule, request, caller, reply).start());
     } else if (keys.size() <= store.keysMax()) {
       long deadline = store.newDeadlineNanos();
       Job job =

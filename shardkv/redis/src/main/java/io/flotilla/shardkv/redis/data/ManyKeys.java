@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -36,17 +36,19 @@ final class ManyKeys {
   private final Store store;
   private final Rule rule;
   private final Request request;
+  private final Job.Caller caller;
   private final Consumer<Reply> done;
   private final HeldValues held;
   private final List<Reply> values = new ArrayList<>();
   private int position = 1;
   private long found;
 
-  ManyKeys(Store store, Rule rule, Request request, CallerMemory memory, Consumer<Reply> done) {
+  ManyKeys(Store store, Rule rule, Request request, Job.Caller caller, Consumer<Reply> done) {
     this.store = store;
     this.rule = rule;
     this.request = request;
-    this.held = new HeldValues(memory);
+    this.caller = caller;
+    this.held = new HeldValues(caller.memory());
     this.done = held.releasing(done);
   }
 
@@ -54,7 +56,11 @@ final class ManyKeys {
     return COMMANDS.contains(command.name());
   }
 
-  void next() {
+  void start() {
+    caller.memory().vetoOn(rule.command(), request).ifPresentOrElse(done, this::next);
+  }
+
+  private void next() {
     if (held.bytes() > VALUE_BYTES_MAX) {
       done.accept(Refusal.BYTES.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
     } else if (position == request.size()) {

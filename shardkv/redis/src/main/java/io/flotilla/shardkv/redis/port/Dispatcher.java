@@ -425,7 +425,7 @@ final class Dispatcher {
     Consumer<Reply> published = reply -> answerWrite(call.command(), reply, place, protocol);
     Consumer<Reply> done =
         call.command().kind() == Command.Kind.READ
-            ? reply -> place.answerRead(reply, protocol)
+            ? reply -> place.answerRead(call, reply, protocol)
             : reply -> port.channels().publish(reply, access, place, published);
     data.execute(call.command(), call.request(), access, place, done);
     data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));

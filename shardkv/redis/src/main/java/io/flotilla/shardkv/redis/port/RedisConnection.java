@@ -166,6 +166,7 @@ final class RedisConnection implements ByteStream.Listener {
   @Override
   public void onBytes(ByteBuffer bytes) {
     activeNanos = loop.nanoTime();
+    replies.refusedReads.countArrived(bytes.remaining());
     if (backlog.isEmpty()) {
       take(bytes);
     }
@@ -213,7 +214,9 @@ final class RedisConnection implements ByteStream.Listener {
     while (bytes.hasRemaining() && canStart()) {
       int from = bytes.position();
       Optional<RequestReader.Found> found = reader.next(bytes, dispatcher.isAnonymous());
-      surplusBytes = Math.max(0, surplusBytes - (bytes.position() - from));
+      int taken = bytes.position() - from;
+      surplusBytes = Math.max(0, surplusBytes - taken);
+      replies.refusedReads.countTaken(taken);
       found.ifPresent(this::found);
     }
   }

@@ -5,11 +5,13 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,8 @@ final class ReplyQueue {
     SKIP
   }
 
+  final RefusedReads refusedReads = new RefusedReads();
+
   private final EventLoop loop;
   private final ByteStream stream;
   private final CallerMemory memory;
@@ -85,6 +89,7 @@ final class ReplyQueue {
 
   /** The place of one command in the order. */
   final class Place implements ReplyRoom {
+    private final long position = refusedReads.position();
     private long bytes;
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
@@ -137,6 +142,11 @@ final class ReplyQueue {
       return isDiscarded;
     }
 
+    @Override
+    public Optional<Reply> vetoOn(Command command, Request request) {
+      return refusedReads.vetoOn(command, request, position);
+    }
+
     private void wake() {
       if (waiter.isPresent()) {
         hasWaited = true;
@@ -145,17 +155,26 @@ final class ReplyQueue {
       }
     }
 
-    /** A read has no effect, so it can still be refused if there is no room for its result. */
-    void answerRead(Reply result, int protocol) {
+    /**
+     * A read has no effect, so it can still be refused if there is no room for its result. Returns
+     * the reply that it has given.
+     */
+    Reply answerRead(Reply result, int protocol) {
       long size = ReplyWriter.bytesMax(result);
       expect(size);
+      Reply given = result;
       if (size > REPLY_BYTES_MAX) {
-        answer(Refusal.BYTES.error("a reply has at most " + REPLY_BYTES_MAX + " bytes"), protocol);
+        given = Refusal.BYTES.error("a reply has at most " + REPLY_BYTES_MAX + " bytes");
       } else if (!admit(size)) {
-        answer(Failures.of(CallerMemory.FULL), protocol);
-      } else {
-        answer(result, protocol);
+        given = Failures.of(CallerMemory.FULL);
       }
+      answer(given, protocol);
+      return given;
+    }
+
+    /** The same for a read of keys, on which later commands may rely. */
+    void answerRead(Dispatcher.Call call, Reply result, int protocol) {
+      refusedReads.note(call.command(), call.request(), answerRead(result, protocol));
     }
 
     void answer(Reply result, int protocol) {
@@ -272,6 +291,7 @@ final class ReplyQueue {
     int count = 0;
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
       Place first = places.remove();
+      refusedReads.forgetUpTo(first.position);
       queuedBytes -= first.reply.size();
       ready = first.isSilent ? ready : ready.concat(first.reply);
       if (confirmation.isPresent() && confirmation.get().equals(first)) {

@@ -15,6 +15,7 @@
  *   └ AdvertisedMasters   what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
+ * │ └ RefusedReads        stops the removal of what a pipeline was refused to read
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ PortCommands        the table of commands, with their flags and handlers
  *   ├ Login               who the caller is

@@ -99,6 +99,7 @@ final class OutboundJobs implements OutboundBatch.Jobs {
   public boolean mayCommit(List<Reply> replies) {
     Iterator<Job> jobs = open.iterator();
     return !store.isTooLateFor(open.element().deadlineNanos())
+        && open.stream().allMatch(job -> job.veto().isEmpty())
         && replies.stream().allMatch(reply -> jobs.hasNext() && jobs.next().mayCommit(reply));
   }
 

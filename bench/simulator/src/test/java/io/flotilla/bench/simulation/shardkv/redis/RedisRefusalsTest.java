@@ -120,6 +120,22 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aPipelineRemovesNothingThatItWasRefusedToRead() {
+    String read = "HSCAN hash 0 MATCH " + "?".repeat(300);
+    String many = repeat(130, "k#").replace(";", "");
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      RedisLink user = redis.connect(node);
+      for (String removal : List.of("DEL hash", "GET a; UNLINK b hash", "DEL hash " + many)) {
+        redis.ask(user, "HSET hash f v; SET other v");
+
+        assertThat(redis.ask(user, read + "; " + removal + "; HSET hash g v; DEL other; HLEN hash"))
+            .matches("ERR a pattern .* so nothing is removed; 1; 1; 2");
+        assertThat(redis.ask(user, "DEL hash")).isEqualTo("1");
+      }
+    }
+  }
+
+  @Test
   void aRefusedCommandUndoesTheOnesBeforeIt() {
     String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
     redis.ask(link, "HSET profile name old");
