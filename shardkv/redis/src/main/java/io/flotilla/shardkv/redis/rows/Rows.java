@@ -17,7 +17,6 @@ import io.flotilla.v1.GetResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -75,7 +74,7 @@ public final class Rows {
   private final long guessedMillis;
   private final Set<ByteString> lackingTime = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
-  private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final WrittenKeys written = new WrittenKeys();
   private final KnownPages known;
   private final PageUse pages;
 
@@ -149,7 +148,7 @@ public final class Rows {
   }
 
   public Optional<Entry> get(ByteString key) {
-    Optional<Entry> own = written.get(key);
+    Optional<Entry> own = written().get(key);
     if (own != null) {
       return own.filter(entry -> !entry.deadline().hasPassed(time(key)));
     }
@@ -342,15 +341,7 @@ public final class Rows {
 
   /** Runs several commands. If that throws, none of their writes remains. */
   public Reply together(Supplier<Reply> commands) {
-    Map<ByteString, Optional<Entry>> before = new LinkedHashMap<>(written);
-    try {
-      return commands.get();
-    } catch (CommandError error) {
-      // SAFETY redis-ended-scripts-leave-nothing: half of a script or an EXEC would commit
-      written.clear();
-      written.putAll(before);
-      throw error;
-    }
+    return written.together(commands);
   }
 
   public long work() {
@@ -399,14 +390,14 @@ public final class Rows {
 
   /** The keys that are compared or written. */
   List<ByteString> keysUsed() {
-    return Stream.concat(versionsRead.keySet().stream(), written.keySet().stream())
+    return Stream.concat(versionsRead.keySet().stream(), written().keySet().stream())
         .distinct()
         .toList();
   }
 
   /** What the commands have left at the keys that they have written. */
   public Map<ByteString, Optional<Entry>> written() {
-    return written;
+    return written.entries;
   }
 
   /** The stored head of a compared key. Empty also if its value was not read, or is damaged. */
@@ -422,11 +413,7 @@ public final class Rows {
 
   /** The bytes of the strings and heads that the commands have left. */
   public long writtenBytes() {
-    long bytes = 0;
-    for (Optional<Entry> entry : written.values()) {
-      bytes += entry.isPresent() ? entry.get().bytes() : 0;
-    }
-    return bytes;
+    return written.bytes();
   }
 
   boolean isCompared(ByteString key) {
@@ -438,12 +425,12 @@ public final class Rows {
   }
 
   public boolean isWritten(ByteString key) {
-    return written.containsKey(key);
+    return written().containsKey(key);
   }
 
   /** Whether the commands have left the key present, and it is not known to have existed. */
   public boolean mayBeCreated(ByteString key) {
-    return written.getOrDefault(key, Optional.empty()).isPresent()
+    return written().getOrDefault(key, Optional.empty()).isPresent()
         && versionsRead.getOrDefault(key, 0L) == 0;
   }
 

@@ -3,8 +3,9 @@
  * commit reads that and runs it again.
  *
  * <p>A {@code Rule} is a command's function over {@code Rows}, and may be {@code Blocking}. {@code
- * RowWrites} turns the values and {@code Deadline}s that it leaves into writes. {@code WorkLimit}
- * bounds a run, and a {@code ScriptAttempt} notes what its scripts have asked for.
+ * RowWrites} turns the values and {@code Deadline}s that it leaves in the {@code WrittenKeys} into
+ * writes. {@code WorkLimit} bounds a run, and a {@code ScriptAttempt} notes what its scripts have
+ * asked for.
  *
  * <p>A command gets an {@code OpenCollection} from its {@code OpenCollections}. {@code PageUse}
  * notes the pages that are not among the {@code KnownPages}, which come from the store or the
