@@ -24,6 +24,9 @@ public final class CollectionRows {
   public static final String OLD_COPIER =
       "the cluster has collections, which only release 0.6.0 or later can copy; upgrade this command";
 
+  /** The byte after the id in the head of a string that is too large for one row. */
+  public static final byte STRING_KIND = 6;
+
   private CollectionRows() {}
 
   /** The value of a head. */
@@ -36,6 +39,11 @@ public final class CollectionRows {
     return head.size() < Long.BYTES
         ? 0
         : head.substring(0, Long.BYTES).asReadOnlyByteBuffer().getLong();
+  }
+
+  /** Whether a head with this value stands for a large string. */
+  public static boolean isString(ByteString head) {
+    return head.size() > Long.BYTES && head.byteAt(Long.BYTES) == STRING_KIND;
   }
 
   /** What follows the id in the value of a head. */

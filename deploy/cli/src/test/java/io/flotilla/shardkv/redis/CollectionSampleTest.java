@@ -104,7 +104,8 @@ final class CollectionSampleTest {
       assertThat(written.toString(UTF_8)).isEqualTo(line);
     }
 
-    assertThat(parts).contains("note").hasSize(2 * Kind.values().length + 1);
+    // Large strings came later, and are in the sample of feature level 7.
+    assertThat(parts).contains("note").hasSize(2 * (Kind.values().length - 1) + 1);
   }
 
   @Test

@@ -86,18 +86,30 @@ final class FinalCatchUp {
 
   private void requireLevel(Site standby) {
     StandbyState state = standby.state().orElseThrow();
-    if (state.getPrimary().equals(primary.name())
-        && standby.link().await(CollectionLevel.isTooLow(standby.link().client()))) {
+    if (!state.getPrimary().equals(primary.name())) {
+      return;
+    }
+    int level = standby.link().await(CollectionLevel.of(standby.link().client()));
+    if (level < CollectionLevel.HIGHEST) {
       // Across a gap, only the copy itself finds the collections.
       var unused =
           ClusterConnection.gapOf(
-              () -> primary.link().changesSince(state.getToken(), FinalCatchUp::refuseCollections));
+              () ->
+                  primary
+                      .link()
+                      .changesSince(state.getToken(), changes -> refuseAbove(level, changes)));
     }
   }
 
-  private static void refuseCollections(List<FeedChange> changes) {
-    if (changes.stream().map(JsonLine.Change::of).anyMatch(JsonLine.Change::isCollection)) {
-      throw new StandbyRefusal("it %s", CollectionLevel.TOO_LOW);
+  private static void refuseAbove(int level, List<FeedChange> changes) {
+    int needed =
+        changes.stream()
+            .map(JsonLine.Change::of)
+            .mapToInt(CollectionLevel::neededBy)
+            .max()
+            .orElse(0);
+    if (needed > level) {
+      throw new StandbyRefusal("it %s", CollectionLevel.tooLowFor(needed));
     }
   }
 

@@ -44,7 +44,7 @@ final class StandbyWriter {
   private StandbyState state;
   private long lowestCounter;
   private int notes;
-  private boolean takesCollections;
+  private int knownLevel;
   private boolean isAssumed;
   private long recordedNanos;
   private int signsOfLife;
@@ -216,11 +216,14 @@ final class StandbyWriter {
 
   /** A node of an older release would store a collection as strings. */
   void requireLevelFor(List<ReservedRow> rows) {
-    if (!takesCollections && rows.stream().anyMatch(ReservedRow::getCollection)) {
-      if (link.await(CollectionLevel.isTooLow(link.client()))) {
-        throw new StandbyRefusal("the standby %s", CollectionLevel.TOO_LOW);
+    for (ReservedRow row : rows) {
+      int needed = row.getCollection() ? CollectionLevel.neededBy(row.getKey(), row.getValue()) : 0;
+      if (needed > knownLevel) {
+        knownLevel = link.await(CollectionLevel.of(link.client()));
       }
-      takesCollections = true;
+      if (needed > knownLevel) {
+        throw new StandbyRefusal("the standby %s", CollectionLevel.tooLowFor(needed));
+      }
     }
   }
 

@@ -331,14 +331,16 @@ public final class Restore {
 
   /** A node of an older release would store a collection as strings. */
   private void requireLevel(SavedBackup backup, Sequel sequel) throws IOException {
-    if (!seams.await(CollectionLevel.isTooLow(client))) {
+    int level = seams.await(CollectionLevel.of(client));
+    if (level >= CollectionLevel.HIGHEST) {
       return;
     }
     JsonLine.Sink refusing =
         saved -> {
-          if (saved.isCollection() && options.chooses(saved.key())) {
+          int needed = CollectionLevel.neededBy(saved);
+          if (needed > level && options.chooses(saved.key())) {
             throw CopyFailure.refused(
-                "nothing was restored: the cluster %s", CollectionLevel.TOO_LOW);
+                "nothing was restored: the cluster %s", CollectionLevel.tooLowFor(needed));
           }
         };
     whole(backup, sequel).write(refusing);

@@ -29,7 +29,7 @@ final class RedisRefusals {
           command("LRANGE long 0 -1", "a command or transaction may read"),
           command("RENAME long other", "RENAME and COPY take"),
           command("LRANGE " + BROKEN + " 0 -1", "the collection is damaged"),
-          command("SETRANGE wide 1048576 x", "string exceeds"),
+          command("SETRANGE wide 10485760 x", "string exceeds"),
           command("LCS wide wide", "LCS takes"),
           command("EXPIRE wide 400000000", "invalid expire time"),
           command("COPY wide other DB 1", "COPY stays"),

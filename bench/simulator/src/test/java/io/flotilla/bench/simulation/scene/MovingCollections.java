@@ -42,12 +42,16 @@ public final class MovingCollections {
   private static final int LARGE = 12;
   private static final Pattern ELEMENT = Pattern.compile("\\d{40}");
 
+  /** With these pages, a string of this size is too large for a row. */
+  private static final String PADDING = "x".repeat(256 * PAGE_BYTES);
+
   private enum Shape {
     LIST("RPUSH %s %s", "LPOP %s", "LRANGE %s 0 -1"),
     HASH("HSET %s %s value", "HDEL %s %s", "HKEYS %s"),
     SET("SADD %s %s", "SREM %s %s", "SMEMBERS %s"),
     ZSET("ZADD %s 1 %s", "ZPOPMIN %s", "ZRANGE %s 0 -1"),
-    STREAM("XADD %s * field %s", "XTRIM %s MAXLEN " + LARGE, "XRANGE %s - +");
+    STREAM("XADD %s * field %s", "XTRIM %s MAXLEN " + LARGE, "XRANGE %s - +"),
+    STRING("APPEND %s %s", "", "GET %s");
 
     final String add;
     final String remove;
@@ -73,6 +77,7 @@ public final class MovingCollections {
           new Sample("k".repeat(KeyLimits.KEY_BYTES_MAX - 2), Shape.LIST, 5, false),
           new Sample("stream", Shape.STREAM, LARGE, false),
           new Sample("rebuilt", Shape.LIST, LARGE, true),
+          new Sample("string", Shape.STRING, 2, true),
           new Sample("small", Shape.HASH, 2, false));
 
   public static final int COUNT = SAMPLES.size();
@@ -150,7 +155,7 @@ public final class MovingCollections {
   private Stream<String> build(Sample sample, int last) {
     String key = "p/" + sample.name;
     return Streams.concat(
-        Stream.of("DEL " + key),
+        Stream.of(sample.shape == Shape.STRING ? "SET " + key + " " + PADDING : "DEL " + key),
         elements(sample, last).stream().map(each -> command(sample.shape.add, key, each)),
         Stream.of("PEXPIREAT " + key + " " + deadline));
   }
@@ -177,7 +182,7 @@ public final class MovingCollections {
   private int stepOf(SimCluster cluster, String key, Sample sample) {
     List<String> replies =
         ask(cluster, List.of(command(sample.shape.read, key, ""), "PEXPIRETIME " + key));
-    assertThat(replies.get(0)).startsWith("[");
+    assertThat(replies.get(0)).startsWith(sample.shape == Shape.STRING ? PADDING : "[");
     assertThat(replies.get(1)).isEqualTo(Long.toString(deadline));
     List<String> found = new ArrayList<>();
     ELEMENT.matcher(replies.get(0)).results().forEach(match -> found.add(match.group()));

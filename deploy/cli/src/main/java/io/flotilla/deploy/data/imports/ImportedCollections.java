@@ -29,11 +29,11 @@ final class ImportedCollections {
   private final Set<ByteString> paged = new LinkedHashSet<>();
 
   private final PageWalk walk = PageWalk.ofChanges();
-  private boolean hasAny;
+  private int neededLevel;
 
   /** Takes an expired record as a delete, so that its pages need not be there. */
   void add(JsonLine.Change record, long line) throws TextException {
-    hasAny |= record.isCollection();
+    neededLevel = Math.max(neededLevel, CollectionLevel.neededBy(record));
     heads.remove(record.key());
     walk.write(record);
     if (!PageKey.is(record.key())) {
@@ -76,9 +76,9 @@ final class ImportedCollections {
   }
 
   void requireLevel(FlotillaClient client) {
-    if (hasAny && Await.end(CollectionLevel.isTooLow(client))) {
+    if (neededLevel > 0 && Await.end(CollectionLevel.of(client)) < neededLevel) {
       throw CommandFailure.of(
-          Exit.NO, "nothing was imported: the cluster %s", CollectionLevel.TOO_LOW);
+          Exit.NO, "nothing was imported: the cluster %s", CollectionLevel.tooLowFor(neededLevel));
     }
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** DUMP and RESTORE, with which the MIGRATE of a Redis moves keys in. Pure. */
 final class Dumps {
-  /** The work for a byte's checksum and copies. */
+  /** The work for a byte's checksum and copies, in a collection. One of a string counts once. */
   private static final long BYTE_WORK = 4;
 
   private Dumps() {}
@@ -27,7 +27,7 @@ final class Dumps {
     ByteString key = request.word(1);
     Optional<Kind> kind = rows.kind(key);
     if (kind.isEmpty()) {
-      rows.charge(BYTE_WORK * rows.valueOrEmpty(key).size());
+      rows.charge(rows.length(key));
       return Reply.orNil(rows.value(key).map(DumpFormat::encode));
     } else if (kind.get() == Kind.STREAM) {
       throw CommandError.of(Refusal.OTHER, "DUMP does not take a stream; read it with XRANGE");
@@ -56,7 +56,8 @@ final class Dumps {
     if (time < 0) {
       throw new CommandError("Invalid TTL value, must be >= 0");
     }
-    Dumped value = DumpFormat.decode(request.word(3), bytes -> charge(rows, BYTE_WORK * bytes));
+    long byteWork = DumpFormat.isString(request.word(3)) ? 1 : BYTE_WORK;
+    Dumped value = DumpFormat.decode(request.word(3), bytes -> charge(rows, byteWork * bytes));
     Deadline deadline = time == 0 ? Deadline.NEVER : form.read(time, "restore");
     if (value instanceof Dumped.Elements all) {
       Contents.write(

@@ -80,7 +80,7 @@ public final class Keys {
         rows.kind(key)
             .map(kind -> rows.open(key, kind))
             .map(collection -> collection.map().bytes() + collection.second().bytes())
-            .orElseGet(() -> (long) rows.valueOrEmpty(key).size());
+            .orElseGet(() -> rows.length(key));
     return rows.has(key) ? Reply.of(key.size() + bytes) : Reply.NIL;
   }
 
@@ -92,7 +92,7 @@ public final class Keys {
       throw CommandError.arity("object|encoding");
     }
     ByteString key = request.word(2);
-    return rows.has(key) ? Reply.of(rows.kind(key).map(Keys::encoding).orElse("raw")) : Reply.NIL;
+    return rows.has(key) ? Reply.of(encoding(rows.kind(key).orElse(Kind.STRING))) : Reply.NIL;
   }
 
   private static String encoding(Kind kind) {
@@ -101,6 +101,7 @@ public final class Keys {
       case LIST -> "quicklist";
       case ZSET -> "skiplist";
       case STREAM -> "stream";
+      case STRING -> "raw";
     };
   }
 

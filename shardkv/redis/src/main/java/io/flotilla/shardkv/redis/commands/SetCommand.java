@@ -25,23 +25,21 @@ public record SetCommand(
     SetCommand options = ofSet(request);
     ByteString key = request.word(1);
     Deadline deadline = options.deadline("set");
-    Rows.checkLength(request.word(2).size());
     Reply old = options.returnsOld ? Strings.get(request, rows) : Reply.NIL;
     if (!options.condition.isEmpty() && !options.holds(rows, key)) {
       return old;
     }
     if (options.lifetime.equals("keepttl")) {
-      rows.replace(key, request.word(2));
-    } else {
-      rows.put(key, request.word(2), deadline);
+      deadline = rows.get(key).map(Rows.Entry::deadline).orElse(Deadline.NEVER);
     }
+    rows.put(key, request.word(2), deadline);
     return options.returnsOld ? old : Reply.OK;
   }
 
   static Reply getex(Request request, Rows rows) {
     SetCommand options = parse(request, false);
     Optional<Rows.Entry> entry = rows.get(request.word(1));
-    Reply value = Reply.orNil(entry.map(Rows.Entry::string));
+    Reply value = Strings.get(request, rows);
     if (entry.isPresent() && !options.lifetime.isEmpty()) {
       Deadline deadline = options.deadline("getex");
       if (!deadline.isNever() || !entry.get().deadline().isNever()) {

@@ -1,18 +1,24 @@
 package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Deadline;
+import io.flotilla.shardkv.redis.rows.LargeStrings;
 import io.flotilla.shardkv.redis.rows.Rows;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /** The commands that read and write values as bytes, other than {@link SetCommand}. Pure. */
 final class Strings {
   /** Padding is cut from this, so that a short command never allocates a large value. */
-  private static final ByteString ZEROS = ByteString.copyFrom(new byte[KeyLimits.VALUE_BYTES_MAX]);
+  private static final ByteString ZEROS =
+      ByteString.copyFrom(
+          Collections.nCopies(
+              LargeStrings.BYTES_MAX >> 16, ByteString.copyFrom(new byte[1 << 16])));
 
   private Strings() {}
 
@@ -21,16 +27,18 @@ final class Strings {
   }
 
   static Reply mget(Request request, Rows rows) {
-    return new Reply.Array(
-        request.words().stream()
-            .skip(1)
-            .map(key -> rows.get(key).filter(entry -> !entry.isCollection()))
-            .map(entry -> Reply.orNil(entry.map(Rows.Entry::string)))
-            .toList());
+    List<Reply> values = new ArrayList<>();
+    rows.forEach(
+        request.words().subList(1, request.size()),
+        key ->
+            values.add(
+                Reply.orNil(
+                    rows.get(key).filter(Rows.Entry::isString).flatMap(any -> rows.value(key)))));
+    return new Reply.Array(values);
   }
 
   static Reply strlen(Request request, Rows rows) {
-    return Reply.of(rows.valueOrEmpty(request.word(1)).size());
+    return Reply.of(rows.length(request.word(1)));
   }
 
   static Reply getset(Request request, Rows rows) {
@@ -53,10 +61,13 @@ final class Strings {
 
   static Reply mset(Request request, Rows rows) {
     checkPairs(request);
-    for (int i = 1; i < request.size(); i += 2) {
-      rows.put(request.word(i), request.word(i + 1), Deadline.NEVER);
-    }
-    return Reply.OK;
+    return rows.together(
+        () -> {
+          for (int i = 1; i < request.size(); i += 2) {
+            rows.put(request.word(i), request.word(i + 1), Deadline.NEVER);
+          }
+          return Reply.OK;
+        });
   }
 
   /** Also serves SETNX. */
@@ -74,9 +85,6 @@ final class Strings {
   private static void checkPairs(Request request) {
     if (request.size() % 2 == 0) {
       throw CommandError.arity(request.keyword(0));
-    }
-    for (int i = 2; i < request.size(); i += 2) {
-      Rows.checkLength(request.word(i).size());
     }
   }
 
@@ -109,7 +117,7 @@ final class Strings {
 
   /** The value with {@code part} at {@code offset}. A gap before it is filled with zeros. */
   static ByteString overwritten(ByteString value, long offset, ByteString part) {
-    Rows.checkLength(offset);
+    LargeStrings.checkLength(offset);
     int from = (int) offset;
     ByteString head =
         from <= value.size()

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.commands.Counters;
@@ -14,6 +15,7 @@ import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.v1.Expiry;
+import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TouchRequest;
@@ -109,10 +111,12 @@ final class Shortcuts {
         .transact(Transaction.always().read(job.keys()))
         .thenApply(
             result -> {
+              if (result.rows().stream().anyMatch(KeyValue::getCollection)) {
+                throw new FlotillaException(
+                    FlotillaException.Code.INVALID_ARGUMENT, "a key may hold a large string");
+              }
               Map<ByteString, Reply> values = new TreeMap<>(KeyOrder.UNSIGNED);
-              result.rows().stream()
-                  .filter(row -> !row.getCollection())
-                  .forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
+              result.rows().forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
               Stream<ByteString> keys = job.request().words().stream().skip(1);
               return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
             });

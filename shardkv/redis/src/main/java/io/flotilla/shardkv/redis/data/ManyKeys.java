@@ -1,23 +1,28 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.commit.Commit;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Outcome;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -40,6 +45,10 @@ final class ManyKeys {
   private final Consumer<Reply> done;
   private final HeldValues held;
   private final List<Reply> values = new ArrayList<>();
+
+  /** The places of the large strings among the values. They are read last. */
+  private final ArrayDeque<Integer> large = new ArrayDeque<>();
+
   private int position = 1;
   private long found;
 
@@ -63,6 +72,8 @@ final class ManyKeys {
   private void next() {
     if (held.bytes() > VALUE_BYTES_MAX) {
       done.accept(Refusal.BYTES.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
+    } else if (position == request.size() && !large.isEmpty()) {
+      readLarge();
     } else if (position == request.size()) {
       done.accept(rule.needs() == Rule.Needs.HEAD ? Reply.of(found) : new Reply.Array(values));
     } else {
@@ -96,7 +107,41 @@ final class ManyKeys {
   private void take(Outcome outcome) {
     GetResponse got = outcome.getGet();
     found += got.getFound() || outcome.getDelete().getExisted() ? 1 : 0;
+    if (rule.needs() != Rule.Needs.HEAD
+        && got.getCollection()
+        && CollectionRows.isString(got.getValue())) {
+      large.add(values.size());
+    }
     values.add(got.getFound() && !got.getCollection() ? Reply.of(got.getValue()) : Reply.NIL);
+  }
+
+  /** Only a commit reads the pages of a large string together with its head. */
+  private void readLarge() {
+    int place = large.remove();
+    ByteString key = request.word(place + 1);
+    Consumer<Reply> taking =
+        reply -> {
+          if (!(reply instanceof Reply.Array one)) {
+            done.accept(reply);
+          } else if (held.add(ReplyWriter.bytesMax(one))) {
+            values.set(place, one.items().get(0));
+            next();
+          } else {
+            failed(HeldValues.noRoom());
+          }
+        };
+    Request single = new Request(List.of(request.word(0), key), request.database());
+    Job job =
+        new Job(
+            rule,
+            single,
+            List.of(key),
+            store.newDeadlineNanos(),
+            /* mayOverlap= */ false,
+            Optional.empty(),
+            caller,
+            taking);
+    new Commit(store, List.of(job), (rest, areRefused) -> {}).start();
   }
 
   private void failed(FlotillaException failure) {

@@ -44,7 +44,7 @@ public final class DumpFormat {
           case SET -> RdbValues.SET;
           case HASH -> RdbValues.HASH;
           case ZSET -> RdbValues.ZSET;
-          case STREAM -> throw new IllegalArgumentException("a stream has no such form");
+          case STREAM, STRING -> throw new IllegalArgumentException(kind + " has no such form");
         };
     int bytes =
         elements.stream()
@@ -78,6 +78,11 @@ public final class DumpFormat {
   private static ByteString end(ByteBuffer out) {
     out.order(ByteOrder.LITTLE_ENDIAN).putShort(VERSION);
     return ByteString.copyFrom(out.putLong(crc(out, out.position())).flip());
+  }
+
+  /** Whether a payload says that it holds a string. */
+  public static boolean isString(ByteString payload) {
+    return !payload.isEmpty() && payload.byteAt(0) == RdbValues.STRING;
   }
 
   /**

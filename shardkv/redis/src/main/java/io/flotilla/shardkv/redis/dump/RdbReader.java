@@ -3,7 +3,7 @@ package io.flotilla.shardkv.redis.dump;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.CommandError;
-import io.flotilla.shardkv.redis.rows.Rows;
+import io.flotilla.shardkv.redis.rows.LargeStrings;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
@@ -69,7 +69,7 @@ final class RdbReader {
 
   private int stringLength(int first) {
     long length = length(first);
-    Rows.checkLength(length);
+    LargeStrings.checkLength(length);
     return (int) length;
   }
 

@@ -41,8 +41,7 @@ final class ScanCommand {
 
   private static final Pattern TAG = Pattern.compile("^[^{]*+\\{[^}]++}");
 
-  private static final List<String> TYPES =
-      Stream.concat(Stream.of("string"), Stream.of(Kind.values()).map(Kind::typeName)).toList();
+  private static final List<String> TYPES = Stream.of(Kind.values()).map(Kind::typeName).toList();
 
   private final Store store;
   private final Cursors cursors;
@@ -188,9 +187,8 @@ final class ScanCommand {
   /** Only its head tells the kind of a collection. */
   private CompletableFuture<Boolean> hasType(KeyValue row) {
     boolean wantsString = type.equals(Optional.of("string"));
-    if (type.isEmpty() || wantsString || !row.getCollection()) {
-      return CompletableFuture.completedFuture(
-          type.isEmpty() || (wantsString && !row.getCollection()));
+    if (type.isEmpty() || !row.getCollection()) {
+      return CompletableFuture.completedFuture(type.isEmpty() || wantsString);
     }
     return store
         .call(row.getKey(), Requests.get(row.getKey(), ReadLevel.LINEARIZABLE))
@@ -198,6 +196,7 @@ final class ScanCommand {
         .thenApply(
             head ->
                 head.getCollection()
-                    && Head.kindOf(head.getValue()).map(Kind::typeName).equals(type));
+                    ? Head.kindOf(head.getValue()).map(Kind::typeName).equals(type)
+                    : wantsString);
   }
 }

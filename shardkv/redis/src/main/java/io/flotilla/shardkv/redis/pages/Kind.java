@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.pages;
 
+import io.flotilla.base.shard.CollectionRows;
 import java.util.Locale;
 
 /** The types of collections. */
@@ -8,7 +9,9 @@ public enum Kind {
   SET(2),
   LIST(3),
   ZSET(4),
-  STREAM(5);
+  STREAM(5),
+  /** A string that is too large for one row. */
+  STRING(CollectionRows.STRING_KIND);
 
   /** What a head stores. */
   final byte code;

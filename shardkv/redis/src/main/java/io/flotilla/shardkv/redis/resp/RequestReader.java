@@ -2,7 +2,6 @@ package io.flotilla.shardkv.redis.resp;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.flotilla.base.shard.KeyLimits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -64,6 +63,10 @@ public final class RequestReader {
   private int lineBytes;
   private boolean isLineEndless;
   private String skippedName = "";
+
+  /** Names the first argument of a skipped request, which is usually its key. */
+  private String skippedDetail = "";
+
   private List<ByteString> words = new ArrayList<>();
   private long wordsLeft;
   private long requestBytes;
@@ -147,6 +150,8 @@ public final class RequestReader {
     requestBytes += WORD_BYTES + length;
     if (isSkipping() && !words.isEmpty()) {
       skippedName = words.get(0).size() <= NAME_BYTES_MAX ? new Request(words).keyword(0) : "";
+      skippedDetail =
+          words.size() > 1 ? "; its first argument is '" + new Request(words).quoted(1) + "'" : "";
       words = new ArrayList<>();
     }
     return go(State.WORD);
@@ -187,12 +192,10 @@ public final class RequestReader {
             ? new Skipped(
                 skippedName,
                 Refusal.BYTES.error(
-                    "a command has at most "
-                        + REQUEST_BYTES_MAX
-                        + " bytes, and a value at most "
-                        + KeyLimits.VALUE_BYTES_MAX))
+                    "a command has at most " + REQUEST_BYTES_MAX + " bytes" + skippedDetail))
             : new Whole(new Request(words), requestBytes);
     skippedName = "";
+    skippedDetail = "";
     words = new ArrayList<>();
     requestBytes = 0;
     state = State.START;

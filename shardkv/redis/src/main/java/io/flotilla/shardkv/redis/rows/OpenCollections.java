@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.pages.Head;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 
 /** The collections that the running command of some {@link Rows} has opened. Pure. */
 final class OpenCollections {
@@ -36,22 +36,24 @@ final class OpenCollections {
     this.pages = pages;
   }
 
-  Reply run(BiFunction<Request, Rows, Reply> function, Request request) {
+  Reply run(Rule rule, Request request) {
     pages.beginCommand();
     try {
-      Reply reply = function.apply(request, rows);
+      Reply reply = rule.function().apply(request, rows);
       open.values().stream().filter(OpenCollection::isChanged).forEach(this::requireWritable);
       open.forEach(this::save);
       return reply;
     } catch (CommandError error) {
-      throw naming(error, request);
+      throw naming(error, rule.command(), request);
     } catch (RuntimeException fault) {
       if (rows.lacksPages()) {
         // The run is dropped, but its next commands can still show which pages they need.
         return Reply.NIL;
       } else if (fault instanceof PageFault ofPages) {
         throw naming(
-            CommandError.of(ofPages.refusal(), String.valueOf(fault.getMessage())), request);
+            CommandError.of(ofPages.refusal(), String.valueOf(fault.getMessage())),
+            rule.command(),
+            request);
       } else if (open.isEmpty()) {
         throw fault;
       }
@@ -63,14 +65,19 @@ final class OpenCollections {
   }
 
   /** Adds the key to a refusal for size, which may stand for a whole EXEC or script. */
-  private CommandError naming(CommandError error, Request request) {
-    if (open.isEmpty()
+  private CommandError naming(CommandError error, Command command, Request request) {
+    // The commands of a script have named their own keys.
+    List<ByteString> keys =
+        open.isEmpty() && !command.has(Command.Flag.SCRIPT)
+            ? command.keys(request)
+            : List.copyOf(open.keySet());
+    if (keys.isEmpty()
         || !(error.reply() instanceof Reply.Failure failure)
         || failure.refusal().filter(List.of(Refusal.WORK, Refusal.BYTES)::contains).isEmpty()) {
       return error;
     }
-    ByteString name = Databases.nameOf(open.keySet().iterator().next(), request.database());
-    String which = open.size() == 1 ? "; the key is '" : "; the first key is '";
+    ByteString name = Databases.nameOf(keys.get(0), request.database());
+    String which = keys.size() == 1 ? "; the key is '" : "; the first key is '";
     return new CommandError(
         new Reply.Failure(
             failure.line() + which + name.toString(StandardCharsets.ISO_8859_1) + "'",
@@ -84,6 +91,12 @@ final class OpenCollections {
     }
     // Only elements with very long common prefixes make a head that large.
     collection.entry().ifPresent(entry -> Rows.checkLength(entry.bytes()));
+  }
+
+  /** Keeps the changes at once, because the command may write the key again. */
+  void close(ByteString key, OpenCollection collection) {
+    save(key, collection);
+    open.remove(key);
   }
 
   private void save(ByteString key, OpenCollection collection) {
@@ -125,7 +138,7 @@ final class OpenCollections {
 
   /** The keys of pages contain that of their head, so a copy reads and writes them all. */
   Rows.Entry copyOf(ByteString key) {
-    OpenCollection source = open(key, rows.kind(key).orElseThrow());
+    OpenCollection source = open(key, rows.kind(key).orElse(Kind.STRING));
     long bytes = source.map().bytes() + source.second().bytes();
     WorkLimit limit = rows.known().workLimit;
     if (bytes > limit.copiedBytes() - copiedBytes) {

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -50,11 +49,14 @@ public final class Rows {
       return new Entry(value, other, isCollection, unsaved);
     }
 
-    public ByteString string() {
-      if (isCollection) {
-        throw CommandError.wrongType();
-      }
-      return value;
+    /** Whether Redis calls it a string, which it also does with one of the {@link LargeStrings}. */
+    public boolean isString() {
+      return !isCollection || storedKind().equals(Optional.of(Kind.STRING));
+    }
+
+    /** The kind of a collection; empty if its head is damaged. */
+    private Optional<Kind> storedKind() {
+      return unsaved.map(it -> it.head().kind()).or(() -> Head.kindOf(value));
     }
 
     /** The collection, if this is the entry of {@code key}. */
@@ -79,6 +81,7 @@ public final class Rows {
   private final PageUse pages;
 
   private final OpenCollections collections;
+  private final LargeStrings largeStrings;
 
   private final RandomGenerator random;
   private final Optional<ScriptAttempt> attempt;
@@ -102,6 +105,7 @@ public final class Rows {
     this.known = known;
     this.pages = new PageUse(known, this);
     this.collections = new OpenCollections(this, pages);
+    this.largeStrings = new LargeStrings(known, collections);
     this.random = new SplittableRandom(known.seed);
     this.stored = stored;
     this.times = times;
@@ -131,9 +135,7 @@ public final class Rows {
   /** Refuses a string that no row could hold. */
   public static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
-      throw CommandError.of(
-          Refusal.BYTES,
-          "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
+      throw LargeStrings.tooLong(KeyLimits.VALUE_BYTES_MAX, "");
     }
   }
 
@@ -161,7 +163,22 @@ public final class Rows {
 
   /** The string at a key. A collection ends the command with WRONGTYPE. */
   public Optional<ByteString> value(ByteString key) {
-    return get(key).map(Entry::string);
+    return string(key).map(entry -> entry.isCollection ? largeStrings.read(key) : entry.value);
+  }
+
+  /** The length of that string, for which no page is read; 0 for an absent key. */
+  public long length(ByteString key) {
+    return string(key)
+        .map(entry -> entry.isCollection ? largeStrings.length(key) : entry.value.size())
+        .orElse(0L);
+  }
+
+  private Optional<Entry> string(ByteString key) {
+    Optional<Entry> entry = get(key);
+    if (entry.isPresent() && !entry.get().isString()) {
+      throw CommandError.wrongType();
+    }
+    return entry;
   }
 
   public ByteString valueOrEmpty(ByteString key) {
@@ -175,14 +192,8 @@ public final class Rows {
   /** Empty for a string and for an absent key. */
   public Optional<Kind> kind(ByteString key) {
     return get(key)
-        .filter(Entry::isCollection)
-        .map(
-            entry ->
-                entry
-                    .unsaved
-                    .map(it -> it.head().kind())
-                    .or(() -> Head.kindOf(entry.value))
-                    .orElseThrow(PageFault::damaged));
+        .filter(entry -> !entry.isString())
+        .map(entry -> entry.storedKind().orElseThrow(PageFault::damaged));
   }
 
   /** The collection at a key, which is empty if the key is absent. Another type is an error. */
@@ -207,8 +218,8 @@ public final class Rows {
   }
 
   /** Runs the function of a command, and keeps what it has changed in its collections. */
-  Reply run(BiFunction<Request, Rows, Reply> function, Request request) {
-    return collections.run(function, request);
+  Reply run(Rule rule, Request request) {
+    return collections.run(rule, request);
   }
 
   /**
@@ -256,7 +267,11 @@ public final class Rows {
 
   /** Sets a key to a string. Its shard removes it if the deadline has passed. */
   public void put(ByteString key, ByteString value, Deadline deadline) {
-    put(key, new Entry(value, deadline, false, Optional.empty()));
+    if (largeStrings.fitsRow(value)) {
+      put(key, new Entry(value, deadline, false, Optional.empty()));
+    } else {
+      largeStrings.create(key, value, deadline);
+    }
   }
 
   /**
@@ -280,9 +295,14 @@ public final class Rows {
     put(to, entry.isCollection ? collections.copyOf(from) : entry);
   }
 
-  /** Sets the value of a key, and keeps its deadline. */
+  /** Changes the string that was read at a key, and keeps its deadline. */
   public void replace(ByteString key, ByteString value) {
-    put(key, value, get(key).map(Entry::deadline).orElse(Deadline.NEVER));
+    Optional<Entry> old = get(key);
+    if (old.filter(Entry::isCollection).isPresent() && !largeStrings.fitsRow(value)) {
+      largeStrings.change(key, value);
+    } else {
+      put(key, value, old.map(Entry::deadline).orElse(Deadline.NEVER));
+    }
   }
 
   /** Removes a key, and returns whether it existed. */

@@ -29,7 +29,7 @@ public record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply
 
   public Reply apply(Request request, Rows rows) {
     try {
-      return rows.run(function, request);
+      return rows.run(this, request);
     } catch (CommandError error) {
       return error.reply();
     }
@@ -38,7 +38,7 @@ public record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply
   /** Runs the command inside an EXEC or a script, which goes on only after an error of Redis. */
   public Reply applyAsStep(Request request, Rows rows) {
     try {
-      return rows.run(function, request);
+      return rows.run(this, request);
     } catch (CommandError error) {
       // SAFETY redis-refusals-end-everything: a DEL would commit after its read was refused
       if (error.endsAll()) {

@@ -7,8 +7,9 @@
  * writes. {@code WorkLimit} bounds a run, and a {@code ScriptAttempt} notes what its scripts have
  * asked for.
  *
- * <p>A command gets an {@code OpenCollection} from its {@code OpenCollections}. {@code PageUse}
- * notes the pages that are not among the {@code KnownPages}, which come from the store or the
- * {@code PageCache}. A {@code PagePlan} has the writes for each {@code HeadChange}.
+ * <p>A command gets an {@code OpenCollection} from its {@code OpenCollections}. {@code
+ * LargeStrings} are stored as collections too. {@code PageUse} notes the pages that are not among
+ * the {@code KnownPages}, which come from the store or the {@code PageCache}. A {@code PagePlan}
+ * has the writes for each {@code HeadChange}.
  */
 package io.flotilla.shardkv.redis.rows;

@@ -130,7 +130,7 @@ final class CollectionCopiesTest {
     restore(live, options(Mode.ONLY_MISSING, "p/", "p/"), moment);
     int last = moving.step();
     assertThat(moving.stepsIn(live, "p/"))
-        .containsExactly(then, last, last, last, last, last, last, then);
+        .containsExactly(then, last, last, last, last, last, last, last, then);
 
     moving.ask(live, List.of("COPY p/list p/later", "DEL q/list"));
     restore(live, options(Mode.REPLACE, "p/", "p/"), moment);
@@ -174,6 +174,18 @@ final class CollectionCopiesTest {
         .isEqualTo(ClusterRole.PRIMARY);
     assertThatThrownBy(() -> scene.await(target.operator().transact(PagedRows.writing(SMALL, 0))))
         .hasMessageContaining("feature level is too low");
+  }
+
+  @Test
+  void aClusterBelowTheLevelOfLargeStringsIsRefused() {
+    scene.backUp();
+
+    SimProcess restore =
+        start(cluster(FeatureLevel.SIXTH), options(Mode.CLUSTER, "", ""), Optional.empty());
+    scene.until("the restore ends", () -> !restore.isRunning());
+
+    assertThat(restore.failure().orElseThrow())
+        .hasMessageStartingWith("nothing was restored: the cluster needs feature level 7");
   }
 
   @Test

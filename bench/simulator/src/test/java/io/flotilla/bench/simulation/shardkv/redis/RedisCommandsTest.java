@@ -188,9 +188,9 @@ class RedisCommandsTest {
   void limitsAreNamedAndChangeNothing() {
     assertThat(ask("SET  v")).startsWith("ERR a key has 1 to 4096 bytes");
     assertThat(ask("GET " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
-    assertThat(ask("SETRANGE k 1048576 x")).contains("maximum allowed size (1048576 bytes)");
-    assertThat(ask("SETBIT k 8388608 1")).contains("maximum allowed size");
-    assertThat(ask("BITFIELD k SET u8 0 1 SET u8 8388601 1")).contains("maximum allowed size");
+    assertThat(ask("SETRANGE k 10485760 x")).contains("maximum allowed size (10485760 bytes)");
+    assertThat(ask("SETBIT k 83886080 1")).contains("maximum allowed size");
+    assertThat(ask("BITFIELD k SET u8 0 1 SET u8 83886073 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k INCRBY i64 4294967295 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k" + each(16_000, " SET u8 #%d 1"))).contains("computes or returns");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
@@ -211,7 +211,8 @@ class RedisCommandsTest {
 
     assertThat(ask("LCS a b LEN")).contains("multiply to at most");
     assertThat(ask("MULTI" + "; LCS a a LEN".repeat(20) + "; EXEC"))
-        .endsWith("ERR the transaction computes or returns too much; split it");
+        .endsWith(
+            "ERR the transaction computes or returns too much; split it; the first key is 'a'");
     assertThat(ask("MULTI; SETRANGE c 1000000 x" + "; GET c".repeat(40) + "; EXEC; EXISTS c"))
         .endsWith("returns too much; split it; 0");
   }

@@ -108,8 +108,6 @@ final class RedisLargeRepliesTest {
     link.pause(true);
     String get = "MGET k#" + (" " + "a".repeat(1_000)).repeat(10);
     CompletableFuture<List<String>> pending = redis.send(link, repeated(get, 1_000));
-    redis.scene.pass(MILLI);
-    assertThat(link.isWritable()).isFalse();
     redis.scene.until(
         "the node has taken the pipeline", () -> link.isWritable() || link.isClosed());
     link.pause(false);

@@ -37,8 +37,8 @@ class RedisRefusalsTest {
             "MULTI; " + repeat(1_100, "SET key# v") + "; EXEC",
             "MULTI; " + repeat(15, "RPUSH jobs " + HALF) + "; EXEC",
             "MSET a " + HALF + " b " + HALF,
-            "SET a " + HALF + HALF,
-            "APPEND half " + HALF,
+            "SET a " + HALF.repeat(18),
+            "APPEND half " + HALF.repeat(17),
             "RPUSH jobs " + "x".repeat(1_000_000),
             "EVAL `redis.call('mset', 'a', ARGV[1], 'b', ARGV[1])` 0 " + HALF,
             "EVAL `for i = 1, 2 do redis.call('publish', 'c', ARGV[1]) end` 0 " + HALF,
@@ -64,7 +64,7 @@ class RedisRefusalsTest {
     redis.ask(link, "SET k old");
     List<ByteString> payloads =
         List.of(
-            DumpFormat.encode(RedisScene.bytes(HALF + HALF)),
+            DumpFormat.encode(RedisScene.bytes(HALF.repeat(18))),
             listOf(1, HALF + HALF),
             listOf(15, HALF),
             listOf(30, HALF));
@@ -157,7 +157,7 @@ class RedisRefusalsTest {
     RedisLink subscriber = redis.connect(2);
     redis.ask(subscriber, "SUBSCRIBE news");
 
-    redis.ask(link, "MULTI; PUBLISH news torn; SETRANGE a 1048576 x; EXEC");
+    redis.ask(link, "MULTI; PUBLISH news torn; SETRANGE a 10485760 x; EXEC");
 
     assertThat(redis.ask(subscriber, "PING")).isEqualTo("[pong ]");
   }
