@@ -25,6 +25,9 @@ cache = ActiveSupport::Cache.lookup_store(
 cache.write("a", 1, expires_in: 600)
 expect 1, cache.fetch("a") { 2 }
 expect 1, cache.increment("visits", 1, expires_in: 600)
+large = Random.bytes(3_000_000)
+cache.write("large", large)
+expect true, cache.read("large") == large
 pages = (1..200).to_h { |number| ["page/#{number}", number] }
 cache.write_multi(pages)
 expect pages, cache.read_multi(*pages.keys)
