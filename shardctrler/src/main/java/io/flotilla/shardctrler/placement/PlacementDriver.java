@@ -157,6 +157,7 @@ public final class PlacementDriver {
             .takeWhile(step -> isAllowed(step, facts))
             .toList();
     if (!next.isEmpty()) {
+      facts.receiversOfShards(next).forEach(this::hold);
       begin(next);
     } else if (plan.isBalanced()
         || (plan.steps().isEmpty() && state.get().placement().groupsMade() > 0)) {

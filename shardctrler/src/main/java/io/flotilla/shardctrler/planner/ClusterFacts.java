@@ -39,6 +39,19 @@ public record ClusterFacts(
     return !group.isController() && group.nodes().size() > replicas();
   }
 
+  /**
+   * The groups that get shards for load. The steps count on their present leaders, but a group that
+   * has been idle since its election would go to its home node as soon as it has work.
+   */
+  public List<GroupFacts> receiversOfShards(List<PlacementStep> steps) {
+    List<Integer> gids =
+        steps.stream()
+            .filter(step -> step.cause() == PlacementStep.Cause.SHARD_LOAD)
+            .map(PlacementStep::target)
+            .toList();
+    return groups.stream().filter(group -> gids.contains(group.gid())).toList();
+  }
+
   NodeFacts node(int id) {
     return Objects.requireNonNull(nodes.get(id));
   }

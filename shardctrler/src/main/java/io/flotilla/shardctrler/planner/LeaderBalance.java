@@ -17,7 +17,9 @@ final class LeaderBalance {
   LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.layout = layout;
     this.nodes = facts.dataNodes().stream().filter(layout::canLead).toList();
+    // Busy groups go first, so that a node that returns takes load, and has work to warm up on.
     facts.dataGroups().stream()
+        .sorted(Comparator.comparingLong(GroupFacts::operations).reversed())
         .filter(group -> layout.nodesOf(group).contains(group.leader()))
         .forEach(group -> ledBy(group.leader()).add(group));
   }

@@ -15,7 +15,7 @@ public final class LoadSkew {
   private LoadSkew() {}
 
   /** No line if the load is even or slight. A line may name a tag, so only admins may see it. */
-  public static List<String> describe(ClusterFacts facts, boolean isAutomatic) {
+  public static List<String> describe(ClusterFacts facts, Plan plan, boolean isAutomatic) {
     NodeLoads loads = new NodeLoads(facts, facts.load().recent());
     if (loads.peak() < facts.load().busyLoad() || loads.peak() < SKEW * loads.mean()) {
       return List.of();
@@ -27,7 +27,9 @@ public final class LoadSkew {
             "node %d has %.1f times the average load; %s",
             loads.busiestFirst().get(0),
             (double) loads.peak() / loads.mean(),
-            isAutomatic ? reason(facts, loads) : "'ctl rebalance --by-load' spreads it once"));
+            isAutomatic
+                ? reason(facts, plan, loads)
+                : "'ctl rebalance --by-load' spreads it once"));
     loads
         .limitingShard()
         .filter(shard -> loads.ofShard(shard) >= SKEW * loads.mean())
@@ -36,7 +38,7 @@ public final class LoadSkew {
     return lines;
   }
 
-  private static String reason(ClusterFacts facts, NodeLoads recent) {
+  private static String reason(ClusterFacts facts, Plan plan, NodeLoads recent) {
     LoadFacts load = facts.load();
     long lasted = new NodeLoads(facts, load.lasting().load()).on(recent.busiestFirst().get(0));
     if (load.follows() == FollowLoad.OFF) {
@@ -45,6 +47,8 @@ public final class LoadSkew {
       return "placement spreads it only while all replicas work";
     } else if (load.isSpreading()) {
       return "placement is spreading it";
+    } else if (!plan.steps().isEmpty()) {
+      return "placement takes the planned steps first";
     } else if (load.lasting().justifies() == FollowLoad.OFF || SKEW * lasted < recent.peak()) {
       return "placement acts on load that has lasted for two minutes";
     } else if (load.follows() == FollowLoad.LEADERS) {

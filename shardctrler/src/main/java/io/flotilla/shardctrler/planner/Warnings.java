@@ -78,6 +78,8 @@ public final class Warnings {
           missingSpace(layout.groupsOn(id).stream(), id)
               .or(this::backoff)
               .orElse("start or add a node"));
+    } else if (!node.responds() && isEmpty && node.isDrained() && !isStillLeaving(id)) {
+      add("node %d is drained and has stopped; run 'ctl nodes forget %d'", id, id);
     } else if (!node.responds() && isEmpty) {
       add(
           "node %d is silent and holds nothing; check its log and its advertise.client, or run 'ctl nodes forget %d'",
@@ -254,7 +256,9 @@ public final class Warnings {
     if (!nodes.isEmpty() && facts.groups().stream().allMatch(group -> group.change().isEmpty())) {
       int least = nodes.get(0);
       int most = nodes.get(nodes.size() - 1);
-      if (layout.replicasOn(most) - layout.replicasOn(least) > 1 && !isIntended(most, least)) {
+      if (layout.replicasOn(most) - layout.replicasOn(least) > 1
+          && !isIntended(most, least)
+          && !willEvenOut()) {
         add(
             "replica counts are uneven: node %d holds %d and node %d holds %d; %s",
             most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
@@ -269,11 +273,15 @@ public final class Warnings {
         .noneMatch(group -> layout.allowsForCount(group, most, least));
   }
 
+  private boolean willEvenOut() {
+    return isAutomatic && (!facts.isHealthy() || !Planner.plan(facts).steps().isEmpty());
+  }
+
   private String balanceAdvice() {
     if (!isAutomatic || facts.dataGroups().stream().anyMatch(GroupFacts::isManual)) {
       return "'ctl placement enable' lets the controller move all groups";
     }
-    return "if 'ctl placement' plans no step, even out the zones, hosts and disks";
+    return "placement can move no more, so even out the zones, hosts and disks";
   }
 
   private boolean hasSiblings() {

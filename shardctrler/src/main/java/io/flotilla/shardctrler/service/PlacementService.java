@@ -29,7 +29,6 @@ import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
-import io.flotilla.v1.PlannedStep;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
@@ -176,9 +175,9 @@ final class PlacementService {
   }
 
   /** Tries a transfer of an operator's rebalance. Placement may move that leader again. */
-  void transferForLoad(PlannedStep step, Runnable ended) {
-    driver.ifPresent(running -> running.excuseLeaderOf(step.getGid()));
-    calls.transfer(step.getGid(), step.getTo(0), ended);
+  void transferForLoad(int gid, int leader, Runnable ended) {
+    driver.ifPresent(running -> running.excuseLeaderOf(gid));
+    calls.transfer(gid, leader, ended);
   }
 
   ClusterFacts factsOf(ControllerState assumed, SurveyReports reports) {

@@ -45,7 +45,7 @@ final class PlacementView {
             .setBalanced(plan.isBalanced())
             .addAllUnevenLoad(
                 LoadSkew.describe(
-                    facts, settings.isEnabled() && !settings.isPaused() && pausing.isEmpty()))
+                    facts, plan, settings.isEnabled() && !settings.isPaused() && pausing.isEmpty()))
             .addAllWaiting(plan.waiting())
             .addAllWarnings(Warnings.of(facts, settings.isEnabled()));
     facts.groups().stream()

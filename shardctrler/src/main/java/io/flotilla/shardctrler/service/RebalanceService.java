@@ -66,22 +66,26 @@ final class RebalanceService {
       reply.fail(Failures.unavailable("the load of group " + unknown.get() + " is not known now"));
       return;
     }
+    List<PlacementStep> steps = request.getByLoad() ? Planner.planByLoad(facts) : List.of();
     RebalanceResponse plan =
         request.getByLoad()
-            ? planByLoad(state, facts, loads.byShard())
+            ? planByLoad(state, facts, steps, loads.byShard())
             : plan(state, machine.plannedTargets(), loads.byShard());
     if (request.getDryRun()) {
       reply.answer(plan);
       return;
     }
+    TreeMap<Integer, Integer> leaders = new TreeMap<>();
+    facts.receiversOfShards(steps).forEach(group -> leaders.put(group.gid(), group.leader()));
+    plan.getTransfersList().forEach(step -> leaders.put(step.getGid(), step.getTo(0)));
     log.change(
         request.getByLoad() ? assigned(plan) : new CtrlCommand.Rebalance(),
         reply::fail,
         result -> {
           long version = ((Changed) result).version();
           Countdown.forEach(
-              plan.getTransfersList(),
-              placement::transferForLoad,
+              List.copyOf(leaders.entrySet()),
+              (each, ended) -> placement.transferForLoad(each.getKey(), each.getValue(), ended),
               () -> reply.answer(plan.toBuilder().setVersion(version).build()));
         });
   }
@@ -95,10 +99,10 @@ final class RebalanceService {
 
   /** All steps start at once, so a group goes straight to its last leader in the plan. */
   private static RebalanceResponse planByLoad(
-      ControllerState state, ClusterFacts facts, List<Load> loads) {
+      ControllerState state, ClusterFacts facts, List<PlacementStep> steps, List<Load> loads) {
     List<Integer> targets = new ArrayList<>(facts.load().owners());
     TreeMap<Integer, PlannedStep.Builder> transfers = new TreeMap<>();
-    for (PlacementStep step : Planner.planByLoad(facts)) {
+    for (PlacementStep step : steps) {
       if (step.action() == PlacementStep.Action.MOVE_SHARD) {
         targets.set(step.shard(), step.target());
       } else {

@@ -146,6 +146,6 @@ final class LoadModel {
   }
 
   String skew() {
-    return String.join("\n", LoadSkew.describe(facts(), true));
+    return String.join("\n", LoadSkew.describe(facts(), Planner.plan(facts()), true));
   }
 }

@@ -134,9 +134,12 @@ final class PlannerTest {
     small.diskBytes = 10 * ModelCluster.GROUP_BYTES;
     cluster.converge();
     assertThat(cluster.replicasOn(5)).isEqualTo(3);
+    assertThat(warnings(cluster)).contains("counts are uneven");
 
     small.diskBytes = 6 * ModelCluster.GROUP_BYTES + ModelCluster.GROUP_BYTES / 4;
-    assertThat(warnings(cluster)).contains("node 5 is low on disk space", "counts are uneven");
+    assertThat(warnings(cluster))
+        .contains("node 5 is low on disk space")
+        .doesNotContain("counts are uneven");
     assertThat(cluster.converge().get(0).cause()).isEqualTo(Cause.LOW_DISK);
     assertThat(cluster.replicasOn(5)).isEqualTo(2);
   }

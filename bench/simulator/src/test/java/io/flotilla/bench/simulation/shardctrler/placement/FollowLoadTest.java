@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whole clusters in three zones under real calls. The times are those of a server, but a hundredth
@@ -109,6 +110,32 @@ final class FollowLoadTest {
 
     assertThat(excess()).isEqualTo(1);
     assertThat(placement().getUnevenLoadList()).isEmpty();
+  }
+
+  /** A group that has been idle since its election goes to its home node once it has work. */
+  @ParameterizedTest(name = "by a command: {0}")
+  @ValueSource(booleans = {false, true})
+  void idleGroupsKeepTheirLeadersWhenTheyGetBusyShards(boolean isOrdered) {
+    begin(3, 64, 0.05);
+    cluster.nodes().forEach(node -> node.process().crash(false));
+    cluster.nodes().forEach(ClusterNode::restart);
+    simulation.runFor(MINUTE);
+    int gid = map().shard(0).owner();
+    heat(6, 20, group -> group.gid() == gid);
+    long version = map().version();
+    simulation.runFor(MINUTE);
+
+    if (isOrdered) {
+      await(admin().rebalanceByLoad(false));
+    }
+    until(() -> map().version() > version);
+    simulation.runFor(15 * SECOND);
+
+    Map<Integer, Integer> leaders = leaders();
+    for (int second = 0; second < 45; second++) {
+      simulation.runFor(SECOND);
+      assertThat(leaders()).isEqualTo(leaders);
+    }
   }
 
   @Test
