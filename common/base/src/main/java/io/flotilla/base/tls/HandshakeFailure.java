@@ -1,6 +1,7 @@
 package io.flotilla.base.tls;
 
 import com.google.common.base.Throwables;
+import io.flotilla.base.rpc.RpcFailure;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.io.EOFException;
@@ -43,6 +44,12 @@ public record HandshakeFailure(String reason, boolean mayBePlaintext) {
         new HandshakeFailure(
             "the TLS handshake did not finish: the node refuses this certificate, or has no TLS 1.3",
             true));
+  }
+
+  /** Whether a call was not sent for one of these reasons, or because the caller lacks TLS. */
+  public static boolean isCauseOf(RpcFailure failure) {
+    return failure.code() == RpcFailure.Code.UNSENT
+        && (failure.message().contains(" TLS") || failure.message().contains(" certificate"));
   }
 
   /** Why a node's handshake with a caller failed. It quotes nothing that the caller sent. */

@@ -75,6 +75,10 @@ final class TlsRolloutTest {
           cluster.nodeFiles(node).cert(), Files.readAllBytes(second.nodeFiles(node).cert()));
       logIn(second.adminFiles().ca(), second.adminFiles());
       awaitExit(0, node);
+      if (node == 2) {
+        assertThat(run("20s", "ctl", "health").out())
+            .contains("check its tls settings", "not signed by a trusted CA");
+      }
       logIn(both, second.adminFiles());
       write();
     }

@@ -93,7 +93,12 @@ public final class ClusterHealth implements JsonText {
             add(
                 Urgency.WARNING,
                 "node " + node + " (" + address + ") does not answer",
-                "start it" + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
+                reports.tlsFailures().containsKey(address)
+                    ? "if it runs, check its tls settings; a new CA needs the runbook's steps ("
+                        + reports.tlsFailures().get(address)
+                        + ")"
+                    : "start it"
+                        + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
     addStoreProblems();
     nodes.values().forEach(this::addProblems);
     addGroupProblems();

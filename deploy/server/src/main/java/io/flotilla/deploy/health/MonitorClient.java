@@ -10,6 +10,7 @@ import io.flotilla.base.call.InternalApi.Node;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.tls.HandshakeFailure;
 import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.events.Timeline;
 import io.flotilla.internal.v1.BackupTakenRequest;
@@ -43,7 +44,6 @@ public final class MonitorClient {
   private final Caller caller;
   private final Duration timeout;
   private volatile Optional<RpcFailure> denial = Optional.empty();
-  private volatile boolean hasTlsFailed;
 
   public MonitorClient(Rpc rpc, Duration timeout) {
     this.caller = Caller.direct(rpc).whenConnected();
@@ -97,11 +97,6 @@ public final class MonitorClient {
     return denial;
   }
 
-  /** Whether a node has accepted a connection, but seemed to lack TLS or to require it. */
-  public boolean hasTlsFailed() {
-    return hasTlsFailed;
-  }
-
   /** One file for a bundle; empty if the node does not deliver it. */
   public CompletableFuture<Optional<ByteString>> file(String address, String name) {
     return ask(address, Monitor.BUNDLE_FILE, BundleFileRequest.newBuilder().setName(name).build())
@@ -133,9 +128,6 @@ public final class MonitorClient {
         .failure()
         .filter(RpcFailure::isDenial)
         .ifPresent(failure -> denial = Optional.of(failure));
-    if (answer.failure().filter(failure -> failure.message().contains(" TLS")).isPresent()) {
-      hasTlsFailed = true;
-    }
     return answer;
   }
 
@@ -144,6 +136,7 @@ public final class MonitorClient {
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Map<String, NodeHealth> reports = new TreeMap<>();
 
+    private final Map<String, String> tlsFailures = new TreeMap<>();
     private String cluster = "";
     private long mapVersion;
 
@@ -166,6 +159,10 @@ public final class MonitorClient {
     private synchronized Collection<String> take(String address, Caller.Result<NodeHealth> answer) {
 
       if (answer.response().isEmpty()) {
+        answer
+            .failure()
+            .filter(HandshakeFailure::isCauseOf)
+            .ifPresent(failure -> tlsFailures.put(address, failure.message()));
         return List.of();
       }
       NodeHealth report = answer.response().get();
@@ -180,7 +177,7 @@ public final class MonitorClient {
     }
 
     synchronized NodeReports result() {
-      return new NodeReports(reports);
+      return new NodeReports(reports, tlsFailures);
     }
   }
 }

@@ -16,11 +16,16 @@ import java.util.TreeMap;
  * What the nodes answered.
  *
  * @param byAddress the reports of the nodes, by the client address that was asked
+ * @param tlsFailures why no TLS connection came about, by the addresses that did accept one by TCP
  */
-public record NodeReports(Map<String, NodeHealth> byAddress) {
+public record NodeReports(Map<String, NodeHealth> byAddress, Map<String, String> tlsFailures) {
   private static final Comparator<Topology> AGE =
       Comparator.comparingLong(Topology::getMapVersion)
           .thenComparingLong(Topology::getControllerIndex);
+
+  public NodeReports(Map<String, NodeHealth> byAddress) {
+    this(byAddress, Map.of());
+  }
 
   /** The newest topology that any node knows. Only controller replicas know every node. */
   Topology topology() {

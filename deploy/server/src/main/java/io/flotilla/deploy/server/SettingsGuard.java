@@ -68,7 +68,7 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     config.process().nodes().forEach(own -> others.remove(own.id()));
     if (!speaksBoth()
         && others.isEmpty()
-        && monitor.hasTlsFailed()
+        && !reports.tlsFailures().isEmpty()
         && !before.get(Keys.TLS_MODE).equals(now.get(Keys.TLS_MODE))) {
       throw refusal(
           "with tls.mode %s, this node reaches none of the running nodes; first restart all nodes in turn with 'tls.mode: both'",
