@@ -76,7 +76,7 @@ final class Dumps {
     if (!rows.allows(rows.work() + units)) {
       throw CommandError.of(
           Refusal.WORK,
-          "the value holds too much for one RESTORE; copy it in parts, with its scan or in ranges");
+          "the value holds too much for one RESTORE; copy it in parts, as 'flotilla import --from' does");
     }
     rows.charge(units);
   }
