@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 /** Puts every record of a file, replays a file of lost writes, or copies a Redis. */
 @Command(
     name = "import",
-    header = "Load keys from a TSV, CSV or JSON Lines file, or from Redis.",
+    header = "Load keys from TSV, CSV, JSON Lines or Redis.",
     description =
         "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"

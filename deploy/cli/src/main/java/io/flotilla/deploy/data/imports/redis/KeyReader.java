@@ -128,7 +128,7 @@ final class KeyReader {
           case STREAM -> addEntries(part.items(), value);
         };
     long found = type == Type.STRING ? part.bytes().size() : value.elements();
-    // SAFETY import-counts-the-parts: a key that ends between two parts would come in half
+    // A key that ends between two parts must not come in half.
     if (hasMore ? found > length : found != length) {
       throw new UnfitKey("it changed while it was read");
     }

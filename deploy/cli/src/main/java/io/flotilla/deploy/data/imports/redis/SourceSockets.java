@@ -64,7 +64,7 @@ record SourceSockets(Optional<SSLContext> tls, Duration timeout) {
                   .getSocketFactory()
                   .createSocket(plain, address.getHost(), address.getPort(), true);
       SSLParameters parameters = secure.getSSLParameters();
-      // SAFETY import-checks-the-host: any holder of a trusted certificate could get the password
+      // Without this, any holder of a trusted certificate could get the password.
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secure.setSSLParameters(parameters);
       return secure;

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data.imports.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -80,6 +81,7 @@ final class RedisImportTest {
     source.repeat(size, "'RPUSH', 'list', string.rep(i, 100)");
     source.repeat(size, "'ZADD', 'zset', i / 4, 'm' .. i, '-inf', 'low'");
     source.repeat(size, "'XADD', 'stream', i .. '-1', 'f', i, 'f', ''");
+    source.call("SETRANGE text " + 1_000 * size + " end");
     source.call("XDEL stream " + size + "-1");
     source.call("XGROUP CREATE unused g $ MKSTREAM");
     source.call("XGROUP DESTROY unused g");
@@ -91,13 +93,14 @@ final class RedisImportTest {
 
     assertThat(result.out()).isEmpty();
     assertThat(result.err())
-        .contains("writers must be stopped", "same " + (size + 8))
+        .contains("writers must be stopped", "same " + (size + 9))
         .doesNotContain("warning");
     assertThat(ours("GET k" + size)).isEqualTo("" + size);
     ours("SELECT 15");
     for (String read :
         List.of(
             "MGET \u00ff\0 empty",
+            "GET text",
             "HLEN hash",
             "HMGET hash f1 f3 f2500",
             "SCARD set",
@@ -234,6 +237,27 @@ final class RedisImportTest {
     source.repeat(1_500, "'RPUSH', 'list', i");
     return node.run(
         "import", "--from", own(new RequestHook(source.port, "LRANGE", 4, action)).url());
+  }
+
+  @Test
+  void aUserOfOneDatabaseImportsLargeValuesOverTls() throws IOException {
+    source.call("SELECT 1");
+    source.call("SETRANGE page 3000000 x");
+    source.repeat(2_000, "'SADD', 'set', i");
+    SingleNode secure = own(new SingleNode(temp.resolve("secure"), true));
+    TlsFiles admin = CertificateDirectory.files(temp.resolve("secure/certs"), "admin");
+    String asAdmin = " --ca " + admin.ca() + " --cert " + admin.cert() + " --key " + admin.key();
+    String token = "";
+    for (String step : List.of("add ada", "grant ada write redis-db1/", "token ada")) {
+      token = secure.run(("ctl user " + step + asAdmin).split(" ")).succeeded().out();
+    }
+    String[] line = {"import", "--from", source.url(), "--ca=" + admin.ca(), "--token-file=-"};
+
+    assertThat(secure.run(token.getBytes(UTF_8), line).succeeded().err()).contains("same 2");
+    source.call("COPY set other DB 2");
+    CommandResult denied = secure.run(token.getBytes(UTF_8), line);
+    assertThat(denied.exit()).isEqualTo(2);
+    assertThat(denied.err()).contains("redis-db2/other", "import again");
   }
 
   @Test
