@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +51,19 @@ public final class Origins {
             .map(Origins::quoted)
             .collect(Collectors.joining(" ", "flotilla ", ""));
     return new Origin(Instant.now().truncatedTo(ChronoUnit.SECONDS), release(), cluster, command);
+  }
+
+  /** The typed command without these options, each of which takes one value. */
+  public static String commandWithout(CommandSpec spec, List<String> options) {
+    StringJoiner command = new StringJoiner(" ", "flotilla ", "");
+    String before = "";
+    for (String word : spec.commandLine().getParseResult().originalArgs()) {
+      if (!options.contains(before) && !options.contains(word.split("=", 2)[0])) {
+        command.add(quoted(word));
+      }
+      before = word;
+    }
+    return command.toString();
   }
 
   /** The release of this command. */

@@ -6,6 +6,7 @@ import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.bench.drill.DrillScript;
 import io.flotilla.bench.drill.report.DrillReport;
+import io.flotilla.bench.simulation.plan.Setup;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
@@ -17,7 +18,9 @@ import io.flotilla.deploy.config.Spelling;
 import io.flotilla.deploy.plan.BuiltInPlans;
 import io.flotilla.deploy.plan.PlanDrill;
 import io.flotilla.deploy.plan.PlanFile;
+import io.flotilla.deploy.plan.PlanSimulation;
 import io.flotilla.deploy.plan.PlanState;
+import io.flotilla.deploy.plan.SimulatedSetup;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.sim.plan.Budget;
@@ -56,6 +59,7 @@ import picocli.CommandLine.Spec;
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
   private static final String PLAN = "plan";
+  private static final int SEEDS_MAX = 100_000;
   private static final int PORTS_TRIED_MAX = 100;
   private static final double SECONDS_MAX = 86_400;
   private static final double GIGABYTES_MAX = 2_000;
@@ -79,6 +83,14 @@ public final class DrillCommand extends TlsCommand {
       names = "--print-plan",
       description = "Print the plan of a built-in drill, to start your own from.")
   private boolean printsPlan;
+
+  @Option(
+      names = "--simulate",
+      paramLabel = "SEEDS",
+      description =
+          "Play the plan in the simulator instead: as written, and then with one more failure"
+              + " for each seed, from --seed or 1 on. Exit code 1 also if one failure stops the service.")
+  private Optional<Integer> simulatedSeeds = Optional.empty();
 
   @Option(
       names = "--seconds",
@@ -144,6 +156,9 @@ public final class DrillCommand extends TlsCommand {
     if (printsPlan) {
       shell().out().print(BuiltInPlans.text(name, seconds));
       return Exit.DONE;
+    }
+    if (simulatedSeeds.isPresent()) {
+      return simulate(simulatedSeeds.get());
     }
     long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
     return DrillRunner.exit(
@@ -255,6 +270,26 @@ public final class DrillCommand extends TlsCommand {
       }
       return plan;
     }
+  }
+
+  private int simulate(int count) throws IOException {
+    if (!name.equals(PLAN) && !BuiltInPlans.NAMES.contains(name)) {
+      throw CommandFailure.usage(
+          "drill %s is not a plan; --simulate takes plan FILE, %s",
+          name, String.join(", ", BuiltInPlans.NAMES));
+    }
+    if (count < 0 || count > SEEDS_MAX) {
+      throw CommandFailure.usage("--simulate takes from 0 to %d seeds", SEEDS_MAX);
+    }
+    // The seeds repeat a built-in plan anyway, so one round of it is enough.
+    boolean isTimed = spec.commandLine().getParseResult().hasMatchedOption("--seconds");
+    Plan plan = name.equals(PLAN) ? readPlan() : BuiltInPlans.read(name, isTimed ? seconds : 1);
+    Setup setup =
+        endpoints.isEmpty()
+            ? SimulatedSetup.ofOwn(plan)
+            : SimulatedSetup.ofGiven(plan, endpoints, tls());
+    return new PlanSimulation(shell(), plan, setup, budget.get().or(plan.budget()), spec)
+        .run(seed.orElse(1L), count, home());
   }
 
   private DrillReport play(Plan plan, long drawn, Path home) throws IOException {

@@ -63,7 +63,7 @@ final class ClusterProbe implements AutoCloseable {
             .filter(node -> node.getProcess() == 0)
             .map(node -> node.getNode().getNode())
             .toList();
-    ShardMap map = Await.end(client.admin().query(-1));
+    ShardMap map = map();
     Map<String, String> timing = new TreeMap<>();
     report(processes.get(0)).ifPresent(report -> timing.putAll(report.getSettingsMap()));
     timing.keySet().retainAll(List.of(Keys.HEARTBEAT.path(), Keys.ELECTION.path()));
@@ -88,6 +88,10 @@ final class ClusterProbe implements AutoCloseable {
 
   Optional<String> host(int node) {
     return Optional.ofNullable(addresses.get(node)).map(address -> HostPort.parse(address).host());
+  }
+
+  ShardMap map() {
+    return Await.end(client.admin().query(-1));
   }
 
   PlacementResponse placement() {

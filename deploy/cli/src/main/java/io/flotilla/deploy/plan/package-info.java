@@ -1,5 +1,5 @@
 /**
- * Reads the plan of a drill, checks it, and plays it on real processes.
+ * Reads the plan of a drill, checks it, and plays it on real processes or in the simulator.
  *
  * <pre>
  * PlanFile, StepReader, BuiltInPlans  read a plan; its steps; the plans that ship
@@ -10,6 +10,9 @@
  *     ├ Ctl, ClusterProbe             changes the cluster; asks it
  *     ├ Machines                      controls processes: OwnMachines or UserMachines
  *     └ UserShell                     runs the user's commands
+ * PlanSimulation                      plays a plan in the simulator, seed by seed
+ * ├ SimulatedSetup                    its cluster; refuses what cannot be played
+ * └ SeedVerdict, SimulationReport     judges one run; prints all
  * </pre>
  */
 package io.flotilla.deploy.plan;

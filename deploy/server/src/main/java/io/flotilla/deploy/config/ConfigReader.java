@@ -57,13 +57,19 @@ public final class ConfigReader {
    */
   public static NodeSettings effectOf(String where, Map<String, String> values)
       throws ConfigException {
+    return NodeSettings.of(configOf(where, values));
+  }
+
+  /** The configuration of such a node. */
+  public static ServerConfig configOf(String where, Map<String, String> values)
+      throws ConfigException {
     Path anyDirectory = Path.of(System.getProperty("java.io.tmpdir"), "flotilla-never-created");
     Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
     settings.put(Keys.NODE_ID, Setting.raw(where, "1"));
     settings.put(Keys.NODE_DIR, Setting.raw(where, anyDirectory.toAbsolutePath().toString()));
     values.forEach(
         (key, value) -> settings.put(Keys.of(key).orElseThrow(), Setting.raw(where, value)));
-    return NodeSettings.of(ConfigCheck.nodes(new Settings(where, settings)).get(0));
+    return ConfigCheck.nodes(new Settings(where, settings)).get(0);
   }
 
   private static void override(Map<Keys, Setting> settings, String override)

@@ -10,6 +10,7 @@ import java.util.Optional;
  *
  * @param turns the steps that have ended, in order and with each round of a repeat
  * @param failure the added failure in words; empty if there was none
+ * @param hasLostMajority whether some group was without a majority for a while
  * @param hasStopped whether clients were still waiting for the failed node when it returned
  * @param problem why the plan did not end, or which judge has objected
  * @param history the calls of the clients
@@ -18,6 +19,7 @@ import java.util.Optional;
 public record Outcome(
     List<Turn> turns,
     String failure,
+    boolean hasLostMajority,
     boolean hasStopped,
     Optional<String> problem,
     List<Operation> history,

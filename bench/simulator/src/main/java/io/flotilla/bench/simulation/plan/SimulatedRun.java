@@ -42,6 +42,7 @@ final class SimulatedRun implements Truth.Listener {
 
   private long decisions;
   private String failure = "";
+  private boolean hasLostMajority;
   private boolean hasStopped;
   private boolean isLoaded = true;
 
@@ -78,7 +79,8 @@ final class SimulatedRun implements Truth.Listener {
       problem = Optional.of("Flotilla has broken one of its own rules: " + found.rule());
     }
     story.tell(problem.orElse("the plan has ended, and the history is linearizable"));
-    return new Outcome(turns, failure, hasStopped, problem, calls(), story.lines());
+    return new Outcome(
+        turns, failure, hasLostMajority, hasStopped, problem, calls(), story.lines());
   }
 
   @Override
@@ -150,7 +152,7 @@ final class SimulatedRun implements Truth.Listener {
     machines.repair(victim);
   }
 
-  /** Calls the next shard of each group, and every shard that is moving. */
+  /** Calls the next shard of each group, and every moving one. It also counts the voters. */
   private void probe(int round) {
     if (!isLoaded) {
       return;
@@ -162,6 +164,8 @@ final class SimulatedRun implements Truth.Listener {
     }
     owned.values().forEach(shards -> probes.call(shards.get(round % shards.size())));
     state.moves().forEach(move -> probes.call(move.shard()));
+    hasLostMajority |=
+        player.groups().anyMatch(group -> !player.hasMajority(group, machines::isUp));
     simulation.at(PROBE_NANOS, "the clients call", () -> probe(round + 1));
   }
 

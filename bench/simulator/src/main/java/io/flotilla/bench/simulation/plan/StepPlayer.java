@@ -3,9 +3,13 @@ package io.flotilla.bench.simulation.plan;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Step;
@@ -15,6 +19,7 @@ import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ResizeRequest;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -127,11 +132,21 @@ final class StepPlayer {
   /** Whether the plan leaves the group a connected majority among the nodes that count. */
   boolean hasMajority(GroupMembers group, Predicate<Integer> counts) {
     List<Integer> nodes = group.nodeIds().stream().filter(counts).toList();
+    // The map also lists replicas that do not vote yet.
+    Membership members =
+        scene.watch().replicas().stream()
+            .filter(replica -> replica.group.equals(new GroupId(group.gid(), group.incarnation())))
+            .max(Comparator.comparingLong(ObservedReplica::applied))
+            .map(replica -> replica.status().membership())
+            .orElse(Membership.of(group.replicas()));
     return nodes.stream()
         .anyMatch(
             one ->
-                2 * nodes.stream().filter(other -> machines.areLinked(one, other)).count()
-                    > group.nodes().size());
+                members.hasQuorum(
+                    replica -> {
+                      int other = ReplicaNumber.node(replica);
+                      return counts.test(other) && machines.areLinked(one, other);
+                    }));
   }
 
   private void addNodes(int count) {

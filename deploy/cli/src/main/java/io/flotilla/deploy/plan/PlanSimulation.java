@@ -1,0 +1,132 @@
+package io.flotilla.deploy.plan;
+
+import com.google.common.util.concurrent.Futures;
+import io.flotilla.base.text.Plural;
+import io.flotilla.base.text.Printable;
+import io.flotilla.bench.drill.report.JunitXml;
+import io.flotilla.bench.page.Origin;
+import io.flotilla.bench.simulation.plan.Outcome;
+import io.flotilla.bench.simulation.plan.PlanSeeds;
+import io.flotilla.bench.simulation.plan.Setup;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Origins;
+import io.flotilla.deploy.command.Progress;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.config.Durations;
+import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
+import io.flotilla.sim.plan.Step;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * Plays a plan in the simulator, with its seeds on all processors.
+ *
+ * @param budget holds for every run
+ * @param spec the command as it was typed
+ */
+public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget, CommandSpec spec) {
+  /**
+   * Prints the verdict, writes junit.xml, and returns the exit code. A single run tells its story.
+   */
+  public int run(long firstSeed, int count, Path home) throws IOException {
+    long startNanos = System.nanoTime();
+    String cluster =
+        String.format(
+            Locale.ROOT,
+            "a simulated cluster (nodes: %d, replicas: %d, groups: %d, shards: %d)",
+            setup.zones().size(),
+            setup.replicas(),
+            setup.groups().size(),
+            setup.shards());
+    Origin origin = Origins.of(spec, List.of(), cluster);
+    Path junit =
+        Files.createDirectories(home.resolve(plan.name() + "-simulated")).resolve("junit.xml");
+    // An interrupted run must not leave the verdict of an earlier one.
+    Files.deleteIfExists(junit);
+    shell.say("drill %s: playing the plan as written on %s", plan.name(), cluster);
+    PlanSeeds seeds = new PlanSeeds(setup, plan.steps());
+    SeedVerdict asWritten = judge(seeds.asWritten(), "--simulate 0", count == 0);
+    SimulationReport report =
+        new SimulationReport(
+            asWritten,
+            count == 0 || asWritten.complaint().isPresent()
+                ? Map.of()
+                : play(seeds, firstSeed, count));
+    report.print(shell);
+    try (Writer sink = Files.newBufferedWriter(junit)) {
+      JunitXml.write(
+          plan.name() + " (simulated)",
+          origin,
+          (System.nanoTime() - startNanos) / 1e9,
+          report.cases(),
+          sink);
+    }
+    String verdict =
+        switch (report.exit()) {
+          case Exit.DONE -> "passed";
+          case Exit.NO -> "FAILED";
+          default -> "undecided";
+        };
+    shell.print("%s: %s in simulation; %s", plan.name(), verdict, junit);
+    return report.exit();
+  }
+
+  private Map<Step, List<SeedVerdict>> play(PlanSeeds seeds, long first, int count) {
+    shell.say(
+        "drill %s: playing %s, in which one more node fails for %s",
+        plan.name(), Plural.of(count, "seed", "seeds"), Durations.exact(seeds.failureNanos()));
+    boolean isReplay = count == 1;
+    Map<Step, List<SeedVerdict>> byStep = new LinkedHashMap<>();
+    if (!isReplay) {
+      seeds.steps().forEach(step -> byStep.put(step, new ArrayList<>()));
+    }
+    ExecutorService threads =
+        Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+    Progress progress = new Progress(shell, "seeds");
+    try {
+      List<Future<SeedVerdict>> runs =
+          LongStream.range(0, count)
+              .map(index -> first + index)
+              .mapToObj(
+                  seed ->
+                      threads.submit(
+                          () -> judge(seeds.play(seed), "--simulate 1 --seed " + seed, isReplay)))
+              .toList();
+      for (int done = 0; done < count; done++) {
+        String line = done + " of " + count + " seeds have been played";
+        progress.report(() -> line);
+        byStep
+            .computeIfAbsent(seeds.stepOf(first + done), step -> new ArrayList<>())
+            .add(Futures.getUnchecked(runs.get(done)));
+      }
+    } finally {
+      threads.shutdownNow();
+      progress.clear();
+    }
+    return byStep;
+  }
+
+  private SeedVerdict judge(Outcome run, String options, boolean isTold) {
+    if (isTold) {
+      run.story().stream()
+          .flatMap(String::lines)
+          .forEach(line -> shell.print("%s", Printable.of(line)));
+    }
+    // A replay must not overwrite the report of all seeds.
+    String command = Origins.commandWithout(spec, List.of("--simulate", "--seed", "--report"));
+    return SeedVerdict.of(run, setup.shards(), budget, command + " " + options);
+  }
+}
