@@ -8,7 +8,7 @@ import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
-import io.flotilla.deploy.data.imports.redis.KeyReader.Type;
+import io.flotilla.deploy.data.imports.redis.KeyReader.ValueType;
 import io.flotilla.deploy.data.imports.redis.SourceKey.End;
 import io.flotilla.deploy.data.imports.redis.SourceServer.Database;
 import io.flotilla.shardkv.redis.Databases;
@@ -73,13 +73,13 @@ final class DatabaseReader {
     }
   }
 
-  private Map<ByteString, Type> typesOf(List<ByteString> names) {
+  private Map<ByteString, ValueType> typesOf(List<ByteString> names) {
     Iterator<SourceReply> replies =
         link.ask(names.stream().map(name -> command(Command.TYPE, name)).toList()).iterator();
-    Map<ByteString, Type> types = new LinkedHashMap<>();
+    Map<ByteString, ValueType> types = new LinkedHashMap<>();
     for (ByteString name : names) {
       try {
-        Type type = Type.of(replies.next().text());
+        ValueType type = ValueType.of(replies.next().text());
         requirePlace(name);
         types.put(name, type);
       } catch (UnfitKey unfit) {
@@ -107,7 +107,7 @@ final class DatabaseReader {
     return Databases.anyPrefix(database.number()).concat(name);
   }
 
-  private Queue<KeyReader> describe(Map<ByteString, Type> types) {
+  private Queue<KeyReader> describe(Map<ByteString, ValueType> types) {
     List<CommandArguments> pipeline = new ArrayList<>();
     types.forEach(
         (name, type) -> {

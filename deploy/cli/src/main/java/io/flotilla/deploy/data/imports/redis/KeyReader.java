@@ -27,7 +27,7 @@ final class KeyReader {
   private static final String NO_ID = "0-0";
 
   /** The types that can come, as TYPE names them. */
-  enum Type {
+  enum ValueType {
     STRING,
     HASH,
     SET,
@@ -35,8 +35,8 @@ final class KeyReader {
     LIST,
     STREAM;
 
-    static Type of(String name) {
-      return Enums.getIfPresent(Type.class, name.toUpperCase(Locale.ROOT))
+    static ValueType of(String name) {
+      return Enums.getIfPresent(ValueType.class, name.toUpperCase(Locale.ROOT))
           .toJavaUtil()
           .orElseThrow(() -> new UnfitKey("Flotilla lacks the type " + name));
     }
@@ -59,7 +59,7 @@ final class KeyReader {
   /** An estimate of the whole value. */
   final long bytes;
 
-  private final Type type;
+  private final ValueType type;
   private final long length;
   private final long partElements;
   private final String lastId;
@@ -68,9 +68,10 @@ final class KeyReader {
   /** That of a scan, the next index of a list, or the id of the last entry that was read. */
   private String cursor;
 
-  /** Takes the replies to {@link Type#size} and to MEMORY USAGE. */
-  KeyReader(ByteString name, Type type, SourceReply size, SourceReply memory, SourceKey.End end) {
-    boolean isStream = type == Type.STREAM;
+  /** Takes the replies to {@link ValueType#size} and to MEMORY USAGE. */
+  KeyReader(
+      ByteString name, ValueType type, SourceReply size, SourceReply memory, SourceKey.End end) {
+    boolean isStream = type == ValueType.STREAM;
     this.name = name;
     this.type = type;
     this.end = end;
@@ -79,7 +80,7 @@ final class KeyReader {
     this.hasGroups = isStream && size.field("groups").number() > 0;
     this.cursor = isStream ? NO_ID : "0";
     this.bytes =
-        type == Type.STRING ? length : memory.as(Long.class).orElse(length * GUESSED_BYTES);
+        type == ValueType.STRING ? length : memory.as(Long.class).orElse(length * GUESSED_BYTES);
     this.partElements =
         Longs.constrainToRange(length * PART_BYTES / (bytes + 1), 1, PART_ELEMENTS_MAX);
   }
@@ -104,7 +105,7 @@ final class KeyReader {
 
   /** The command for the deadlines of the fields in a part, if that has fields. */
   Optional<CommandArguments> fieldDeadlines(SourceReply part) {
-    if (type != Type.HASH || part.item(1).items().isEmpty()) {
+    if (type != ValueType.HASH || part.item(1).items().isEmpty()) {
       return Optional.empty();
     }
     List<List<ByteString>> pairs = Lists.partition(part.item(1).words(), 2);
@@ -127,7 +128,7 @@ final class KeyReader {
           case LIST -> addItems(part.words(), value);
           case STREAM -> addEntries(part.items(), value);
         };
-    long found = type == Type.STRING ? part.bytes().size() : value.elements();
+    long found = type == ValueType.STRING ? part.bytes().size() : value.elements();
     // A key that ends between two parts must not come in half.
     if (hasMore ? found > length : found != length) {
       throw new UnfitKey("it changed while it was read");
@@ -139,7 +140,7 @@ final class KeyReader {
     List<ByteString> words = part.item(1).words();
     if (!words.isEmpty()) {
       // ZADD takes each score before its member.
-      value.run(command, type == Type.ZSET ? Lists.reverse(words) : words);
+      value.run(command, type == ValueType.ZSET ? Lists.reverse(words) : words);
     }
     cursor = part.item(0).text();
     return !cursor.equals("0");
