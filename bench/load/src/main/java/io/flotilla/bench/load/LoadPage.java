@@ -2,6 +2,7 @@ package io.flotilla.bench.load;
 
 import io.flotilla.bench.page.Axis;
 import io.flotilla.bench.page.Figure;
+import io.flotilla.bench.page.Origin;
 import io.flotilla.bench.page.Page;
 import io.flotilla.bench.page.Page.Tile;
 import java.io.IOException;
@@ -25,12 +26,14 @@ public final class LoadPage {
    * @param loads the settings, at least one
    * @param reports the result of each load
    */
-  public static void write(List<LoadConfig> loads, List<LoadReport> reports, Writer sink)
+  public static void write(
+      Origin origin, List<LoadConfig> loads, List<LoadReport> reports, Writer sink)
       throws IOException {
     LoadConfig load = loads.get(0);
     String name = "bench " + load.workload().word();
     Page page = new Page(name);
     page.head(name);
+    page.reason(origin.line());
     page.reason(conditions(load));
     page.tiles(tiles(reports));
     page.figure(curves(reports));
@@ -50,7 +53,7 @@ public final class LoadPage {
     page.foot(
         String.format(
             Locale.ROOT, "%.3g s each, after %.3g s", load.seconds(), load.warmupSeconds()),
-        command(loads));
+        origin.command());
     page.write(sink);
   }
 
@@ -126,15 +129,6 @@ public final class LoadPage {
         count(report.errors()),
         count(report.unknown()),
         micros(report.cpu().micros()) + ", " + share(report));
-  }
-
-  private static String command(List<LoadConfig> loads) {
-    String concurrencies =
-        String.join(",", loads.stream().map(load -> Integer.toString(load.concurrency())).toList());
-    return "flotilla bench --workload "
-        + loads.get(0).workload().word()
-        + " --concurrency "
-        + concurrencies;
   }
 
   private static String share(LoadReport report) {

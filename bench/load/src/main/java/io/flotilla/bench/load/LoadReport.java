@@ -1,5 +1,8 @@
 package io.flotilla.bench.load;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.flotilla.base.text.ControlEscapes;
+import io.flotilla.bench.page.Origin;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -100,6 +103,17 @@ public record LoadReport(
         cpu.serverMicros() > 0
             ? String.format(Locale.ROOT, ",\"server_cpu_us_op\":%.1f", cpu.serverMicros())
             : "");
+  }
+
+  /** The same with the fields of its origin. */
+  public String json(Origin origin) {
+    StringBuilder line = new StringBuilder(json());
+    origin
+        .fields()
+        .forEach(
+            (name, value) ->
+                line.insert(line.length() - 1, ",\"" + name + "\":" + new TextNode(value)));
+    return ControlEscapes.of(line.toString());
   }
 
   /** A text table with a row for each report, ending in a line break. */

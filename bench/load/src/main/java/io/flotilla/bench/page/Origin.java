@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * Where a report comes from.
  *
- * @param date when the run began
+ * @param date when it ran
  * @param release that of the command
  * @param cluster its id, size and releases
  * @param command repeats the run in a shell

@@ -2,8 +2,10 @@ package io.flotilla.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.bench.page.Origin;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ class LoadPageTest {
     String page = page(1, 64, 256);
     assertThat(page)
         .contains("<svg", "<circle", ">256</text>", "--concurrency 1,64,256")
+        .contains("1970-01-01", "flotilla 1.2.3", "cluster abc")
         .doesNotContain("<script", "http:", "https:", "NaN", "Infinity");
   }
 
@@ -48,7 +51,11 @@ class LoadPageTest {
             .map(each -> LoadConfig.of(Workload.PUT, Math.max(1, each.concurrency()), 10))
             .toList();
     StringWriter text = new StringWriter();
-    LoadPage.write(loads, reports, text);
+    LoadPage.write(
+        new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla bench --concurrency 1,64,256"),
+        loads,
+        reports,
+        text);
     return text.toString();
   }
 }

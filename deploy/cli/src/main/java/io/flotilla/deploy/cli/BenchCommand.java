@@ -12,6 +12,7 @@ import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.page.Origin;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
@@ -19,6 +20,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Origins;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.io.Writer;
@@ -30,7 +32,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs a benchmark and prints its results. */
 @Command(
@@ -142,6 +146,8 @@ final class BenchCommand extends EndpointsCommand {
       description = "Exit with 0 even if operations failed, as under faults or overload.")
   private boolean allowsErrors;
 
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   BenchCommand(Shell shell) {
     super(shell);
   }
@@ -153,12 +159,13 @@ final class BenchCommand extends EndpointsCommand {
         Writer sink = sink()) {
       clients.onWarning(this::warnOfClient);
       List<LoadReport> reports = run(clients, loads);
+      Origin origin = origin();
       if (json) {
-        reports.forEach(report -> shell().out().println(report.json()));
+        reports.forEach(report -> shell().out().println(report.json(origin)));
       } else {
         shell().out().print(LoadReport.table(reports));
       }
-      LoadPage.write(loads, reports, sink);
+      LoadPage.write(origin, loads, reports, sink);
       if (cleans) {
         clean();
       }
@@ -174,6 +181,14 @@ final class BenchCommand extends EndpointsCommand {
           .say("the keys that start with %s stay for --no-preload%s", KeyNames.PREFIX, removal());
     }
     return Exit.DONE;
+  }
+
+  private Origin origin() throws IOException {
+    boolean asks = (json || page.isPresent()) && protocol() != Protocol.ETCD;
+    return Origins.of(
+        spec,
+        List.of(),
+        asks ? Origins.cluster(config()) : "at " + String.join(",", config().endpoints()));
   }
 
   private void clean() {

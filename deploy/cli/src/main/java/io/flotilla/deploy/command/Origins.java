@@ -35,7 +35,7 @@ public final class Origins {
   private Origins() {}
 
   /**
-   * The origin of a run that begins now.
+   * The origin of a run, dated now.
    *
    * @param implied options that repeat the run, as {@code --name=value}; those that were typed are
    *     left out
