@@ -11,7 +11,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Drills that change the configuration and inject no faults. One thread. */
 final class ConfigChanges {
@@ -19,12 +18,6 @@ final class ConfigChanges {
   private static final int STORM_SHARDS = 12;
 
   private ConfigChanges() {}
-
-  /** Whether the script is one of these drills. */
-  static boolean plays(DrillScript script) {
-    return Stream.of(Drill.JOIN_LEAVE, Drill.MOVE_STORM)
-        .anyMatch(drill -> drill.about().equals(script.about()));
-  }
 
   /** Repeatedly joins a group, waits until it has its shards, and removes it again. */
   static void joinLeave(DrillContext context) {
@@ -46,7 +39,7 @@ final class ConfigChanges {
     }
   }
 
-  private static void join(DrillContext context, JoinGroup group) {
+  static void join(DrillContext context, JoinGroup group) {
     if (context.loan().isEmpty()) {
       context.ask(() -> context.admin().join(JoinRequest.newBuilder().addGroups(group).build()));
       return;
@@ -59,7 +52,7 @@ final class ConfigChanges {
   }
 
   /** Returns what has stalled, if anything. */
-  private static Optional<String> leave(DrillContext context, int gid) {
+  static Optional<String> leave(DrillContext context, int gid) {
     if (context.loan().isPresent()) {
       return context.loan().get().putBack();
     }

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.report.Trend;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.MoveMessage;
@@ -35,6 +36,7 @@ final class DrillContext {
   private final List<String> problems = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<String> doubts = new ArrayList<>();
+  private final List<Trend> trends = new ArrayList<>();
   private final long firstMove;
   private final long begunNanos = System.nanoTime();
   private final Optional<ShardLoan> loan;
@@ -156,6 +158,16 @@ final class DrillContext {
   /** Adds a result of the script's own to the report. */
   void note(String what) {
     notes.add(what);
+  }
+
+  /** Adds measurements to the report, and a problem for each leak in them. */
+  void trend(Trend trend) {
+    trends.add(trend);
+    problems.addAll(trend.leaks());
+  }
+
+  List<Trend> trends() {
+    return trends;
   }
 
   List<String> notes() {

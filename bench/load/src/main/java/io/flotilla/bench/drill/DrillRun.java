@@ -35,7 +35,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -46,8 +45,6 @@ public final class DrillRun {
   /** How many clients a drill has, unless its plan says otherwise. */
   public static final int CLIENTS = 64;
 
-  private static final long THINK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long CROWDED_THINK_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
   private static final int KEYS = 4_000;
   private static final int IN_FLIGHT_MAX = 128;
   private static final long CALM_MILLIS = 2_000;
@@ -115,7 +112,7 @@ public final class DrillRun {
       }
       String title = drill.word() + " of " + origin.date();
       try (Guest guest =
-          new Guest(operator, title, ConfigChanges.plays(drill), settings.seed(), progress)) {
+          new Guest(operator, title, drill.borrowsShards(), settings.seed(), progress)) {
         guest.arrive();
         return runClients(origin, config, operator, Optional.of(guest));
       }
@@ -132,10 +129,7 @@ public final class DrillRun {
     SplittableRandom random = new SplittableRandom(settings.seed());
     RecordedLoad.Habits habits =
         new RecordedLoad.Habits(
-            drill.isCrowded() ? CROWDED_THINK_NANOS : THINK_NANOS,
-            random.nextLong(),
-            prefix,
-            drill.isCrowded());
+            drill.pace().thinkNanos(), random.nextLong(), prefix, drill.pace().isCrowded());
     Path history = Files.createDirectories(settings.directory()).resolve("history.jsonl");
     drill.preparation().accept(site, progress);
     try (FlotillaClient users = FlotillaClient.connect(config);
@@ -289,7 +283,8 @@ public final class DrillRun {
         load.refusals(),
         context.problems(),
         context.doubts(),
-        context.notes());
+        context.notes(),
+        context.trends());
   }
 
   private void save(DrillReport report) throws IOException {

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -11,14 +12,16 @@ import java.util.function.Consumer;
  *
  * @param word its name on the command line
  * @param about a one-line description
- * @param isCrowded whether clients barely pause and sometimes all use one key
+ * @param pace how busy the clients are
+ * @param borrowsShards whether it moves shards that must be put back on a user's cluster
  * @param steps run beside the clients
  * @param preparation runs before the clients start, and reports its progress
  */
 public record DrillScript(
     String word,
     String about,
-    boolean isCrowded,
+    Pace pace,
+    boolean borrowsShards,
     Steps steps,
     BiConsumer<DrillSite, Consumer<String>> preparation) {
   public static final String UPGRADE = "upgrade";
@@ -29,13 +32,31 @@ public record DrillScript(
     void play(DrillContext context) throws IOException;
   }
 
-  private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
-    this(word, about, isCrowded, steps, (site, progress) -> {});
+  /**
+   * How busy the clients are.
+   *
+   * @param thinkNanos the time between two calls of a client
+   * @param isCrowded whether they sometimes all use one key
+   */
+  record Pace(long thinkNanos, boolean isCrowded) {
+    static final Pace USUAL = new Pace(TimeUnit.MILLISECONDS.toNanos(20), false);
+    static final Pace CROWDED = new Pace(TimeUnit.MILLISECONDS.toNanos(4), true);
+  }
+
+  private DrillScript(
+      String word, String about, Steps steps, BiConsumer<DrillSite, Consumer<String>> preparation) {
+    this(word, about, Pace.USUAL, false, steps, preparation);
   }
 
   /** A drill that repeats its steps until the time is up. */
   public static DrillScript of(Drill drill) {
-    return new DrillScript(drill.word(), drill.about(), drill.isCrowded(), drill::play);
+    return new DrillScript(
+        drill.word(),
+        drill.about(),
+        drill.isCrowded() ? Pace.CROWDED : Pace.USUAL,
+        !drill.needsProcesses(),
+        drill::play,
+        (site, progress) -> {});
   }
 
   /** A drill whose steps come from a plan. They record themselves in the load's history. */
@@ -44,7 +65,6 @@ public record DrillScript(
     return new DrillScript(
         name,
         "the plan begins",
-        false,
         context -> steps.accept(context.load()),
         (site, progress) -> preparation.run());
   }
@@ -54,8 +74,8 @@ public record DrillScript(
     return new DrillScript(
         UPGRADE,
         "the nodes are upgraded one at a time",
-        false,
-        context -> new RollingUpgrade(context, installer).play());
+        context -> new RollingUpgrade(context, installer).play(),
+        (site, progress) -> {});
   }
 
   /**
@@ -66,7 +86,6 @@ public record DrillScript(
     return new DrillScript(
         MANUAL,
         "name each of your steps in a line, and end the input for the verdict",
-        false,
         steps::play,
         (site, progress) -> steps.listen());
   }
@@ -75,6 +94,6 @@ public record DrillScript(
   public static DrillScript large(double gigabytes) {
     LargeNode drill = new LargeNode(gigabytes);
     return new DrillScript(
-        LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
+        LARGE, "a large node is killed, restarted and replaced", drill::play, drill::fill);
   }
 }

@@ -9,6 +9,7 @@ import io.flotilla.client.ScanPage;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.PlacementResponse;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class Guest implements AutoCloseable {
 
   private static final long SILENCE_MILLIS = 5_000;
   private static final int PAGE_ROWS = 500;
+
+  /** A busy cluster gets this long. One that is down fails the scan before, which is sooner. */
+  private static final Duration DELETE_MAX = Duration.ofMinutes(2);
 
   private final FlotillaClient client;
   private final Consumer<String> progress;
@@ -163,7 +167,7 @@ final class Guest implements AutoCloseable {
       removeKeys();
       obstacle = loan.flatMap(ShardLoan::putBack);
       if (obstacle.isEmpty()) {
-        client.delete(record.key()).join();
+        client.withDeadline(DELETE_MAX).delete(record.key()).join();
       }
     } catch (CompletionException failure) {
       obstacle = Optional.of(Reasons.of(Futures.causeOf(failure)));
@@ -180,11 +184,12 @@ final class Guest implements AutoCloseable {
 
   /** A range delete would appear in the cluster's journal of drastic operations. */
   private void removeKeys() {
+    FlotillaClient patient = client.withDeadline(DELETE_MAX);
     Optional<ByteString> next = Optional.empty();
     do {
       ScanPage page = page(prefix(), next);
       page.rows().stream()
-          .map(row -> client.delete(row.key()))
+          .map(row -> patient.delete(row.key()))
           .toList()
           .forEach(CompletableFuture::join);
       next = page.next();

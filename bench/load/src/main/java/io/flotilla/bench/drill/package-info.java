@@ -15,6 +15,7 @@
  * ├ FullDisk, LargeNode, RollingUpgrade    the drills that run once
  * ├ Transfers, Banks, Ledger               transactions; their accounts; their record
  * ├ ManualSteps                            the steps that an operator names
+ * ├ Soak, Churn                            the search for leaks; the data that it writes
  * ├ Backups, Archiving                     backups and the archive
  * ├ StandbyDrill, SwitchOverDrill          two sites, with a MirrorService
  * └ RedisDrill, RedisCaller, RedisSocket   clients of the Redis port

@@ -56,13 +56,22 @@ public final class Figure {
    * @param name shown above the band if it fits
    * @param what the tooltip
    */
-  public Figure band(double from, double to, String name, String what) {
-    double width = Math.max(1.5, x(to) - x(from));
+  public Figure band(double from, double to, String name, String what, boolean isBad) {
+    // The gap keeps neighbours apart.
+    double width = Math.max(1.5, x(to) - x(from) - 2);
     draw(
-        "<g><title>%s</title>"
+        "<g%s><title>%s</title>"
             + "<rect class=\"band\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\"/>"
             + "<rect class=\"mark\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"3\"/></g>%n",
-        Page.escaped(what), x(from), TOP, width, height - TOP - BOTTOM, x(from), TOP, width);
+        isBad ? " class=\"bad\"" : "",
+        Page.escaped(what),
+        x(from),
+        TOP,
+        width,
+        height - TOP - BOTTOM,
+        x(from),
+        TOP,
+        width);
     if (x(from) >= namedUntil) {
       draw(
           "<text class=\"name\" x=\"%.1f\" y=\"%d\">%s</text>%n",

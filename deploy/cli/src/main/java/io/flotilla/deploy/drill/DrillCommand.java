@@ -5,6 +5,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.bench.drill.DrillScript;
+import io.flotilla.bench.drill.Soak;
 import io.flotilla.bench.drill.report.DrillReport;
 import io.flotilla.bench.simulation.plan.Setup;
 import io.flotilla.deploy.command.CommandFailure;
@@ -22,6 +23,7 @@ import io.flotilla.deploy.plan.PlanSimulation;
 import io.flotilla.deploy.plan.PlanState;
 import io.flotilla.deploy.plan.SimulatedSetup;
 import io.flotilla.deploy.playground.DrillGround;
+import io.flotilla.deploy.playground.ServerUse;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
@@ -53,6 +55,7 @@ import picocli.CommandLine.Spec;
             + " 'drill plan FILE' runs your own steps. The built-in drills are join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
             + " partition, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk,"
             + " rolling-restart, scale-out, scale-in, change-setting, or all of them;"
+            + " soak, which looks for leaks;"
             + " upgrade --from DIR; large --gigabytes N; manual, while you change the cluster at --endpoints by hand."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not, or if a step failed or a budget was exceeded; 5 if undecided or cancelled.")
@@ -165,6 +168,7 @@ public final class DrillCommand extends TlsCommand {
         switch (name) {
           case DrillScript.UPGRADE -> List.of(upgrade(drawn));
           case DrillScript.MANUAL -> List.of(manual(drawn));
+          case Soak.NAME -> List.of(soak(drawn));
           case DrillScript.LARGE -> List.of(large(drawn));
           case PLAN -> List.of(play(readPlan(), drawn, openHome()));
           default -> builtIn(drawn);
@@ -173,7 +177,8 @@ public final class DrillCommand extends TlsCommand {
 
   private void checkName() {
     List<String> known = new ArrayList<>(partsOfAll());
-    known.addAll(List.of(ALL, PLAN, DrillScript.UPGRADE, DrillScript.LARGE, DrillScript.MANUAL));
+    known.addAll(
+        List.of(ALL, PLAN, Soak.NAME, DrillScript.UPGRADE, DrillScript.LARGE, DrillScript.MANUAL));
     if (!known.contains(name)) {
       throw CommandFailure.usage(
           "there is no drill '%s': %s",
@@ -196,7 +201,8 @@ public final class DrillCommand extends TlsCommand {
     if (name.equals(DrillScript.UPGRADE) != from.isPresent()) {
       throw CommandFailure.usage("drill upgrade needs --from DIR, and no other drill takes it");
     }
-    if ((from.isPresent() || name.equals(DrillScript.LARGE)) && !endpoints.isEmpty()) {
+    if ((from.isPresent() || name.equals(DrillScript.LARGE) || name.equals(Soak.NAME))
+        && !endpoints.isEmpty()) {
       throw CommandFailure.usage("drill %s starts its own cluster; leave --endpoints out", name);
     }
     if (largeBytes.isPresent() && !name.equals(DrillScript.LARGE)) {
@@ -236,6 +242,15 @@ public final class DrillCommand extends TlsCommand {
     DrillGround ground =
         DrillGround.at(emptyDirectory(settings), freeBasePort(), false, progress(name));
     return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, settings);
+  }
+
+  private DrillReport soak(long drawn) throws IOException {
+    ServerUse.requireTools();
+    DrillRun.Settings settings =
+        new DrillRun.Settings(seconds, drawn, openHome().resolve(name), Soak.CLIENTS, budget.get());
+    DrillGround ground =
+        DrillGround.forSoak(emptyDirectory(settings), freeBasePort(), progress(name));
+    return onOwnCluster(Soak.script(ground::useOf, seconds), ground, settings);
   }
 
   private DrillReport large(long drawn) throws IOException {

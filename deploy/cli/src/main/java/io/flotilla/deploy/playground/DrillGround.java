@@ -5,6 +5,7 @@ import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.RollingUpgrade;
 import io.flotilla.bench.drill.ServerControl;
+import io.flotilla.bench.drill.Soak;
 import io.flotilla.bench.drill.Toolbox;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
@@ -39,6 +40,10 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   private static final int GROUPS_TO_SHARE = 12;
 
   private static final String SMALL_DISK = "limits:\n  disk: 256MiB\n";
+
+  /** A buffer that takes long to fill would look like a leak. */
+  private static final String SMALL_BUFFERS =
+      "limits:\n  watch-history: 1MiB\n  checkpoint-log: 1MiB\n";
 
   private final Optional<Relay> relay;
   private final ProcessServers servers;
@@ -124,6 +129,13 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
     return new DrillGround(layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, ""), false, progress);
   }
 
+  /** The same for a soak, with a spare node and the Redis port. */
+  public static DrillGround forSoak(Path dir, int basePort, Consumer<String> progress)
+      throws IOException {
+    return new DrillGround(
+        layout(dir, basePort, WITH_SPARE, GROUPS, SMALL_BUFFERS).withRedis(), false, progress);
+  }
+
   /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
     Layout largest = layout(Path.of("/"), basePort, WITH_SPARE, GROUPS, "").withRedis();
@@ -154,6 +166,11 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
     return (node, release) ->
         servers.install(
             node, release == RollingUpgrade.Release.OLD ? Optional.of(launcher) : Optional.empty());
+  }
+
+  /** What a server uses now. */
+  public Soak.Use useOf(int node) throws IOException {
+    return ServerUse.of(layout.nodeDir(node), servers.pids().get(node - 1), admins().get(node - 1));
   }
 
   /** Gives the drill these commands to run. */

@@ -51,7 +51,8 @@ public record Analysis(
    * @param atSeconds when it began
    * @param seconds its duration, or 0 if it has none
    * @param cost of all operations pending between its start and the next fault's
-   * @param pauseMillis the whole length of the longest pause that reaches into that time
+   * @param pauseMillis the longest part of a pause within that time
+   * @param failed the calls that failed, each counted only for the fault that its middle falls to
    * @param outcome empty if its end was not recorded
    */
   public record FaultCost(
@@ -60,6 +61,7 @@ public record Analysis(
       double seconds,
       Cost cost,
       double pauseMillis,
+      long failed,
       Optional<StepOutcome> outcome) {
     Optional<String> failure() {
       return outcome.flatMap(StepOutcome::failure);
@@ -69,10 +71,17 @@ public record Analysis(
   /** The longest wait of an acknowledged operation on a shard, and its longest pause. */
   public record ShardWait(int shard, double unavailableMillis, double pauseMillis) {}
 
-  /** The shard of the longest pause, and when that began. */
+  /** The shard of the longest pause, its start, and the step that its middle falls to. */
   String placeOfPause() {
+    double from = pause.fromNanos() / NANOS_A_SECOND;
+    double middle = (from + pause.toNanos() / NANOS_A_SECOND) / 2;
+    long step = faults.stream().filter(fault -> fault.atSeconds() <= middle).count();
     return String.format(
-        Locale.ROOT, "shard %d, from %.1f s on", pause.shard(), pause.fromNanos() / NANOS_A_SECOND);
+        Locale.ROOT,
+        "%sshard %d, at %.1f s",
+        step == 0 ? "" : "step " + step + ", ",
+        pause.shard(),
+        from);
   }
 
   /** Collects the lines of one history in any order and computes the analysis. One thread. */
@@ -126,8 +135,8 @@ public record Analysis(
 
   private static List<Moment> moments(
       List<OperationTiming> operations, long start, double seconds) {
-    double width = Math.max(MOMENT_SECONDS_MIN, seconds / MOMENTS_MAX);
-    int count = (int) Math.ceil(seconds / width);
+    int count = (int) Math.min(MOMENTS_MAX, seconds / MOMENT_SECONDS_MIN);
+    double width = seconds / count;
     List<List<OperationTiming>> cut = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       cut.add(new ArrayList<>());
@@ -159,9 +168,18 @@ public record Analysis(
       long to = i + 1 < faults.size() ? faults.get(i + 1).call() : Math.max(from, end);
       List<OperationTiming> open =
           operations.stream().filter(each -> each.call() < to && each.returned() >= from).toList();
+      // Calls that are under way at the end of the load belong to the last fault.
+      long until = i + 1 < faults.size() ? to : Long.MAX_VALUE;
       Pause pause =
           Pause.longest(
-              pauses.stream().filter(each -> each.fromNanos() < to && each.toNanos() >= from));
+              pauses.stream()
+                  .filter(each -> each.fromNanos() < to && each.toNanos() >= from)
+                  .map(each -> each.within(from, until)));
+      long failed =
+          open.stream()
+              .filter(
+                  each -> !each.isAcknowledged() && from <= each.middle() && each.middle() < until)
+              .count();
       costs.add(
           new FaultCost(
               fault.what(),
@@ -169,6 +187,7 @@ public record Analysis(
               (fault.returned().orElse(from) - from) / NANOS_A_SECOND,
               Cost.of(open, from, to),
               pause.millis(),
+              failed,
               Optional.ofNullable(outcomes.get(from))));
     }
     return costs;

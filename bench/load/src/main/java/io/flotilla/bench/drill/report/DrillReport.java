@@ -27,6 +27,7 @@ import java.util.SortedMap;
  * @param problems descriptions of other failed checks
  * @param doubts why it cannot pass even if no check has failed, as after a signal
  * @param notes results that only this drill has
+ * @param trends what the servers have used, if the drill has measured that
  */
 public record DrillReport(
     String drill,
@@ -41,11 +42,13 @@ public record DrillReport(
     SortedMap<String, Long> refusals,
     List<String> problems,
     List<String> doubts,
-    List<String> notes) {
+    List<String> notes,
+    List<Trend> trends) {
   public DrillReport {
     moves = List.copyOf(moves);
     problems = List.copyOf(problems);
     doubts = List.copyOf(doubts);
+    trends = List.copyOf(trends);
     notes = List.copyOf(notes);
   }
 

@@ -29,6 +29,10 @@ public record OperationTiming(
     return status == OpStatus.OK;
   }
 
+  long middle() {
+    return call + (last() - call) / 2;
+  }
+
   /** When it ended, as far as is known. */
   long last() {
     return returned == OPEN ? call : returned;

@@ -52,6 +52,11 @@ public record Pause(int shard, long fromNanos, long toNanos) {
     return pauses;
   }
 
+  /** The part of it between these times. */
+  Pause within(long from, long to) {
+    return new Pause(shard, Math.max(from, fromNanos), Math.min(to, toNanos));
+  }
+
   public double millis() {
     return (toNanos - fromNanos) / Cost.NANOS_A_MILLI;
   }

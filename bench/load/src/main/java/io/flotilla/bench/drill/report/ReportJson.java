@@ -111,6 +111,7 @@ public final class ReportJson {
       json.writeNumberField("unknown", fault.cost().unknown());
       latencies(fault.cost());
       number("pause_ms", fault.pauseMillis());
+      json.writeNumberField("failed", fault.failed());
       json.writeStringField("failure", fault.failure().orElse(""));
       json.writeStringField("output", fault.outcome().map(StepOutcome::output).orElse(""));
       json.writeEndObject();

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /** A report as one self-contained HTML page. One thread. */
 public final class ReportPage {
   private static final int ROWS_MAX = 1_000;
-  private static final int SHARDS_MAX = 12;
+  private static final int SHARDS_MAX = 6;
   private static final int HEIGHT = 220;
 
   /** A step that takes less of the timeline has room only for its number. */
@@ -37,6 +38,7 @@ public final class ReportPage {
   public static void write(DrillReport report, Writer sink) throws IOException {
     ReportPage made = new ReportPage(report);
     made.head();
+    report.trends().forEach(made::trend);
     made.figures();
     made.faults();
     made.moves();
@@ -105,6 +107,29 @@ public final class ReportPage {
     return new Tile(name, count(value), note, value > 0);
   }
 
+  private void trend(Trend trend) {
+    List<List<Double>> nodes = List.copyOf(trend.nodes().values());
+    double highest = nodes.stream().flatMap(List::stream).reduce(1.0, Math::max);
+    int rounds = nodes.stream().mapToInt(List::size).max().orElse(1);
+    Figure figure =
+        new Figure(
+            trend.name(),
+            trend.unit() + " after each round",
+            HEIGHT,
+            Axis.until(rounds, Math.min(rounds, 10), ""),
+            Axis.over(highest, 4));
+    trend
+        .nodes()
+        .forEach(
+            (node, values) ->
+                figure.curve(
+                    "node " + node,
+                    IntStream.range(0, values.size())
+                        .mapToObj(i -> new Figure.Point(i + 1, values.get(i), ""))
+                        .toList()));
+    page.figure(figure);
+  }
+
   private void figures() {
     ToDoubleFunction<Analysis.Moment> throughput =
         each -> each.cost().acknowledged() / each.seconds();
@@ -156,7 +181,8 @@ public final class ReportPage {
               seconds(fault.atSeconds()),
               seconds(fault.seconds()),
               millis(fault.pauseMillis()),
-              fault.cost().errors() + fault.cost().unknown()));
+              fault.failed()),
+          fault.failure().isPresent());
     }
     return figure.area(
         seen.moments().stream()
@@ -189,8 +215,7 @@ public final class ReportPage {
             "outcome",
             "pause",
             "ops",
-            "errors",
-            "unknown",
+            "failed",
             "p99",
             "wait",
             "no write"),
@@ -214,8 +239,7 @@ public final class ReportPage {
         },
         millis(fault.pauseMillis()),
         count(cost.acknowledged()),
-        count(cost.errors()),
-        count(cost.unknown()),
+        count(fault.failed()),
         millis(cost.p99Millis()),
         millis(cost.unavailableMillis()),
         millis(cost.withoutWriteMillis()));

@@ -5,6 +5,7 @@
  * DrillReport, TestCase             the result; one of its steps or checks
  * ├ Analysis, OperationTiming       what the clients saw; one of their calls
  * ├ Cost, Pause, Budgets            counts and latencies; the wait for a shard; their limits
+ * ├ Trend                           whether a resource of the servers keeps growing
  * └ WriteAudit                      lost and duplicated writes
  * ReportPage, ReportJson, JunitXml  the result for people, programs and build servers
  * </pre>

@@ -115,7 +115,7 @@ final class AnalysisTest {
     budget = budget(299, 0);
     assertThat(report("").verdict()).isEqualTo("failed");
     assertThat(String.join("\n", report("").failures()))
-        .contains("max-pause is exceeded", "from 0.4 s on", "1 call failed", "max-p99 is exceeded");
+        .contains("max-pause is exceeded", "at 0.4 s", "1 call failed", "max-p99 is exceeded");
   }
 
   @Test
@@ -153,6 +153,14 @@ final class AnalysisTest {
         .isEqualTo("<U+0000><U+001B>[31m]]>\n<U+FFFF><U+D800> \ud83d\ude00");
   }
 
+  @Test
+  void stepBeforeAnOutageIsNotChargedForIt() {
+    history.add(new FaultLine("freeze", 415 * MILLI, OptionalLong.of(900 * MILLI)));
+    List<Analysis.FaultCost> steps = seen(end).faults();
+    assertThat(steps).extracting(Analysis.FaultCost::pauseMillis).containsExactly(10.0, 290.0);
+    assertThat(steps).extracting(Analysis.FaultCost::failed).containsExactly(0L, 1L);
+  }
+
   private static Budget budget(long millis, long failed) {
     Optional<Duration> time = Optional.of(Duration.ofMillis(millis));
     return new Budget(time, Optional.of(failed), time);
@@ -178,6 +186,7 @@ final class AnalysisTest {
         new TreeMap<>(),
         List.of(),
         doubts,
+        List.of(),
         List.of());
   }
 }
