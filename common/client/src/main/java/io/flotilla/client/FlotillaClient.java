@@ -46,6 +46,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -293,13 +294,24 @@ public final class FlotillaClient implements KeyValueStore {
     return core.callerIds;
   }
 
-  /** A transaction that may have {@link TransactionLimits#NODE_KEYS_MAX} keys. */
+  /** A transaction that has room for a guard of staged pages beside each key. */
   @Internal
   public CompletableFuture<TransactionResult> transactWide(Transaction transaction) {
     return core.transactions.transact(options, transaction.request(), run -> {});
   }
 
-  /** A transaction that fails with BUSY after a conflict, instead of locking shard by shard. */
+  /** A transaction that fails with BUSY unless {@code hasRoom} accepts the bytes read so far. */
+  @Internal
+  public CompletableFuture<TransactionResult> transactWithin(
+      Transaction transaction, LongPredicate hasRoom) {
+    return core.transactions.transact(
+        options,
+        transaction.request(),
+        TransactionLimits.TOTAL_KEYS_MAX,
+        run -> run.readWithin(hasRoom));
+  }
+
+  /** A transaction that fails with BUSY after a conflict, instead of waiting for locks. */
   @Internal
   public CompletableFuture<TransactionResult> transactOnce(Transaction transaction) {
     return core.transactions.transact(options, transaction.request(), TransactionRun::tryOnce);

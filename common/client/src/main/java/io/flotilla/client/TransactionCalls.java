@@ -56,16 +56,19 @@ final class TransactionCalls {
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
-    return transact(options, request, TransactionLimits.KEYS_MAX, run -> {});
+    return transact(options, request, TransactionLimits.TOTAL_KEYS_MAX, run -> {});
   }
 
-  /** A transaction of a node. {@code adjust} gets the run before it starts. */
+  /**
+   * A transaction of a node, which may add a guard to each key. {@code adjust} gets the run before
+   * it starts.
+   */
   CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request, Consumer<TransactionRun> adjust) {
-    return transact(options, request, TransactionLimits.NODE_KEYS_MAX, adjust);
+    return transact(options, request, 2 * TransactionLimits.TOTAL_KEYS_MAX, adjust);
   }
 
-  private CompletableFuture<TransactionResult> transact(
+  CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request, int keysMax, Consumer<TransactionRun> adjust) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();

@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
@@ -16,23 +17,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The limits of a transaction. Clients and servers apply the same check. Pure. */
+/**
+ * The limits of a transaction: it has at most 16,384 keys and 16 MiB, of which 8,192 keys and 1 MiB
+ * may be in one shard. Below feature level 7, the limits of a shard hold for the whole transaction.
+ * Clients and servers apply the same check. Pure.
+ */
 public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
-  public static final int KEYS_MAX = 1_024;
+  public static final int TOTAL_KEYS_MAX = 16_384;
 
   /**
-   * What a leader takes from feature level 6 on, for the scripts of the Redis port. Libraries such
-   * as BullMQ remove 1,000 jobs of six keys each in one script.
+   * Bytes of the values that a transaction writes, in both branches. The values that it compares,
+   * and those that it reads, may each have as many again.
    */
+  public static final int TOTAL_BYTES_MAX = 16 << 20;
+
+  /** Bytes of keys that do not count toward {@link #TOTAL_BYTES_MAX}. */
+  @Internal public static final int TOTAL_FREE_KEY_BYTES = 4 << 20;
+
+  /** The keys in one shard, and in one call to a node, from feature level 6 on. */
   @Internal public static final int NODE_KEYS_MAX = 8_192;
+
+  /** So many keys fit into a transaction wherever they are, from feature level 5 on. */
+  public static final int KEYS_MAX = 1_024;
 
   /** The limit of keys in release 0.4.0, and so below feature level 5. */
   public static final int KEYS_BEFORE_LEVEL_5_MAX = 128;
 
   /**
-   * Bytes of the keys and written values of a transaction, in both branches. The values that it
-   * compares, and those that it reads, may each have as many again.
+   * Bytes of the keys and written values of a transaction in one shard, in both branches. The
+   * values that it compares, and those that it reads, may each have as many again.
    */
   public static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX;
 
@@ -45,7 +59,7 @@ public final class TransactionLimits {
   /** The keys whose sum and version a transaction may ask for. */
   public static final int REPORTS_MAX = 128;
 
-  /** The longest time for which an undecided transaction may ask to keep a lock. */
+  /** The longest time for which an undecided transaction of up to 1 MiB may keep a lock. */
   public static final int HOLD_MILLIS_MAX = 8_000;
 
   /** The longest time for which a caller that keeps losing may keep other writers waiting. */
@@ -53,7 +67,21 @@ public final class TransactionLimits {
 
   /** The message for a transaction whose answer would be too large. */
   public static final String READS_TOO_LARGE =
-      "a transaction reads at most " + BYTES_MAX + " bytes of values";
+      "a transaction reads at most "
+          + BYTES_MAX
+          + " bytes of values in one shard, and "
+          + TOTAL_BYTES_MAX
+          + " in all";
+
+  /** The message for a transaction that is too large for the cluster's feature level. */
+  @Internal
+  public static final String NEEDS_LEVEL =
+      "a transaction has at most "
+          + BYTES_MAX
+          + " bytes and "
+          + NODE_KEYS_MAX
+          + " keys below feature level 7; "
+          + FeatureLevel.ADVICE;
 
   /** The message for a transaction whose own operation id is no longer tracked. */
   public static final String ID_EXPIRED =
@@ -77,14 +105,41 @@ public final class TransactionLimits {
 
   private TransactionLimits() {}
 
-  /** Why {@code request} is invalid; empty if it is valid. */
+  /** Why {@code request} is invalid; empty if it is valid, as far as no shard has too much. */
   public static Optional<String> problemOf(TransactRequest request) {
-    return problemOf(request, KEYS_MAX);
+    return problemOf(request, TOTAL_KEYS_MAX);
   }
 
   /** The same with another limit of keys. */
   @Internal
   public static Optional<String> problemOf(TransactRequest request, int keysMax) {
+    return request.getIsOfLarge()
+        ? Optional.of("'is_of_large' is only for the parts of a Batch")
+        : formProblem(request, keysMax)
+            .or(() -> Size.of(request).problem(TOTAL_BYTES_MAX, TOTAL_FREE_KEY_BYTES));
+  }
+
+  /** The same for what one call carries, which one lock may have to store. */
+  @Internal
+  public static Optional<String> problemOfPart(TransactRequest part) {
+    return formProblem(part, NODE_KEYS_MAX)
+        .or(() -> Size.of(part).problem(BYTES_MAX, FREE_KEY_BYTES));
+  }
+
+  /** Whether a valid request exceeds the limits of one shard, and so needs feature level 7. */
+  @Internal
+  public static boolean isLarge(TransactRequest request) {
+    return Size.of(request).problem(BYTES_MAX, FREE_KEY_BYTES).isPresent()
+        || widthProblem(request, NODE_KEYS_MAX).isPresent();
+  }
+
+  /** A large transaction may keep its locks longer, because it may come over a thin link. */
+  @Internal
+  public static int holdMillisMax(boolean isLarge) {
+    return isLarge ? 4 * HOLD_MILLIS_MAX : HOLD_MILLIS_MAX;
+  }
+
+  private static Optional<String> formProblem(TransactRequest request, int keysMax) {
     List<ByteString> keys = keys(request);
     Optional<String> problem = widthProblem(request, keysMax);
     problem = problem.or(() -> isKnown(request) ? Optional.empty() : unknown("an option"));
@@ -108,7 +163,7 @@ public final class TransactionLimits {
         problem = problem.or(() -> writeProblem(write));
       }
     }
-    return problem.or(() -> WriteOptions.problemOf(request)).or(Size.of(request)::problem);
+    return problem.or(() -> WriteOptions.problemOf(request));
   }
 
   /** Whether {@code request} has so many keys that it needs feature level 5. */
@@ -141,7 +196,9 @@ public final class TransactionLimits {
         : Optional.empty();
   }
 
-  private static int items(TransactRequest request) {
+  /** The number of compares, reads and writes. */
+  @Internal
+  public static int items(TransactRequest request) {
     return request.getComparesCount()
         + request.getThenCount()
         + request.getOtherwiseCount()
@@ -186,14 +243,14 @@ public final class TransactionLimits {
       return new Size(keys, written, compared, rangeKeys);
     }
 
-    Optional<String> problem() {
-      long counted = written + Math.max(0, keys - FREE_KEY_BYTES);
-      if (counted > BYTES_MAX) {
+    Optional<String> problem(int bytesMax, int freeKeyBytes) {
+      long counted = written + Math.max(0, keys - freeKeyBytes);
+      if (counted > bytesMax) {
         return Optional.of(
-            "a transaction has at most " + BYTES_MAX + " bytes, this one has " + counted);
+            "a transaction has at most " + bytesMax + " bytes, this one has " + counted);
       }
-      if (compared > BYTES_MAX) {
-        return Optional.of("a transaction compares at most " + BYTES_MAX + " bytes of values");
+      if (compared > bytesMax) {
+        return Optional.of("a transaction compares at most " + bytesMax + " bytes of values");
       }
       return rangeKeys > RANGE_KEYS_MAX
           ? Optional.of(

@@ -18,6 +18,7 @@ import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.transaction.TransactionParts;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -245,6 +246,7 @@ public final class FakeFlotilla implements KeyValueStore {
         () -> {
           StrayCall.note(request);
           Refusals.requireNo(TransactionLimits.problemOf(request));
+          Refusals.requireNo(new TransactionParts(request, FakeTransactions.SHARDS).problem());
         };
     return run(check, isWrite ? () -> connection.write(execute) : execute, outcome -> outcome);
   }

@@ -2,10 +2,12 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.WriteOptions;
+import io.flotilla.client.transaction.Votes;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.KeyValue;
@@ -13,7 +15,7 @@ import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,9 @@ import java.util.OptionalLong;
 
 /** Executes the fake's transactions. All limits are checked before the first write. */
 final class FakeTransactions {
+  /** The limits of a shard are those in a cluster with the default number of them. */
+  static final int SHARDS = 256;
+
   private final FakeRows rows;
   private final FakeExpiry expiry;
 
@@ -46,13 +51,18 @@ final class FakeTransactions {
   private TransactionResult apply(TransactRequest request) {
     List<ByteString> keys = request.getReadsList();
     List<KeyValue> read =
-        keys.stream()
-            .filter(rows::has)
-            .sorted(Comparator.comparingInt(keys::indexOf))
-            .map(key -> rows.get(key).toBuilder().clearExpiresAtMs().clearLease().build())
-            .toList();
-    long readBytes = read.stream().mapToLong(row -> row.getValue().size()).sum();
-    Refusals.require(readBytes <= TransactionLimits.BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
+        Votes.inOrder(
+            keys,
+            keys.stream()
+                .filter(rows::has)
+                .map(key -> rows.get(key).toBuilder().clearExpiresAtMs().clearLease().build())
+                .toList());
+    long[] bytes = new long[SHARDS];
+    read.forEach(row -> bytes[KeySlot.shard(row.getKey(), SHARDS)] += row.getValue().size());
+    Refusals.require(
+        Arrays.stream(bytes).allMatch(each -> each <= TransactionLimits.BYTES_MAX)
+            && Arrays.stream(bytes).sum() <= TransactionLimits.TOTAL_BYTES_MAX,
+        TransactionLimits.READS_TOO_LARGE);
     Optional<FailedCondition> failed = failedCondition(request);
     boolean succeeded = failed.isEmpty();
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();

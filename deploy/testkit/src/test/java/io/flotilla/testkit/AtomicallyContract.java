@@ -252,7 +252,7 @@ interface AtomicallyContract {
         store()
             .atomically(
                 tx -> {
-                  IntStream.range(0, 1_025).forEach(i -> tx.put("many/" + i, ""));
+                  IntStream.range(0, 16_385).forEach(i -> tx.put("many/" + i, ""));
                   return completedFuture(null);
                 }),
         FlotillaException.Code.INVALID_ARGUMENT);

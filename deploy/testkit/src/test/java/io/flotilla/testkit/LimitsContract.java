@@ -102,7 +102,7 @@ interface LimitsContract {
   }
 
   @Test
-  default void aTransactionReadsAtMostOneMebibyteCountingRepeatedKeys() {
+  default void aTransactionReadsAtMostOneMebibyteOfAShardCountingRepeatedKeys() {
     ByteString key = copyFromUtf8("largest");
     store().put(key, LARGEST).join();
 
@@ -111,8 +111,9 @@ interface LimitsContract {
   }
 
   @Test
-  default void theLargestValueIsRewrittenInATransactionButTwoAreNot() {
+  default void theLargestValueIsRewrittenInATransactionButTwoOfOneTagAreNot() {
     ByteString key = copyFromUtf8("{rewritten}" + "k".repeat(KeyLimits.KEY_BYTES_MAX - 11));
+    ByteString near = copyFromUtf8("{rewritten}");
     ByteString other = LARGEST.substring(1).concat(A);
     store().put(key, LARGEST).join();
 
@@ -126,9 +127,10 @@ interface LimitsContract {
 
     assertThat(store().transact(swap.read(key)).join().succeeded()).isTrue();
     assertThat(store().get(key).join().orElseThrow().equals(LARGEST)).isTrue();
-    assertInvalid(store().transact(swap.then(Transaction.put(A, A))));
+    assertInvalid(store().transact(swap.then(Transaction.put(near, A))));
     assertInvalid(
-        store().transact(Transaction.when(Transaction.value(key, other), Transaction.value(A, A))));
+        store()
+            .transact(Transaction.when(Transaction.value(key, other), Transaction.value(near, A))));
   }
 
   @Test

@@ -29,6 +29,9 @@ import io.flotilla.shardkv.rules.command.TransactionReader;
 import io.flotilla.shardkv.rules.command.TransactionWriter;
 import io.flotilla.v1.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -45,6 +48,8 @@ public final class KvCommandCodec {
 
   static final byte DATED = 12;
   private static final byte PIECE = 17;
+  private static final byte PREPARE = 40;
+  private static final byte PREPARES = 47;
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
@@ -57,7 +62,12 @@ public final class KvCommandCodec {
     form(9, Mutate.class, ExpiryCodec::encode, ExpiryCodec::timed),
     form(10, Reap.class, ExpiryCodec::encode, ExpiryCodec::reap),
     form(11, ReapKey.class, ExpiryCodec::encode, ExpiryCodec::reapKey),
-    form(40, Prepare.class, TransactionWriter::encode, TransactionReader::prepare),
+    form(PREPARE, Prepare.class, TransactionWriter::encode, TransactionReader::prepare),
+    form(
+        PREPARES,
+        KvCommand.Prepares.class,
+        all -> joined(all.each().stream().map(KvCommandCodec::encode).toList()),
+        KvCommandCodec::prepares),
     form(41, Decide.class, TransactionWriter::encode, body -> TransactionReader.decide(body, false))
         .only(decide -> decide.request().isEmpty()),
     form(43, Decide.class, TransactionWriter::encode, body -> TransactionReader.decide(body, true)),
@@ -170,6 +180,11 @@ public final class KvCommandCodec {
     return tagged(PIECE, request);
   }
 
+  /** The command for prepares that are encoded already. */
+  public static ByteString encodePrepares(List<ByteString> prepares) {
+    return tagged(PREPARES, joined(prepares));
+  }
+
   /** Decodes a command; empty if the bytes are malformed. */
   public static Optional<KvCommand> decode(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES || bytes.byteAt(0) != VERSION) {
@@ -231,6 +246,28 @@ public final class KvCommandCodec {
   private static <C extends KvCommand> Form<C> form(
       int tag, Class<C> type, Function<C, ByteString> writer, Reader reader) {
     return new Form<>(tag, type, command -> true, writer, reader, false);
+  }
+
+  private static ByteString joined(List<ByteString> commands) {
+    ByteBuffer body =
+        ByteBuffer.allocate(commands.stream().mapToInt(each -> Integer.BYTES + each.size()).sum());
+    commands.forEach(each -> each.copyTo(body.putInt(each.size())));
+    return UnsafeByteOperations.unsafeWrap(body.flip());
+  }
+
+  private static Optional<KvCommand.Prepares> prepares(ByteString body) throws IOException {
+    List<KvCommand> prepares = new ArrayList<>();
+    CodedInputStream in = body.newCodedInput();
+    while (!in.isAtEnd()) {
+      ByteString command =
+          UnsafeByteOperations.unsafeWrap(in.readRawBytes(Integer.reverseBytes(in.readFixed32())));
+      ByteString bare = ExpiryCodec.bare(command);
+      if (bare.size() < HEAD_BYTES || bare.byteAt(1) != PREPARE) {
+        return Optional.empty();
+      }
+      prepares.add(decode(command).orElseThrow(() -> new IOException("malformed prepare")));
+    }
+    return Optional.of(new KvCommand.Prepares(prepares));
   }
 
   private static ByteString encodeDigest(Digest step) {

@@ -108,6 +108,8 @@ final class Prefetch {
     }
     if (command instanceof KvCommand.Prepare prepare) {
       need(prepare.part());
+    } else if (command instanceof KvCommand.Prepares prepares) {
+      prepares.each().forEach(prepare -> need(prepare.bare()));
     } else if (command instanceof KvCommand.Decide decide) {
       need(decide.part());
       Namespace home = states.namespace(decide.shard());

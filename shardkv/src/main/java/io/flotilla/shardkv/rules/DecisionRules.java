@@ -174,6 +174,11 @@ final class DecisionRules {
     Decision decision = new Decision(decide.transaction(), branch, decide.participants());
     List<Decision.Participant> elsewhere = new ArrayList<>();
     for (Decision.Participant participant : decide.participants()) {
+      if (decide.isLarge() && branch != Branch.NONE) {
+        // The writes of all its locks would hold the loop for too long.
+        elsewhere.add(participant);
+        continue;
+      }
       // SAFETY only-served-locks-resolve-inline: the others need the stored decision
       if (states.get(participant.shard()).phase().serves()) {
         locks.resolve(decision.resolve(participant));

@@ -103,6 +103,12 @@ public final class GroupRules {
       return decisions.decide(decide);
     } else if (command instanceof KvCommand.Prepare prepare) {
       return locks.prepare(prepare);
+    } else if (command instanceof KvCommand.Prepares prepares) {
+      List<KvResult> results = new ArrayList<>();
+      for (KvCommand prepare : prepares.each()) {
+        results.add(apply(prepare));
+      }
+      return new KvResult.Several(results);
     } else if (command instanceof KvCommand.Settle settle) {
       return decisions.settle(settle);
     } else if (command instanceof KvCommand.Reserved step) {

@@ -86,6 +86,10 @@ public final class DamagedReplay {
           doubts(step.shard()).undecided.remove(forget.id());
         }
       }
+    } else if (command.bare() instanceof KvCommand.Prepares prepares) {
+      for (KvCommand prepare : prepares.each()) {
+        applyOne(prepare);
+      }
     } else {
       applyOne(command);
     }

@@ -31,6 +31,13 @@ public record Footprint(
       return new Footprint(List.of(step.shard()), List.of(step.claim()), List.of(), List.of());
     } else if (bare instanceof KvCommand.Prepare prepare) {
       return ofPart(prepare.shard(), prepare.part(), List.of());
+    } else if (bare instanceof KvCommand.Prepares prepares) {
+      List<Footprint> all = prepares.each().stream().map(Footprint::of).toList();
+      return new Footprint(
+          all.stream().flatMap(each -> each.shards.stream()).toList(),
+          all.stream().flatMap(each -> each.reads.stream()).toList(),
+          all.stream().flatMap(each -> each.writes.stream()).toList(),
+          List.of());
     } else if (bare instanceof KvCommand.Decide decide) {
       TransactionId id = TransactionId.of(decide.shard(), decide.id());
       return ofPart(

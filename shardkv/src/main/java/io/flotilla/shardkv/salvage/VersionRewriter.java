@@ -100,6 +100,7 @@ final class VersionRewriter {
         decide.votes(),
         participants,
         decide.mayWait(),
+        decide.isLarge(),
         decide.request());
   }
 

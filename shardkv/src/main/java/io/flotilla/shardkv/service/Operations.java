@@ -157,6 +157,11 @@ public final class Operations {
     return lockedReads;
   }
 
+  /** Runs code that executes several calls. The prepares among them share their log entries. */
+  public void together(Runnable calls) {
+    writes.together(calls);
+  }
+
   /** Executes one call. */
   public void execute(Operation request, long deadlineNanos, Caller caller) {
     execute(

@@ -6,6 +6,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
+import io.flotilla.raft.RaftGroup.ProposeCallback;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.command.Change;
@@ -28,10 +29,13 @@ import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.service.replica.PausableGroup;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
@@ -44,6 +48,11 @@ final class Writes {
   private final Traffic traffic;
   private final Meter meter;
   private final IntSupplier level;
+
+  /** The groups that have gathered prepares in {@link #together}. */
+  private final Set<PausableGroup> gathering = new LinkedHashSet<>();
+
+  private boolean isTogether;
 
   Writes(
       EventLoop loop,
@@ -101,21 +110,47 @@ final class Writes {
     group.log().began(operation);
     if (command instanceof KvCommand.Prepare prepare) {
       Runnable unreserve = locks.reserve(group, prepare);
-      group
-          .raft()
-          .propose(
-              operation,
-              entry,
-              result -> {
-                unreserve.run();
-                proposed(group, operation, result);
-              });
+      ProposeCallback<KvResult> then =
+          result -> {
+            unreserve.run();
+            proposed(group, operation, result);
+          };
+      // SAFETY shared-prepares-wait-for-the-level: an older replica would stop at the command
+      if (level.getAsInt() >= FeatureLevel.SEVENTH) {
+        proposeShared(group.raft(), operation, entry, then);
+      } else {
+        group.raft().propose(operation, entry, then);
+      }
     } else if (command instanceof KvCommand.DeleteRange step) {
       group.raft().propose(operation, entry, result -> stepped(group, operation, step, result));
     } else {
       group.raft().propose(operation, entry, result -> proposed(group, operation, result));
     }
     operation.joined(group.raft().proposalRound());
+  }
+
+  /** The prepares that {@code admit} proposes share their log entries. */
+  void together(Runnable admit) {
+    isTogether = true;
+    admit.run();
+    isTogether = false;
+    if (!gathering.isEmpty()) {
+      gathering.forEach(PausableGroup::flush);
+      gathering.clear();
+    }
+  }
+
+  private void proposeShared(
+      PausableGroup group,
+      PendingOperation operation,
+      ByteString entry,
+      ProposeCallback<KvResult> then) {
+    group.proposeShared(operation, entry, then);
+    if (isTogether) {
+      gathering.add(group);
+    } else {
+      group.flush();
+    }
   }
 
   private void stepped(

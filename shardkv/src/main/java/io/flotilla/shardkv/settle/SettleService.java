@@ -7,8 +7,11 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.ProposeResult;
+import io.flotilla.raft.RaftGroup.ProposeCallback;
+import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionReader;
 import io.flotilla.shardkv.rules.command.Verdict;
@@ -27,7 +30,7 @@ import java.util.function.Consumer;
 /**
  * Proposes steps to the groups that this node leads. Steps that may wait are proposed together with
  * the next write of a client, so they share its frames and fsyncs. The steps of all senders share
- * one log entry in each group. Owned by the loop.
+ * one log entry in each group, unless their locks are large. Owned by the loop.
  */
 final class SettleService {
   /** The most steps in one request, and in one log entry. */
@@ -39,17 +42,25 @@ final class SettleService {
   /** The same if a caller may be waiting for one of the locks. */
   static final long SHORT_WAIT_NANOS = 1_000_000;
 
+  /** An entry takes no further step once its locks write so much. */
+  private static final int WRITTEN_BYTES = 1 << 20;
+
+  /** What the work for one key counts for, beside its bytes. */
+  private static final int WRITE_BYTES = 256;
+
   private record Request(int steps, Consumer<SettleResponse> then) {}
 
   /** The steps of the requests for one group, in their order. */
   private record Batch(List<Step> steps, List<Request> requests) {}
 
+  private final EventLoop loop;
   private final Operations operations;
   private final NodeState nodeState;
   private final TreeMap<Integer, Batch> batches = new TreeMap<>();
   private final Alarm alarm;
 
   SettleService(EventLoop loop, Operations operations) {
+    this.loop = loop;
     this.operations = operations;
     this.nodeState = operations.nodeState();
     this.alarm = new Alarm(loop, this::flush);
@@ -107,22 +118,45 @@ final class SettleService {
     alarm.cancel();
     while (!batches.isEmpty()) {
       Map.Entry<Integer, Batch> next = batches.pollFirstEntry();
-      propose(next.getKey(), next.getValue());
+      propose(next.getKey(), next.getValue(), new ArrayList<>());
     }
   }
 
-  private void propose(int gid, Batch batch) {
+  /**
+   * Proposes the steps that have no reply yet. An entry waits for the one before it, because a
+   * replica would apply both without a break.
+   */
+  private void propose(int gid, Batch batch, List<Optional<Verdict>> replies) {
     Optional<OpenGroup> group = nodeState.group(gid);
     if (group.isEmpty() || nodeState.level() < FeatureLevel.THIRD) {
       answer(batch, 0, List.of());
-    } else {
-      operations
-          .locks()
-          .settle(
-              group.get(),
-              new KvCommand.Settle(batch.steps()),
-              result -> answer(batch, group.get().raft().status().leader(), replies(result)));
+      return;
     }
+    List<Step> rest = batch.steps().subList(replies.size(), batch.steps().size());
+    ProposeCallback<KvResult> then =
+        result -> {
+          if (replies.addAll(replies(result)) && replies.size() < batch.steps().size()) {
+            loop.execute(() -> propose(gid, batch, replies));
+          } else {
+            answer(batch, group.get().raft().status().leader(), replies);
+          }
+        };
+    operations.locks().settle(group.get(), firstEntry(group.get(), rest), then);
+  }
+
+  private static KvCommand.Settle firstEntry(OpenGroup group, List<Step> steps) {
+    LockIndex locks = group.machine().transactions().index();
+    long bytes = 0;
+    int count = 0;
+    while (count < steps.size() && bytes < WRITTEN_BYTES) {
+      if (steps.get(count++) instanceof Step.Resolve resolve) {
+        Part part = locks.get(resolve.lock()).map(lock -> lock.prepare().part()).orElse(Part.EMPTY);
+        for (Part.Write write : part.writes(resolve.verdict().branch())) {
+          bytes += WRITE_BYTES + write.key().bytes().size() + write.value().size();
+        }
+      }
+    }
+    return new KvCommand.Settle(steps.subList(0, count));
   }
 
   /** One for each step; none if the entry may not have been applied. */

@@ -109,7 +109,8 @@ final class StepSender {
 
   private void send(int gid, Outbox outbox, List<Step> steps, Consumer<SettleResponse> then) {
     boolean mayWait =
-        resolves >= BUSY_RESOLVES || steps.stream().allMatch(Step.Forget.class::isInstance);
+        (resolves >= BUSY_RESOLVES && !isOfWideTransaction(steps))
+            || steps.stream().allMatch(Step.Forget.class::isInstance);
     Optional<GroupMembers> members = membersOf(gid);
     if (members.isEmpty() || nodeState.ledGroup(gid).isPresent()) {
       local.propose(gid, steps, mayWait, then);
@@ -132,6 +133,14 @@ final class StepSender {
     } else {
       call(node, outbox, request, onResponse);
     }
+  }
+
+  /** Its many resolves are no sign of other traffic, and its many keys are likely to be wanted. */
+  private static boolean isOfWideTransaction(List<Step> steps) {
+    return steps.size() >= BUSY_RESOLVES
+        && steps.get(0) instanceof Step.Resolve first
+        && steps.get(BUSY_RESOLVES - 1) instanceof Step.Resolve later
+        && first.lock().transaction().equals(later.lock().transaction());
   }
 
   private Optional<GroupMembers> membersOf(int gid) {

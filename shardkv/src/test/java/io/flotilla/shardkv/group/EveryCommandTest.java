@@ -112,6 +112,20 @@ final class EveryCommandTest {
                   new KvCommand.Digest(1, BYTES),
                   new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
                   new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),
+                  new KvCommand.Decide(
+                      SHARD,
+                      ID,
+                      PART,
+                      List.of(),
+                      Branch.THEN,
+                      List.of(),
+                      false,
+                      true,
+                      Optional.empty()),
+                  new KvCommand.Prepares(
+                      List.of(
+                          new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
+                          new KvCommand.Dated(NOW, new KvCommand.Prepare(SHARD, 2, ID, 1, PART)))),
                   new KvCommand.Settle(STEPS),
                   new KvCommand.Reserved(
                       SHARD, ID, 1, new ReservedStep.Release(7, Optional.empty())),
@@ -150,6 +164,12 @@ final class EveryCommandTest {
 
       assertThat(KvCommandCodec.decode(KvCommandCodec.encode(prepare))).contains(prepare);
     }
+  }
+
+  @Test
+  void onlyPreparesShareAnEntry() {
+    KvCommand nested = new KvCommand.Prepares(List.of(new KvCommand.Prepares(List.of())));
+    assertThat(KvCommandCodec.decode(KvCommandCodec.encode(nested))).isEmpty();
   }
 
   @Test

@@ -21,8 +21,10 @@ import java.util.TreeMap;
 final class ByteServices {
   private final RpcLimits limits;
   private final List<FileDescriptor> files;
+  private final Optional<LargeRequests> large;
 
-  ByteServices(RpcLimits limits, List<FileDescriptor> files) {
+  ByteServices(RpcLimits limits, List<FileDescriptor> files, Optional<LargeRequests> large) {
+    this.large = large;
     this.limits = limits;
     this.files = files;
   }
@@ -32,7 +34,7 @@ final class ByteServices {
     TreeMap<String, List<BoundMethod>> services = new TreeMap<>();
     handlers.forEach(
         (name, handler) ->
-            add(services, name, MethodType.UNARY, new UnaryMethod(name, handler, limits)));
+            add(services, name, MethodType.UNARY, new UnaryMethod(name, handler, limits, large)));
     streamHandlers.forEach(
         (name, handler) ->
             add(

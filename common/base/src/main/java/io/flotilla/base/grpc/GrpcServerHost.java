@@ -71,6 +71,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private boolean reflecting;
   private PortGuard guard = new PortGuard(LoginLimits.DEFAULT, rejection -> {});
   private Optional<PortBudget> budget = Optional.empty();
+  private Optional<LargeRequests> large = Optional.empty();
   private Tls tls = Tls.NONE;
   private Optional<Logins> logins = Optional.empty();
   private Map<String, SenderCheck> nodeMethods = Map.of();
@@ -128,6 +129,12 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     framedMethods.add(method);
   }
 
+  /** Lets one method take larger requests than the others. */
+  public void accept(LargeRequests requests) {
+    Check.that(server.isEmpty(), "limits are set before the port opens");
+    large = Optional.of(requests);
+  }
+
   /** The open connections that carry frames instead of gRPC. Any thread. */
   public int framedConnections() {
     return negotiator.map(PortNegotiator::framedConnections).orElse(0);
@@ -173,7 +180,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     Check.that(server.isEmpty(), "a host opens once");
     NettyServerBuilder builder = builder();
     List<ServerServiceDefinition> bound =
-        new ByteServices(limits, files).build(handlers, streamHandlers);
+        new ByteServices(limits, files, large).build(handlers, streamHandlers);
     builder.addServices(bound);
     reportHealthOf(bound);
     builder.addService(health.getHealthService());
@@ -269,7 +276,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     loop.ifPresent(given -> given.carry(builder));
     return builder
         .directExecutor()
-        .maxInboundMessageSize(limits.messageBytesMax())
+        .maxInboundMessageSize(large.map(LargeRequests::bytesMax).orElse(limits.messageBytesMax()))
         .maxInboundMetadataSize(limits.metadataBytesMax())
         .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
         .maxRstFramesPerWindow(limits.resetsMax(), (int) RESET_WINDOW_SECONDS)

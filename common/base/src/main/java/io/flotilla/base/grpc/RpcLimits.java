@@ -56,6 +56,10 @@ public record RpcLimits(
     Check.that(streamQueueBytesMax >= messageBytesMax, "a stream must hold one message");
   }
 
+  String tooLarge() {
+    return "the message exceeds the maximum size of " + messageBytesMax + " bytes";
+  }
+
   /** The same limits for a stream of frames. */
   public FrameLimits ofFrames() {
     return new FrameLimits(

@@ -18,12 +18,14 @@ final class ServerStream extends BoundedStream {
   private final ServerCall<ByteString, ByteString> call;
   private final Access access = LoginGuard.ACCESS.get();
   private final ConnectionMemory memory;
+  private final RpcLimits limits;
   private volatile boolean isCancelled;
   private volatile Optional<RpcFailure> failure = Optional.empty();
 
   private ServerStream(ServerCall<ByteString, ByteString> call, RpcLimits limits) {
     super(limits);
     this.call = call;
+    this.limits = limits;
     this.memory = ConnectionMemory.of(call.getAttributes());
   }
 
@@ -113,7 +115,11 @@ final class ServerStream extends BoundedStream {
     @Override
     public void onMessage(ByteString frame) {
       hasAsked = true;
-      if (memory().add(frame.size())) {
+      if (frame.size() > limits.messageBytesMax()) {
+        // gRPC has only one limit for a port, which may be that of its LargeRequests.
+        failure = Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, limits.tooLarge()));
+        over(limits.tooLarge());
+      } else if (memory().add(frame.size())) {
         arrived(frame, listener);
       } else {
         isCancelled = true;

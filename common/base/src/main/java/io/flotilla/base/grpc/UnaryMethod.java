@@ -16,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,8 +33,10 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
   private final String method;
   private final RpcHandler handler;
   private final RpcLimits limits;
+  private final Optional<LargeRequests> large;
 
-  UnaryMethod(String method, RpcHandler handler, RpcLimits limits) {
+  UnaryMethod(String method, RpcHandler handler, RpcLimits limits, Optional<LargeRequests> large) {
+    this.large = large;
     this.method = method;
     this.handler = handler;
     this.limits = limits;
@@ -93,7 +96,10 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
 
     @Override
     public void onHalfClose() {
-      if (requests == 1) {
+      if (request.size() > limits.messageBytesMax()
+          && large.filter(it -> it.admits(method, request)).isEmpty()) {
+        call.close(Status.RESOURCE_EXHAUSTED.withDescription(limits.tooLarge()), new Metadata());
+      } else if (requests == 1) {
         handle(call, request, reply);
       } else {
         reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, requests + " requests instead of one"));

@@ -3,6 +3,7 @@ package io.flotilla.base.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.FieldMask;
 import io.flotilla.base.rpc.DiscardingListener;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -21,6 +22,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,7 @@ final class BadInputTest {
   void open() throws IOException {
     host.bind(ECHO, (call, reply) -> reply.answer(call.request()));
     host.bindStream(TALK, stream -> DiscardingListener.LISTENER);
+    host.accept(new LargeRequests(ECHO, FieldMask.getDescriptor(), 3 << 20));
     host.open();
     assertFriendIsServed();
   }
@@ -81,6 +84,23 @@ final class BadInputTest {
     assertThat(ask(stranger, new byte[2 << 20], new Metadata()).getCode())
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(ask(stranger, new byte[1], new Metadata()).isOk()).isTrue();
+  }
+
+  @Test
+  void largeRequestIsBoundedInBytesAndFields() throws Exception {
+    ManagedChannel stranger = stranger();
+    assertThat(ask(stranger, paths(2, 1 << 20), new Metadata()).isOk()).isTrue();
+    for (byte[] request : List.of(paths(4, 1 << 20), paths(1 << 20, 0))) {
+      assertThat(ask(stranger, request, new Metadata()).getCode())
+          .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+  }
+
+  private static byte[] paths(int count, int bytes) {
+    return FieldMask.newBuilder()
+        .addAllPaths(Collections.nCopies(count, "x".repeat(bytes)))
+        .build()
+        .toByteArray();
   }
 
   @Test

@@ -40,17 +40,26 @@ import java.util.stream.Stream;
 public final class KeyPriorities {
   private static final long MILLIS_MIN = 100;
 
+  /** With more stretches than these, a round for each is the last resort. */
+  private static final int FEW_STRETCHES = 16;
+
+  /** Before that, a run so often waits for its first stretch, and asks for the others at once. */
+  private static final int LINE_UPS = 2;
+
   /** The order of locks. */
   private static final Comparator<ByteString> ORDER =
       Comparator.<ByteString>comparingInt(KeySlot::slot).thenComparing(KeyOrder.UNSIGNED);
 
   /** The keys that a run has used, and the prefixes that it has scanned. */
   record Used(List<ByteString> keys, List<ByteString> prefixes) {
-    /** Leaves out what a shorter prefix covers. */
+    /**
+     * Leaves out what a shorter prefix covers, and the last keys if one request cannot take all.
+     */
     private List<PriorityKey> inOrder() {
-      return Stream.concat(keys.stream(), prefixes.stream())
+      return Stream.concat(prefixes.stream(), keys.stream())
           .filter(key -> prefixes.stream().noneMatch(by -> key.startsWith(by) && !key.equals(by)))
           .distinct()
+          .limit(TransactionLimits.KEYS_MAX)
           .sorted(ORDER)
           .map(
               key ->
@@ -98,9 +107,20 @@ public final class KeyPriorities {
         stretches.size() > byGroup.size()
             ? takeAtOnce(byGroup, millis)
             : CompletableFuture.completedFuture(false);
-    return hasAll
-        .thenCompose(isDone -> isDone ? hasAll : inTurn(stretches, millis, isOver))
-        .exceptionally(any -> false);
+    for (int i = 0; i < LINE_UPS && stretches.size() > FEW_STRETCHES; i++) {
+      hasAll =
+          otherwise(
+              hasAll,
+              () ->
+                  inTurn(stretches.subList(0, 1), millis, isOver)
+                      .thenCompose(any -> takeAtOnce(byGroup, millis)));
+    }
+    return otherwise(hasAll, () -> inTurn(stretches, millis, isOver)).exceptionally(any -> false);
+  }
+
+  private static CompletableFuture<Boolean> otherwise(
+      CompletableFuture<Boolean> hasAll, Supplier<CompletableFuture<Boolean>> next) {
+    return hasAll.thenCompose(isDone -> isDone ? hasAll : next.get());
   }
 
   /** Takes all keys or none. */

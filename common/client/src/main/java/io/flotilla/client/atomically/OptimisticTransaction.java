@@ -16,6 +16,7 @@ import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +68,9 @@ public final class OptimisticTransaction<T> {
   private final Function<RunKeys, ? extends CompletionStage<T>> function;
   private final Setting setting;
   private final CompletableFuture<T> result;
+
+  /** The keys that have caused its conflicts. */
+  private final List<ByteString> lost = new ArrayList<>(0);
 
   /** Where the function of another client's transaction has started this one. */
   private final Optional<Throwable> foreignStart =
@@ -237,7 +241,8 @@ public final class OptimisticTransaction<T> {
         setting.trace().ifPresent(trace -> trace.contended = key);
       }
       shortestRunNanos = Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
-      next(conflicts + 1, reads.usedWith(keys.writes()));
+      contended.ifPresent(lost::add);
+      next(conflicts + 1, reads.usedWith(keys.writes(), lost));
     }
   }
 

@@ -72,8 +72,10 @@ final class StoredReads {
     return CurrentRun.within(Optional.empty(), read);
   }
 
-  KeyPriorities.Used usedWith(List<Write> writes) {
-    List<ByteString> keys = new ArrayList<>(gets.keySet());
+  /** The keys that have caused conflicts come first, because not all may get priority. */
+  KeyPriorities.Used usedWith(List<Write> writes, List<ByteString> lost) {
+    List<ByteString> keys = new ArrayList<>(lost.stream().filter(gets::containsKey).toList());
+    keys.addAll(gets.keySet());
     keys.addAll(deadlines.keySet());
     List<ByteString> blind =
         writes.stream()

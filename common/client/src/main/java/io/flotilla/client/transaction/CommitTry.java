@@ -1,13 +1,13 @@
 package io.flotilla.client.transaction;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Session;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun.Request;
 import io.flotilla.v1.DecideRequest;
-import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.LookResponse;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
@@ -18,7 +18,9 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,7 +30,18 @@ import java.util.function.Consumer;
  * change in its own log entry, then has home decide.
  *
  * <p>A call may wait for a lock only if all other locks of this try are in lower shards. So waits
- * form no cycle. Owned by the loop.
+ * form no cycle. The shards are therefore prepared in ascending <i>waves</i>, and only the last one
+ * of a wave may wait.
+ *
+ * <ul>
+ *   <li>The first try has one wave, and aborts if it meets a lock.
+ *   <li>The next tries end a wave at their lowest shard, and one where the last try has lost, so
+ *       that rivals line up there. A lock in the remaining shards is then probably about to go, so
+ *       they ask again a few times.
+ *   <li>As the last resort, each shard is a wave of its own, which never loses.
+ * </ul>
+ *
+ * <p>Owned by the loop.
  */
 final class CommitTry {
   /**
@@ -39,6 +52,20 @@ final class CommitTry {
 
   private static final int DOUBLINGS_MAX = 3;
   private static final long ABORT_NANOS = 2_000_000_000L;
+
+  /** A wave of a large transaction ends at this weight, so that other calls get their turns. */
+  private static final long WAVE_BYTES = 1 << 20;
+
+  /** After so many tries, a transaction takes the last resort. */
+  private static final int QUICK_TRIES = 3;
+
+  /** For so few shards, the last resort takes no more rounds than another try. */
+  private static final int FEW_SHARDS = 3;
+
+  /** The first pause before a try asks locked shards again. It doubles each time. */
+  private static final long REPEAT_NANOS = 1_000_000;
+
+  private static final int REPEATS_MAX = 8;
 
   private final TransactionRun run;
   private final TransactionParts parts;
@@ -55,24 +82,35 @@ final class CommitTry {
   /** Present from the first prepare until a decide takes it over, and again after its refusal. */
   private Optional<PendingCall.Id> id = Optional.empty();
 
-  private int asked;
+  /** The lowest shard that has refused this try, or until then the last one. */
+  private int lostAt;
 
-  CommitTry(TransactionRun run, TransactionParts parts, int earlierTries) {
+  private int asked;
+  private int waves;
+  private int repeats;
+
+  CommitTry(TransactionRun run, TransactionParts parts, int earlierTries, int lostAt) {
     this.run = run;
     this.parts = parts;
     this.earlierTries = earlierTries;
+    this.lostAt = lostAt;
+  }
+
+  int lostAt() {
+    return lostAt;
   }
 
   void start() {
     ShardRouter router = run.context.router();
     int gid = router.ownerOf(parts.home());
-    if (earlierTries == 0 && run.check.isEmpty() && parts.byOwner(router::ownerOf).size() == 1) {
+    boolean isGroupAtHome = earlierTries == 0 && !parts.isLarge();
+    if (isGroupAtHome && run.check.isEmpty() && parts.byOwner(router::ownerOf).size() == 1) {
       atHome.addAll(parts.shards());
       commitInOneGroup();
       return;
     }
     for (int shard : parts.shards()) {
-      boolean isNear = earlierTries == 0 ? router.ownerOf(shard) == gid : shard == parts.home();
+      boolean isNear = isGroupAtHome ? router.ownerOf(shard) == gid : shard == parts.home();
       // A recorded answer holds no values, so reads come with votes.
       (isNear && !parts.isReadIn(shard) && run.check.isEmpty() ? atHome : toPrepare).add(shard);
     }
@@ -98,17 +136,11 @@ final class CommitTry {
             return;
           }
           found.addAllRows(look.getVote().getRowsList());
-          reads.forEach(key -> decide.addReadVersions(versionOf(key)));
+          Map<ByteString, Long> versions = new LinkedHashMap<>();
+          found.getRowsList().forEach(row -> versions.put(row.getKey(), row.getVersion()));
+          reads.forEach(key -> decide.addReadVersions(versions.getOrDefault(key, 0L)));
           decide();
         });
-  }
-
-  private long versionOf(ByteString key) {
-    return found.getRowsList().stream()
-        .filter(row -> row.getKey().equals(key))
-        .mapToLong(KeyValue::getVersion)
-        .findFirst()
-        .orElse(0);
   }
 
   private void lookAtHome(TransactRequest part, Consumer<LookResponse> then) {
@@ -137,21 +169,41 @@ final class CommitTry {
       run.check.ifPresentOrElse(check -> decideAfter(check.get()), this::decide);
       return;
     }
-    List<Integer> shards =
-        toPrepare.subList(asked, earlierTries == 0 ? toPrepare.size() : asked + 1);
-    asked += shards.size();
+    waves++;
+    int first = asked;
+    long weight = 0;
+    do {
+      weight += TransactionParts.weightOf(parts.in(toPrepare.get(asked++)));
+    } while (asked < toPrepare.size() && !endsWave(toPrepare.get(asked - 1), weight));
+    ask(toPrepare.subList(first, asked));
+  }
+
+  private boolean endsWave(int shard, long weight) {
+    boolean isLastResort = earlierTries >= QUICK_TRIES || toPrepare.size() <= FEW_SHARDS;
+    return (parts.isLarge() && weight >= WAVE_BYTES)
+        || (earlierTries > 0 && (isLastResort || shard == toPrepare.get(0) || shard == lostAt));
+  }
+
+  /** The first locks must outlast all waves. */
+  private int holdMillis() {
+    int doublings = Math.min(Math.max(0, earlierTries - 1), DOUBLINGS_MAX);
+    long count = 1 + (parts.isLarge() ? TransactionParts.weightOf(parts.whole()) / WAVE_BYTES : 0);
+    long first = Math.min(count * HOLD_MILLIS, TransactionLimits.HOLD_MILLIS_MAX);
+    return (int) Math.min(first << doublings, TransactionLimits.holdMillisMax(parts.isLarge()));
+  }
+
+  private void ask(List<Integer> shards) {
     run.askAll(
         parts, shards.stream().map(this::prepare).toList(), outcomes -> voted(shards, outcomes));
   }
 
   private Request prepare(int shard) {
-    int doublings = Math.min(Math.max(0, earlierTries - 1), DOUBLINGS_MAX);
     PrepareRequest.Builder prepare =
         PrepareRequest.newBuilder()
-            .setPart(parts.in(List.of(shard)))
+            .setPart(parts.in(shard))
             .setHome(parts.home())
             .setTransaction(decide.getTransaction())
-            .setHoldMillis(HOLD_MILLIS << doublings)
+            .setHoldMillis(holdMillis())
             .setMayWait(mayWaitAt(shard));
     return new Request(shard, Operation.newBuilder().setPrepare(prepare));
   }
@@ -162,28 +214,39 @@ final class CommitTry {
   }
 
   private void voted(List<Integer> shards, List<Outcome> outcomes) {
+    List<Integer> locked = new ArrayList<>(0);
     for (int i = 0; i < shards.size(); i++) {
       PrepareResponse response = outcomes.get(i).getPrepare();
       // SAFETY every-shard-votes: a shard without a lock would miss its writes
       if (!response.hasVote()) {
-        abort();
-        run.start();
-        return;
+        locked.add(shards.get(i));
+        continue;
       }
       // SAFETY one-false-vote-decides: home sees only its own compares
       if (!response.getVote().getSucceeded()) {
         decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
       }
-      TransactionRun.add(response.getVote(), found);
+      Votes.add(response.getVote(), found);
       // SAFETY decide-names-every-lock: an unnamed lock is released without its writes
       decide.addParticipants(
           DecideRequest.Participant.newBuilder()
               .setShard(shards.get(i))
               .setTicket(response.getTicket()));
     }
-    if (run.admits(found.getRowsList())) {
+    if (locked.isEmpty()) {
       prepareNext();
+    } else if (mayRepeat(locked.get(0)) && outcomes.stream().allMatch(Outcome::hasPrepare)) {
+      run.after(REPEAT_NANOS << repeats++, () -> ask(locked));
+    } else {
+      lostAt = locked.get(0);
+      abort();
+      run.start();
     }
+  }
+
+  /** A large transaction would lose much work once it has passed its first wave. */
+  private boolean mayRepeat(int shard) {
+    return repeats < REPEATS_MAX && (earlierTries > 0 ? shard > lostAt : waves > 1);
   }
 
   /** If the locks time out meanwhile, home has aborted this try, whatever the check says. */

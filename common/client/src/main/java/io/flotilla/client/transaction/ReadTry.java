@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 /** One try to read without a log entry. One group is read in one step. Several are read twice. */
 record ReadTry(TransactionRun run, TransactionParts parts) {
   void start() {
-    List<List<Integer>> groups = parts.byOwner(run.context.router()::ownerOf);
+    List<List<Integer>> groups =
+        parts.byOwner(parts.isLarge() ? shard -> shard : run.context.router()::ownerOf);
     look(
         groups,
         first -> {
@@ -23,6 +24,7 @@ record ReadTry(TransactionRun run, TransactionParts parts) {
   }
 
   private void look(List<List<Integer>> groups, Consumer<List<LookResponse>> then) {
+    run.forgetReads();
     run.askAll(
         parts,
         groups.stream()
@@ -42,15 +44,13 @@ record ReadTry(TransactionRun run, TransactionParts parts) {
   private void confirm(List<LookResponse> first, List<LookResponse> second) {
     List<TransactResponse> votes = second.stream().map(LookResponse::getVote).toList();
     TransactResponse.Builder found = TransactResponse.newBuilder();
-    votes.forEach(vote -> TransactionRun.add(vote, found));
+    votes.forEach(vote -> Votes.add(vote, found));
     // SAFETY both-looks-agree: only unchanged keys were all current at one moment
     if (!marks(first).equals(marks(second))) {
       run.start();
       return;
     }
-    if (run.admits(found.getRowsList())) {
-      run.succeed(votes.stream().allMatch(TransactResponse::getSucceeded), found);
-    }
+    run.succeed(votes.stream().allMatch(TransactResponse::getSucceeded), found);
   }
 
   private static List<List<Long>> marks(List<LookResponse> looks) {

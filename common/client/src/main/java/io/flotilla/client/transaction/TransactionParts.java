@@ -2,30 +2,62 @@ package io.flotilla.client.transaction;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.TransactionLimits;
-import io.flotilla.v1.Compare;
 import io.flotilla.v1.TransactRequest;
-import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 
-/** A transaction, divided among the shards of its keys. Immutable. */
-final class TransactionParts {
+/** A transaction, divided among the shards of its keys. Immutable. Not for applications. */
+public final class TransactionParts {
+  /** What the work for a compare, read or write counts for, beside its bytes. */
+  private static final int ITEM_BYTES = 128;
+
   private final TransactRequest whole;
   private final int shardCount;
-  private final TreeSet<Integer> shards = new TreeSet<>();
-  private final TreeSet<Integer> read = new TreeSet<>();
+  private final boolean isLarge;
+  private final TreeMap<Integer, TransactRequest> byShard = new TreeMap<>();
 
-  TransactionParts(TransactRequest whole, int shardCount) {
+  public TransactionParts(TransactRequest whole, int shardCount) {
     this.whole = whole;
     this.shardCount = shardCount;
-    TransactionLimits.keys(whole).forEach(key -> shards.add(shardOf(key)));
-    whole.getReadsList().forEach(key -> read.add(shardOf(key)));
+    this.isLarge = TransactionLimits.isLarge(whole);
+    TreeMap<Integer, TransactRequest.Builder> parts = new TreeMap<>();
+    Function<ByteString, TransactRequest.Builder> partOf =
+        key -> parts.computeIfAbsent(KeySlot.shard(key, shardCount), any -> newPart());
+    whole.getComparesList().forEach(compare -> partOf.apply(compare.getKey()).addCompares(compare));
+    whole.getThenList().forEach(write -> partOf.apply(write.getKey()).addThen(write));
+    whole.getOtherwiseList().forEach(write -> partOf.apply(write.getKey()).addOtherwise(write));
+    whole.getReadsList().forEach(key -> partOf.apply(key).addReads(key));
+    parts.forEach((shard, part) -> byShard.put(shard, part.build()));
+  }
+
+  /** Names a key whose shard has too much of a transaction that is valid otherwise. */
+  public Optional<String> problem() {
+    return byShard.values().stream()
+        .filter(part -> isLarge && TransactionLimits.isLarge(part))
+        .findFirst()
+        .map(
+            part ->
+                "in the shard of "
+                    + KeyText.quoted(TransactionLimits.keys(part).get(0))
+                    + ", "
+                    + TransactionLimits.problemOfPart(part).orElseThrow());
+  }
+
+  /** Whether one call could not carry it, so that each shard needs its own. */
+  boolean isLarge() {
+    return isLarge;
+  }
+
+  /** The work that {@code part} makes for the nodes, as bytes. */
+  static long weightOf(TransactRequest part) {
+    return part.getSerializedSize() + (long) ITEM_BYTES * TransactionLimits.items(part);
   }
 
   TransactRequest whole() {
@@ -38,16 +70,16 @@ final class TransactionParts {
 
   /** In ascending order. */
   List<Integer> shards() {
-    return List.copyOf(shards);
+    return List.copyOf(byShard.keySet());
   }
 
   /** The shard that decides. It is the highest, so it comes last in the order of waiting. */
   int home() {
-    return shards.last();
+    return byShard.lastKey();
   }
 
   boolean isReadIn(int shard) {
-    return read.contains(shard);
+    return in(shard).getReadsCount() > 0;
   }
 
   boolean hasWrites() {
@@ -57,35 +89,31 @@ final class TransactionParts {
   /** The shards, in one list for each owner. */
   List<List<Integer>> byOwner(IntUnaryOperator owner) {
     TreeMap<Integer, List<Integer>> groups = new TreeMap<>();
-    shards.forEach(
-        shard ->
-            groups.computeIfAbsent(owner.applyAsInt(shard), gid -> new ArrayList<>()).add(shard));
+    byShard
+        .keySet()
+        .forEach(
+            shard ->
+                groups
+                    .computeIfAbsent(owner.applyAsInt(shard), gid -> new ArrayList<>())
+                    .add(shard));
     return List.copyOf(groups.values());
   }
 
   /** What the transaction does in some of its shards. */
   TransactRequest in(List<Integer> some) {
-    if (some.size() == shards.size()) {
+    if (some.size() == byShard.size()) {
       return whole;
     }
-    TransactRequest.Builder part = TransactRequest.newBuilder();
-    select(whole.getComparesList(), Compare::getKey, some, part::addCompares);
-    select(whole.getThenList(), Write::getKey, some, part::addThen);
-    select(whole.getOtherwiseList(), Write::getKey, some, part::addOtherwise);
-    select(whole.getReadsList(), key -> key, some, part::addReads);
+    TransactRequest.Builder part = newPart();
+    some.forEach(shard -> part.mergeFrom(in(shard)));
     return part.build();
   }
 
-  private <T> void select(
-      List<T> items, Function<T, ByteString> key, List<Integer> some, Consumer<T> add) {
-    for (T item : items) {
-      if (some.contains(shardOf(key.apply(item)))) {
-        add.accept(item);
-      }
-    }
+  TransactRequest in(int shard) {
+    return Objects.requireNonNull(byShard.get(shard));
   }
 
-  private int shardOf(ByteString key) {
-    return KeySlot.shard(key, shardCount);
+  private TransactRequest.Builder newPart() {
+    return TransactRequest.newBuilder().setIsOfLarge(isLarge);
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.client.transaction;
 
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
@@ -27,19 +28,19 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
  * One call of {@code transact}: tries until the transaction has an outcome or its deadline passes.
  *
- * <p>The first try takes the fewest rounds and may abort on a conflict. Later tries lock shard by
- * shard in ascending order, where every step may wait. Owned by the loop once started.
+ * <p>The first try takes the fewest rounds and may abort on a conflict. {@link CommitTry} describes
+ * the later ones. Owned by the loop once started.
  */
 public final class TransactionRun implements PendingWork.Work {
   private static final long POLL_NANOS = 2_000_000;
@@ -72,6 +73,8 @@ public final class TransactionRun implements PendingWork.Work {
   private final List<PendingCall> sent = new ArrayList<>(2);
   private Optional<CommitTry> current = Optional.empty();
   private Optional<CallTrace> trace = Optional.empty();
+  private LongPredicate hasRoom = bytes -> true;
+  private long readBytes;
   private int tries;
   private int round;
   private boolean isTriedOnce;
@@ -108,6 +111,11 @@ public final class TransactionRun implements PendingWork.Work {
     check = Optional.of(condition);
   }
 
+  /** Makes it ask for room as its reads arrive. Call this before it starts. */
+  public void readWithin(LongPredicate room) {
+    hasRoom = room;
+  }
+
   /** Makes it fail with BUSY if its first try aborts. Call this before it starts. */
   public void tryOnce() {
     isTriedOnce = true;
@@ -133,10 +141,16 @@ public final class TransactionRun implements PendingWork.Work {
       TransactionParts parts =
           new TransactionParts(request, context.router().map().get().shardCount());
       int earlier = tries++;
-      if (earlier == 0 && !parts.hasWrites()) {
+      forgetReads();
+      Optional<String> problem = parts.problem();
+      if (problem.isPresent()) {
+        fail(new FlotillaException(Code.INVALID_ARGUMENT, problem.get()));
+      } else if (earlier == 0 && !parts.hasWrites()) {
         new ReadTry(this, parts).start();
       } else {
-        current = Optional.of(new CommitTry(this, parts, earlier));
+        current =
+            Optional.of(
+                new CommitTry(this, parts, earlier, current.map(CommitTry::lostAt).orElse(0)));
         current.get().start();
       }
     }
@@ -168,28 +182,27 @@ public final class TransactionRun implements PendingWork.Work {
         shard, Operation.newBuilder().setLook(LookRequest.newBuilder().setPart(part)));
   }
 
-  /** Adds the vote of some shards to those of others. */
-  static void add(TransactResponse vote, TransactResponse.Builder found) {
-    found.addAllRows(vote.getRowsList()).addAllReports(vote.getReportsList());
-    if (vote.hasFailed()) {
-      found.setFailed(vote.getFailed());
-    }
+  /** The rows that have arrived so far are no part of the result. */
+  void forgetReads() {
+    readBytes = 0;
   }
 
-  /** Whether the rows are within the limit. If not, the transaction has failed. */
-  boolean admits(List<KeyValue> rows) {
-    long bytes = 0;
-    for (KeyValue row : rows) {
-      bytes += row.getValue().size();
-    }
-    if (bytes > TransactionLimits.BYTES_MAX) {
+  /** Whether the rows of a vote are within the limits. If not, the transaction has failed. */
+  private boolean admits(Outcome outcome) {
+    TransactResponse vote =
+        outcome.hasLook() ? outcome.getLook().getVote() : outcome.getPrepare().getVote();
+    vote.getRowsList().forEach(row -> readBytes += row.getValue().size());
+    if (readBytes > TransactionLimits.TOTAL_BYTES_MAX) {
       fail(new FlotillaException(Code.INVALID_ARGUMENT, TransactionLimits.READS_TOO_LARGE));
+    } else if (readBytes > TransactionLimits.BYTES_MAX && !hasRoom.test(readBytes)) {
+      fail(new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
     }
     return !isOver;
   }
 
   /** Sends the requests at once, and passes on their outcomes in the same order. */
   void askAll(TransactionParts parts, List<Request> requests, Consumer<List<Outcome>> then) {
+    sent.removeIf(PendingCall::isDone);
     TreeMap<Integer, Outcome> outcomes = new TreeMap<>();
     for (int i = 0; i < requests.size() && !isOver; i++) {
       int position = i;
@@ -199,7 +212,7 @@ public final class TransactionRun implements PendingWork.Work {
           Optional.empty(),
           outcome -> {
             outcomes.put(position, outcome);
-            if (outcomes.size() == requests.size()) {
+            if (admits(outcome) && outcomes.size() == requests.size()) {
               then.accept(List.copyOf(outcomes.values()));
             }
           });
@@ -220,13 +233,23 @@ public final class TransactionRun implements PendingWork.Work {
             id,
             deadlineNanos,
             new Reaction(then, failure -> refused(parts, request, failure)));
-    sent.removeIf(PendingCall::isDone);
     sent.add(call);
     context.calls().submit(call);
   }
 
   /** Another attempt with the caller's id may have committed, and caused this very refusal. */
   private void refused(TransactionParts parts, Request step, FlotillaException failure) {
+    String invalid = failure.code() == Code.INVALID_ARGUMENT ? failure.toString() : "";
+    if (step.operation().hasLook() && invalid.contains("reads at most")) {
+      // The values of a group do not fit one answer. The next try asks each shard.
+      sent.forEach(context.calls()::cancel);
+      start();
+      return;
+    }
+    if (parts.isLarge() && invalid.contains("an option that this release does not know")) {
+      fail(new FlotillaException(Code.UNSUPPORTED, TransactionLimits.NEEDS_LEVEL));
+      return;
+    }
     boolean isFinal =
         step.operation().hasPrepare()
             && (failure.code() == Code.INVALID_ARGUMENT
@@ -323,21 +346,26 @@ public final class TransactionRun implements PendingWork.Work {
     if (loop.nanoTime() - deadlineNanos >= 0) {
       fail(FlotillaException.withEffect(Code.UNAVAILABLE, "deadline exceeded", ": " + cause.get()));
     } else {
-      int planned = round;
-      loop.schedule(
-          POLL_NANOS,
-          () -> {
-            if (!isOver && planned == round) {
-              step.run();
-            }
-          });
+      after(POLL_NANOS, step);
     }
+  }
+
+  /** Takes a step after a pause, unless the transaction has ended or started anew. */
+  void after(long nanos, Runnable step) {
+    int planned = round;
+    EventLoop loop = context.seams().loop();
+    loop.schedule(
+        nanos,
+        () -> {
+          if (!isOver && planned == round) {
+            step.run();
+          }
+        });
   }
 
   void succeed(boolean succeeded, TransactResponse.Builder found) {
     if (end()) {
-      List<KeyValue> rows = new ArrayList<>(found.getRowsList());
-      rows.sort(Comparator.comparingInt(row -> request.getReadsList().indexOf(row.getKey())));
+      List<KeyValue> rows = Votes.inOrder(request.getReadsList(), found.getRowsList());
       if (!succeeded) {
         // Shards whose own compares held have foreseen writes that did not happen.
         found.clearReports();

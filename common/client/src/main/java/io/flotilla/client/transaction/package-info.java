@@ -5,6 +5,7 @@
  * TransactionRun       tries until there is an outcome
  * ├ ReadTry            one try to read without locks
  * ├ CommitTry          one try to prepare and decide
+ * ├ Votes              puts the answers of the shards together
  * └ TransactionParts   divides the transaction among its shards
  * </pre>
  */

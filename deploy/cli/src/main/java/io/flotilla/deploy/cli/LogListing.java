@@ -154,6 +154,9 @@ final class LogListing implements Consumer<WalDump.Batch> {
       String step = reserved.step().getClass().getSimpleName();
       return "Reserved " + step + " shard " + reserved.shard() + " writer " + reserved.writer();
     }
+    if (command instanceof KvCommand.Prepares prepares) {
+      return "Prepares " + prepares.each().stream().map(each -> text(each.bare())).toList();
+    }
     if (command instanceof KvCommand.Prepare prepare && !withValues) {
       return "Prepare " + keys(prepare.part()) + " home " + prepare.home() + " " + prepare.id();
     }

@@ -21,8 +21,8 @@ import java.util.StringJoiner;
  * Reads the JSON of {@link TxnCommand}. Unknown fields are refused: a skipped condition is unsafe.
  */
 final class TransactionFile {
-  /** Fits the largest transaction with every byte escaped. */
-  private static final int CHARS_MAX = 16 << 20;
+  /** Fits the largest transaction in Base64. */
+  private static final int CHARS_MAX = 32 << 20;
 
   private interface ItemReader {
     void add(TransactionItem item) throws BadRecord;

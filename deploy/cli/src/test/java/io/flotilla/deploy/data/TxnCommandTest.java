@@ -148,10 +148,10 @@ final class TxnCommandTest {
     txn("").refused("empty");
     txn("[]").refused("not a JSON object");
     txn("{'read':['']}").refused("key");
-    txn(IntStream.range(0, 1_025)
+    txn(IntStream.range(0, 16_385)
             .mapToObj(key -> "'" + key + "'")
             .collect(Collectors.joining(",", "{'read':[", "]}")))
-        .refused("1024");
+        .refused("16384");
     node.run("txn", temp + "/missing.json").refused("no such file");
   }
 

@@ -59,9 +59,10 @@ public final class Failures {
   }
 
   public static Reply tooManyKeys(int keysMax) {
+    int level = keysMax < TransactionLimits.KEYS_MAX ? FeatureLevel.FIFTH : FeatureLevel.SEVENTH;
     String until =
-        keysMax < TransactionLimits.KEYS_MAX
-            ? " below feature level 5; " + FeatureLevel.ADVICE
+        keysMax < TransactionLimits.TOTAL_KEYS_MAX
+            ? " below feature level " + level + "; " + FeatureLevel.ADVICE
             : "";
     return Refusal.KEYS.error(
         "an atomic command or a transaction has at most " + keysMax + " keys" + until);

@@ -202,11 +202,20 @@ public sealed interface KvCommand {
   }
 
   /**
+   * Prepares that share a log entry, from feature level 7. Each is applied as if it had its own.
+   *
+   * @param each a {@link Prepare}, which may be {@link Dated}
+   */
+  record Prepares(List<KvCommand> each) implements KvCommand {}
+
+  /**
    * Decides a transaction whose home is {@code shard}, once, and applies its part in this group.
    *
    * @param readVersions the versions in which the client has seen the keys that the part reads
    * @param votes the branch according to the participants; {@link Branch#NONE} aborts
    * @param mayWait whether a lock in the way delays the transaction, or aborts it
+   * @param isLarge whether the locks in this group are left to {@link Settle} too, which applies a
+   *     few at a time; from feature level 7
    * @param request the id that all tries of the transaction share, from feature level 4
    */
   record Decide(
@@ -217,9 +226,10 @@ public sealed interface KvCommand {
       Branch votes,
       List<Decision.Participant> participants,
       boolean mayWait,
+      boolean isLarge,
       Optional<RequestId> request)
       implements KvCommand {
-    /** A try whose caller gave no id. */
+    /** A try that is not large, and whose caller gave no id. */
     public Decide(
         int shard,
         OpId id,
@@ -228,13 +238,13 @@ public sealed interface KvCommand {
         Branch votes,
         List<Decision.Participant> participants,
         boolean mayWait) {
-      this(shard, id, part, readVersions, votes, participants, mayWait, Optional.empty());
+      this(shard, id, part, readVersions, votes, participants, mayWait, false, Optional.empty());
     }
 
     /** The same try under its caller's id. */
     public Decide under(RequestId given) {
       return new Decide(
-          shard, id, part, readVersions, votes, participants, mayWait, Optional.of(given));
+          shard, id, part, readVersions, votes, participants, mayWait, isLarge, Optional.of(given));
     }
 
     /** A decide that aborts this try and frees its locks. */

@@ -43,6 +43,9 @@ public sealed interface KvResult {
   /** The part of a transaction is locked under {@code ticket}. */
   record Prepared(Vote vote, long ticket, List<Report> reports) implements KvResult {}
 
+  /** The results of prepares that have shared an entry, in their order. */
+  record Several(List<KvResult> each) implements KvResult {}
+
   /**
    * A reply for each step; empty if its shard is not served here. Only an end's verdict has a
    * meaning.

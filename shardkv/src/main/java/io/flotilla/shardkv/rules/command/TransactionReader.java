@@ -35,20 +35,7 @@ public final class TransactionReader {
   }
 
   public static Optional<KvCommand.Decide> decide(ByteString bytes, boolean hasRequestId) {
-    return whole(
-            bytes,
-            in ->
-                new KvCommand.Decide(
-                    in.shard(),
-                    in.id(),
-                    in.part(),
-                    in.list(TransactionReader::number),
-                    in.branch(),
-                    in.list(TransactionReader::participant),
-                    in.number() != 0,
-                    hasRequestId
-                        ? Optional.of(new RequestId(in.id(), in.number() != 0))
-                        : Optional.empty()))
+    return whole(bytes, in -> in.nextDecide(hasRequestId))
         .filter(decide -> decide.readVersions().size() == decide.part().reads().size());
   }
 
@@ -84,6 +71,22 @@ public final class TransactionReader {
     } catch (IOException malformed) {
       return Optional.empty();
     }
+  }
+
+  private KvCommand.Decide nextDecide(boolean hasRequestId) throws IOException {
+    int home = shard();
+    OpId id = id();
+    Part part = part();
+    List<Long> versions = list(TransactionReader::number);
+    Branch votes = branch();
+    List<Decision.Participant> participants = list(TransactionReader::participant);
+    long flags = number();
+    boolean mayWait = (flags & TransactionWriter.MAY_WAIT) != 0;
+    boolean isLarge = (flags & TransactionWriter.IS_LARGE) != 0;
+    Optional<RequestId> request =
+        hasRequestId ? Optional.of(new RequestId(id(), number() != 0)) : Optional.empty();
+    return new KvCommand.Decide(
+        home, id, part, versions, votes, participants, mayWait, isLarge, request);
   }
 
   private Step step() throws IOException {

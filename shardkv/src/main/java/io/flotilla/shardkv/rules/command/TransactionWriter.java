@@ -33,6 +33,10 @@ public final class TransactionWriter {
   static final int END = 2;
   static final int FORGET = 3;
 
+  // The flags of a decide.
+  static final int MAY_WAIT = 1;
+  static final int IS_LARGE = 2;
+
   private byte[] buffer = new byte[256];
   private int size;
 
@@ -58,7 +62,7 @@ public final class TransactionWriter {
     decide.readVersions().forEach(out::number);
     out.number(decide.votes().code());
     out.participants(decide.participants());
-    out.number(decide.mayWait() ? 1 : 0);
+    out.number((decide.mayWait() ? MAY_WAIT : 0) | (decide.isLarge() ? IS_LARGE : 0));
     if (decide.request().isPresent()) {
       out.id(decide.request().get().id());
       out.number(decide.request().get().isLast() ? 1 : 0);

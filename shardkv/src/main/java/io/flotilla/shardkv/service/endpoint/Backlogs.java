@@ -50,6 +50,11 @@ final class Backlogs {
     this.latestNanos = loop.nanoTime() - ALONE_NANOS;
   }
 
+  /** Runs code that starts the calls of one frame. */
+  void together(Runnable calls) {
+    forwarding.together(calls);
+  }
+
   /** Notes a frame of {@code sender}, and returns whether others use the node too. */
   boolean isShared(Sender sender, long nowNanos) {
     if (!sender.equals(latest)) {
@@ -136,7 +141,7 @@ final class Backlogs {
     private void askLater() {
       WaitingCall turn =
           new WaitingCall(waiting.element().sender(), 0, now -> false, full -> askLater());
-      loop.schedule(0, () -> limiter.add(turn, this::startSlice));
+      loop.schedule(0, () -> limiter.add(turn, slot -> together(() -> startSlice(slot))));
     }
 
     private void startSlice(TaskLimiter.Slot slot) {

@@ -107,7 +107,8 @@ final class BatchConnection implements RpcStream.Listener {
     loop.execute(
         () -> {
           try {
-            take(BatchRequest.parseFrom(frame));
+            BatchRequest request = BatchRequest.parseFrom(frame);
+            backlogs.together(() -> take(request));
           } catch (InvalidProtocolBufferException malformed) {
             drain(() -> stream.fail(LoopServer.MALFORMED));
           }

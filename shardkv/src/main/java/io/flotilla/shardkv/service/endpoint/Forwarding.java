@@ -89,6 +89,11 @@ final class Forwarding {
         .reduce((earlier, later) -> later);
   }
 
+  /** See {@link Operations#together}. */
+  void together(Runnable calls) {
+    operations.together(calls);
+  }
+
   private void enqueue(PendingOperation operation, NodeAddress node) {
     operation.forwarded();
 

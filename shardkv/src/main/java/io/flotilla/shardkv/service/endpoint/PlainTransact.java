@@ -1,11 +1,14 @@
 package io.flotilla.shardkv.service.endpoint;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
@@ -26,7 +29,7 @@ final class PlainTransact {
   /** The limit also for callers without a deadline. */
   private static final long CALL_NANOS_MAX = 30_000_000_000L;
 
-  /** Each transaction may hold 1 MiB of writes and 1 MiB of reads. */
+  /** Their requests, and the values that they read, also count toward the budget of the port. */
   private static final int RUNNING_MAX = 256;
 
   private final EventLoop loop;
@@ -45,7 +48,10 @@ final class PlainTransact {
   }
 
   private void transact(TransactRequest request, Reply<TransactResponse> reply) {
-    int level = TransactionIntake.levelOf(request);
+    int level =
+        nodeState.level() < FeatureLevel.SEVENTH && TransactionLimits.isLarge(request)
+            ? FeatureLevel.SEVENTH
+            : TransactionIntake.levelOf(request);
     if (nodeState.level() < level) {
       reply.fail(UnaryCalls.failure(Refusals.unsupported(level, nodeState.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
@@ -57,22 +63,49 @@ final class PlainTransact {
 
   private void run(TransactRequest request, long nanos, Reply<TransactResponse> reply) {
     running++;
+    ReadBytes read = new ReadBytes(reply.bytes().memory());
     FlotillaClient forCaller =
         reply.call().access().overQuota().map(client::overQuota).orElse(client);
     CompletableFuture<TransactionResult> outcome =
         forCaller
             .withDeadline(Duration.ofNanos(nanos))
-            .transact(new Transaction(RequestChecks.added(request)));
+            .transactWithin(new Transaction(RequestChecks.added(request)), read::raiseTo);
     reply.bytes().onCancelled(() -> outcome.cancel(false));
     var unused =
         outcome.whenComplete(
             (result, failure) -> {
-              loop.execute(() -> running--);
+              loop.execute(
+                  () -> {
+                    running--;
+                    read.release();
+                  });
               if (result == null) {
                 reply.fail(ClientFailures.ofWrite(failure));
               } else {
                 reply.answer(result.response());
               }
             });
+  }
+
+  /** What the present try of a transaction has read. */
+  private static final class ReadBytes {
+    private final CallerMemory memory;
+    private long bytes;
+
+    ReadBytes(CallerMemory memory) {
+      this.memory = memory;
+    }
+
+    /** It asks for the sum, as it would for one answer of that size. */
+    boolean raiseTo(long total) {
+      release();
+      bytes = memory.hasRoom(total) ? total : 0;
+      return memory.add(bytes) && bytes == total;
+    }
+
+    void release() {
+      memory.add(-bytes);
+      bytes = 0;
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service.message;
 
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
@@ -17,7 +18,7 @@ import java.util.Set;
  * others are owed, and counted with the next operation.
  */
 public final class Charges {
-  /** The steps of the largest transaction, and as many retries. */
+  /** A step for each shard, and as many retries. It is more if there are over 1,024 shards. */
   private static final int OWED_STEPS_MAX = 2 * TransactionLimits.KEYS_MAX;
 
   private static final int BEGUN_TRIES_MAX = 64;
@@ -40,7 +41,9 @@ public final class Charges {
 
   private Optional<RpcFailure> charge(Operation operation, Access access) {
     Optional<Try> attempt = access.number() == 0 ? Optional.empty() : tryOf(operation);
-    if (owed < OWED_STEPS_MAX && attempt.isPresent() && begun.contains(attempt.get())) {
+    if (owed < Math.max(OWED_STEPS_MAX, 2 * Math.min(operation.getShardCount(), KeySlot.SLOTS))
+        && attempt.isPresent()
+        && begun.contains(attempt.get())) {
       owed++;
       return Optional.empty();
     }

@@ -56,6 +56,10 @@ public final class TransactionIntake {
 
   /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
   public static int levelOf(TransactRequest request) {
+    // SAFETY large-transactions-wait-for-the-level: an older replica would resolve other locks
+    if (request.getIsOfLarge()) {
+      return FeatureLevel.SEVENTH;
+    }
     if (Iterables.any(request.getThenList(), WriteOptions::hasAny)
         || Iterables.any(request.getThenList(), Write::getCollection)
         || Iterables.any(request.getOtherwiseList(), Write::getCollection)) {
@@ -77,11 +81,11 @@ public final class TransactionIntake {
 
   /** The same for a call that this class {@link #covers}. */
   public static int levelOf(Operation operation) {
+    int level = levelOf(request(operation));
     if (operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_MAX
         || TransactionLimits.isOfNode(request(operation))) {
-      return FeatureLevel.SIXTH;
+      return Math.max(level, FeatureLevel.SIXTH);
     }
-    int level = levelOf(request(operation));
     return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
         ? Math.max(level, FeatureLevel.FIFTH)
         : level;
@@ -104,7 +108,7 @@ public final class TransactionIntake {
   /** Why the call is invalid; empty if it is valid. */
   static Optional<String> problemOf(Operation operation) {
     TransactRequest part = request(operation);
-    return TransactionLimits.problemOf(part, TransactionLimits.NODE_KEYS_MAX)
+    return TransactionLimits.problemOfPart(part)
         .or(
             () ->
                 switch (operation.getRequestCase()) {
@@ -128,9 +132,9 @@ public final class TransactionIntake {
     if (!isId || !isShard(prepare.getHome(), operation)) {
       return Optional.of("the transaction's id or home is out of range");
     }
-    if (prepare.getHoldMillis() < 1
-        || prepare.getHoldMillis() > TransactionLimits.HOLD_MILLIS_MAX) {
-      return Optional.of("hold_millis is 1 to " + TransactionLimits.HOLD_MILLIS_MAX);
+    int holdMax = TransactionLimits.holdMillisMax(prepare.getPart().getIsOfLarge());
+    if (prepare.getHoldMillis() < 1 || prepare.getHoldMillis() > holdMax) {
+      return Optional.of("hold_millis is 1 to " + holdMax);
     }
     List<ByteString> keys = TransactionLimits.keys(prepare.getPart());
     return !keys.isEmpty()
@@ -151,7 +155,7 @@ public final class TransactionIntake {
     if (decide.getParticipantsCount() > 0 && !operation.hasOp()) {
       return Optional.of("a decide with participants needs an operation id");
     }
-    return decide.getParticipantsCount() <= TransactionLimits.NODE_KEYS_MAX
+    return decide.getParticipantsCount() <= Limits.SHARDS_MAX
             && Iterables.all(
                 decide.getParticipantsList(), each -> isShard(each.getShard(), operation))
         ? Optional.empty()
@@ -191,7 +195,9 @@ public final class TransactionIntake {
             map(
                 decide.getParticipantsList(),
                 each -> new Decision.Participant(each.getShard(), each.getTicket())),
-            mayWait);
+            mayWait,
+            decide.getPart().getIsOfLarge(),
+            Optional.empty());
     return decide.getPart().hasOp()
         ? command.under(new RequestId(id(decide.getPart().getOp()), decide.getIsLast()))
         : command;

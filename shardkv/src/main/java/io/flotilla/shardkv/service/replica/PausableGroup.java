@@ -41,6 +41,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   private final EraOpener opener;
   private final WaitQueue proposals;
   private final WaitQueue decides;
+  private final GatheredPrepares prepares;
   private Runnable onWait = () -> {};
   private long heldBytes;
   private Pause pause = Pause.NOTHING;
@@ -48,6 +49,8 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   PausableGroup(RaftGroup<KvResult> raft, EraOpener opener, WaitingRoom room) {
     this.opener = opener;
     this.raft = raft;
+    this.prepares =
+        new GatheredPrepares((entry, callback) -> opener.propose(raft, entry, callback));
     this.proposals = room.queue(Reason.CUT_HOLD);
     this.decides = room.queue(Reason.CUT_DRAIN);
   }
@@ -88,6 +91,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
 
   @Override
   public void propose(ByteString command, ProposeCallback<KvResult> callback) {
+    prepares.flush();
     if (pause == Pause.ALL) {
       holdProposal(
           new WaitingCall(Sender.NODE, command.size(), now -> false, busy(callback)),
@@ -101,11 +105,30 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   /** Proposes a client's write. The result is {@code Busy} if the call is over while it is held. */
   public void propose(
       PendingOperation operation, ByteString command, ProposeCallback<KvResult> callback) {
+    prepares.flush();
     if (pause == Pause.ALL) {
       holdProposal(WaitingCall.of(operation, busy(callback)), command, callback);
     } else {
       opener.propose(raft, command, callback);
     }
+  }
+
+  /**
+   * The same for a prepare, which may share its entry with others. The same task must call {@link
+   * #flush}. Needs feature level 7.
+   */
+  public void proposeShared(
+      PendingOperation operation, ByteString prepare, ProposeCallback<KvResult> callback) {
+    if (pause == Pause.ALL) {
+      propose(operation, prepare, callback);
+    } else {
+      prepares.add(prepare, callback);
+    }
+  }
+
+  /** Proposes the prepares that share an entry. */
+  public void flush() {
+    prepares.flush();
   }
 
   private static Consumer<Outcome> busy(ProposeCallback<KvResult> callback) {

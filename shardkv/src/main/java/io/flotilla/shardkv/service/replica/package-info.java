@@ -5,6 +5,7 @@
  * NodeState        where services look up replicas, the map and the feature level
  * OpenGroup        one replica, with its Raft group and its state machine
  * ├ PausableGroup  holds proposals while a cut is taken
+ * │ ├ GatheredPrepares  gives prepares that arrive together one entry
  * │ └ EraOpener    logs a new era before a leader's first proposal
  * └ LogGate        makes writes take turns at a full log
  * GroupShard       names a shard in one group

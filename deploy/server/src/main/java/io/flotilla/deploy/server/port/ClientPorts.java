@@ -3,6 +3,7 @@ package io.flotilla.deploy.server.port;
 import io.flotilla.base.Meter;
 import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.LargeRequests;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Logins;
@@ -10,6 +11,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Secrets;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.deploy.audit.AuditedLogins;
@@ -22,6 +24,7 @@ import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardctrler.users.PasswordChecks;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardkv.service.message.OperationRights;
+import io.flotilla.v1.TransactRequest;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -92,6 +95,11 @@ public final class ClientPorts {
     grpc.limit(budget.shared);
     grpc.acceptFrames(ClientSeams.BATCH);
     grpc.acceptFrames(RedisCommits.FORWARD.name());
+    grpc.accept(
+        new LargeRequests(
+            PublicApi.Kv.TRANSACT.name(),
+            TransactRequest.getDescriptor(),
+            TransactionLimits.TOTAL_BYTES_MAX + TransactionLimits.TOTAL_FREE_KEY_BYTES));
     grpc.requireLogin(logins);
     grpc.secure(tls.withOptionalClientCertificate(), NodeOnlyMethods.reserved());
     router.connect(grpc, new AuditedCalls(security.audit()));

@@ -108,11 +108,12 @@ final class Eval {
   private Reply withinLimits() {
     try {
       Reply reply = run();
-      if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
+      if (rows.writtenBytes()
+          > TransactionLimits.TOTAL_BYTES_MAX + TransactionLimits.TOTAL_FREE_KEY_BYTES) {
         String advice = new RowWrites(rows).adviceOnSize();
         throw exceeded(
             Refusal.BYTES,
-            "the script wrote more than " + TransactionLimits.BYTES_MAX + " bytes" + advice);
+            "the script wrote more than " + TransactionLimits.TOTAL_BYTES_MAX + " bytes" + advice);
       }
       return published.isEmpty() ? reply : new Reply.Publishing(published, Optional.of(reply));
     } catch (LimitExceeded limit) {

@@ -224,7 +224,7 @@ public final class Commit {
       return;
     }
     store.when(
-        takePriority(jobs.keys(), jobs.isLarge() ? PRIORITY_NANOS : lostNanos),
+        takePriority(jobs.contendedKeys(), jobs.isLarge() ? PRIORITY_NANOS : lostNanos),
         any -> readInTurn(),
         failure -> read());
   }
@@ -234,9 +234,7 @@ public final class Commit {
         new KeyPriorities(
             jobs.inTime().client(), store.client()::groupOf, store.node().random().nextLong() | 1);
     priorities = taken;
-    // A leader takes no more in one request. A script usually reaches its contended keys first.
-    List<ByteString> first = keys.stream().limit(TransactionLimits.KEYS_MAX).toList();
-    return taken.take(first, runNanos, () -> false).thenRun(() -> renewLater(taken));
+    return taken.take(keys, runNanos, () -> false).thenRun(() -> renewLater(taken));
   }
 
   private void renewLater(KeyPriorities taken) {

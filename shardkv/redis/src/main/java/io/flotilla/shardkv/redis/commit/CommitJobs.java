@@ -2,11 +2,15 @@ package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.rows.RowWrites;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
 import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +25,7 @@ final class CommitJobs {
   final HeldValues held;
   private final Store store;
   private final boolean isOfSlot;
+  private final List<ByteString> lost = new ArrayList<>(0);
   private List<ByteString> keys;
   private boolean isLarge;
   private Optional<RowWrites> writes = Optional.empty();
@@ -46,6 +51,16 @@ final class CommitJobs {
   /** The keys of the jobs, and those that a script has used in its last run. */
   List<ByteString> keys() {
     return keys;
+  }
+
+  void lostAt(ByteString key) {
+    lost.add(key);
+  }
+
+  /** The keys for a priority, which covers only the first ones if there are very many. */
+  List<ByteString> contendedKeys() {
+    boolean hasTooMany = keys.size() > TransactionLimits.KEYS_MAX;
+    return hasTooMany ? Stream.concat(lost.stream(), keys.stream()).toList() : keys;
   }
 
   void learnKeys(ScriptAttempt attempt) {
@@ -84,6 +99,15 @@ final class CommitJobs {
   /** Names the draft that is about to be written. */
   void willWrite(Draft draft) {
     writes = Optional.of(new RowWrites(draft.rows()));
+  }
+
+  /**
+   * The commands may be tiny, so a refusal of their transaction's size would not show the cause.
+   */
+  FlotillaException withAdvice(FlotillaException failure) {
+    return failure.code() == FlotillaException.Code.INVALID_ARGUMENT && writes.isPresent()
+        ? Requests.invalid(failure.getMessage() + writes.get().adviceOnSize())
+        : failure;
   }
 
   /** Whether these are several commands of one connection, which need not be atomic. */

@@ -37,6 +37,9 @@ import java.util.stream.Stream;
 final class CommitReads {
   private static final int PAGES_AT_ONCE = 256;
 
+  /** More gets than these would hold the loop, and fill the links between the nodes. */
+  private static final int ROWS_AT_ONCE = 1_024;
+
   private final Store store;
   private final CommitJobs jobs;
   private final Consumer<FlotillaException> failed;
@@ -89,7 +92,8 @@ final class CommitReads {
     read(wanted.filter(key -> !stored.containsKey(key)).distinct().toList(), then);
   }
 
-  private void read(List<ByteString> keys, Runnable then) {
+  private void read(List<ByteString> all, Runnable then) {
+    List<ByteString> keys = all.subList(0, Math.min(all.size(), ROWS_AT_ONCE));
     boolean needsValues = jobs.all.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
     store.when(
         getAll(keys, needsValues, isUnconfirmed),
@@ -97,7 +101,11 @@ final class CommitReads {
           for (int i = 0; i < keys.size(); i++) {
             stored.put(keys.get(i), outcomes.get(i).getGet());
           }
-          then.run();
+          if (keys.size() < all.size()) {
+            read(all.subList(keys.size(), all.size()), then);
+          } else {
+            then.run();
+          }
         },
         failed);
   }

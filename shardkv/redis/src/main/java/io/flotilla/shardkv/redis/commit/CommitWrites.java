@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
@@ -16,7 +17,6 @@ import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.rows.PagePlan;
-import io.flotilla.shardkv.redis.rows.RowWrites;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.redis.store.WatchedKeys;
 import io.flotilla.v1.Compare;
@@ -39,17 +39,6 @@ record CommitWrites(
     Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
 
   void apply(Draft draft, KeyPriorities priorities) {
-    if (draft.rows().writtenBytes() > TransactionLimits.BYTES_MAX) {
-      // The commands may be tiny, so the transaction's own refusal would not show the cause.
-      String advice = new RowWrites(draft.rows()).adviceOnSize();
-      if (!advice.isEmpty()) {
-        String limit = "a transaction has at most " + TransactionLimits.BYTES_MAX + " bytes";
-        end.fail(
-            draft.replies().size(),
-            new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, limit + advice));
-        return;
-      }
-    }
     if (draft.plan().stages.isEmpty()) {
       // Only a head of this very commit can name these versions, so its outcome does not matter.
       draft.plan().pages.forEach(store.node().options().pages()::keep);
@@ -198,6 +187,7 @@ record CommitWrites(
         transact(priorities.pass(transaction), writes),
         result -> {
           if (!result.succeeded()) {
+            result.failed().map(FailedCondition::getKey).ifPresent(jobs::lostAt);
             end.conflicted(result.failed().map(FailedCondition::getKey));
             onConflict.run();
           } else if (writes) {
@@ -213,19 +203,23 @@ record CommitWrites(
             jobs.all.forEach(job -> job.inbound().ifPresent(InboundBatch::giveBack));
             end.startAgain();
           } else {
-            end.fail(replies.size(), failure);
+            end.fail(replies.size(), jobs.withAdvice(failure));
           }
         });
   }
 
   private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {
+    if (store.level() < FeatureLevel.SEVENTH && TransactionLimits.isLarge(transaction.request())) {
+      // The client would wait for the level until the command's time is over.
+      return CompletableFuture.failedFuture(Requests.invalid(TransactionLimits.NEEDS_LEVEL));
+    }
     FlotillaClient client = jobs.inTime().client();
     Optional<WatchedKeys> absent = jobs.first().absent().filter(any -> writes);
     // SAFETY redis-absent-keys-are-checked-under-lock: one could come and go before the commit
     if (absent.isPresent()) {
       return client.transactIf(transaction, () -> absent.get().haveStayedAbsent(jobs.inTime()));
     }
-    // Further tries would hold more and more locks for a round in each shard.
+    // Further tries would hold locks while they wait, and a pipeline need not be atomic.
     return jobs.isPipeline() ? client.transactOnce(transaction) : client.transactWide(transaction);
   }
 }

@@ -35,7 +35,7 @@ public final class Multi {
    * More than a transaction can write, because the pages of collections are written before it. The
    * connection's memory holds the commands until the reply of EXEC.
    */
-  private static final long BYTES_MAX = 8L << 20;
+  private static final long BYTES_MAX = 32L << 20;
 
   /** The memory of a word, apart from its bytes. */
   private static final int WORD_BYTES = 48;

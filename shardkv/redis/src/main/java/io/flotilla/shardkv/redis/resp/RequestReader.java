@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public final class RequestReader {
   /** The memory of one request. The rest of a larger one is skipped. */
-  public static final int REQUEST_BYTES_MAX = 16 << 20;
+  public static final int REQUEST_BYTES_MAX = 20 << 20;
 
   /** The objects around a word. */
   private static final int WORD_BYTES = 64;

@@ -66,7 +66,10 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
-  /** It leaves room for the guards of staged pages in {@link TransactionLimits#NODE_KEYS_MAX}. */
+  /**
+   * At feature level 6. It leaves room for the guards of staged pages in {@link
+   * TransactionLimits#NODE_KEYS_MAX}.
+   */
   private static final int SCRIPT_KEYS_MAX = 8_000;
 
   /** The client runs on {@code loop}, and has the rights of the node. */
@@ -80,6 +83,9 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
 
   /** The most keys of a transaction. A leader would refuse more only after some were locked. */
   public int keysMax() {
+    if (level() >= FeatureLevel.SEVENTH) {
+      return TransactionLimits.TOTAL_KEYS_MAX;
+    }
     return level() >= FeatureLevel.FIFTH
         ? TransactionLimits.KEYS_MAX
         : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
@@ -87,7 +93,7 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
 
   /** The most keys that the scripts of a commit may reach. */
   public int scriptKeysMax() {
-    return level() >= FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
+    return level() == FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
   }
 
   public KnownPages newAttempt() {

@@ -17,8 +17,11 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -33,9 +37,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A program writes keys with two transactions at the limit of their width, reads them, and removes
- * them with one range delete, whose steps have hundreds of keys. It repeats each call until it has
- * an answer.
+ * A program writes keys with two wide transactions, reads them, and removes them with one range
+ * delete, whose steps have hundreds of keys. It repeats each call until it has an answer. Before
+ * that, two of its transactions collide in all shards.
  */
 public final class WideCalls implements Activity {
   private static final String NAME = "wide";
@@ -45,14 +49,13 @@ public final class WideCalls implements Activity {
   /** Says how many transactions have committed, so that a late one has no effect. */
   private static final ByteString PROGRESS = copyFromUtf8("wide-progress");
 
-  /**
-   * docs/reference/limits.md: "at most 1,024 keys". docs/guarantees.md: "up to 1,000 keys within
-   * one {tag}".
-   */
+  /** The limit at feature level 5. docs/guarantees.md: "up to 1,000 keys within one {tag}". */
   private static final int WIDTH_MAX = 1_024;
 
   private static final int ATOMIC_KEYS_MAX = 1_000;
   private static final int LARGE_STEP_KEYS = 100;
+
+  private static final int COLLIDING_KEYS = 48;
 
   private final RandomGenerator random;
   private final List<ByteString> first = new ArrayList<>();
@@ -86,9 +89,44 @@ public final class WideCalls implements Activity {
     program.start(
         () -> {
           program.pause(Duration.ofNanos(random.nextLong(nanos / 2)));
+          collide(run, program, client);
           work(run, program, client);
         },
         () -> Application.requireSuccess(program));
+  }
+
+  /** One of the two exceeds 1 MiB. Its locks store both branches, but the store does not grow. */
+  private void collide(Run run, SimProcess program, FlotillaClient client) {
+    List<ByteString> keys =
+        IntStream.range(0, COLLIDING_KEYS)
+            .mapToObj(i -> copyFromUtf8("wide-collision/" + i))
+            .toList();
+    Function<String, List<Write>> appends =
+        text -> keys.stream().map(key -> Transaction.append(key, copyFromUtf8(text))).toList();
+    String padding = "x".repeat(TransactionLimits.BYTES_MAX / COLLIDING_KEYS + 1);
+    Transaction small = Transaction.always().then(appends.apply("s"));
+    Transaction large =
+        Transaction.always().then(appends.apply("l")).otherwise(appends.apply(padding));
+    repeat(run, program, () -> client.get(PROGRESS));
+    List<String> possible = List.of("sl", "ls");
+    try {
+      program.await(client.transact(small).thenCombine(client.transact(large), List::of));
+    } catch (FlotillaException failure) {
+      Application.requireOfFaults(failure);
+      possible = List.of("sl", "ls", "s", "l", "");
+    }
+    TransactionResult found =
+        repeat(run, program, () -> client.transact(Transaction.always().read(keys)));
+    List<String> values =
+        keys.stream()
+            .map(key -> found.get(key).map(row -> row.value().toStringUtf8()).orElse(""))
+            .distinct()
+            .toList();
+    Check.that(
+        values.size() == 1 && possible.containsAll(values),
+        "wide calls: two transactions have left the values %s",
+        values);
+    run.reached("transaction of over 1 MiB", values.get(0).contains("l") ? 1 : 0);
   }
 
   private void work(Run run, SimProcess program, FlotillaClient client) {

@@ -142,7 +142,7 @@ final class TransactionCommitTest {
         always()
             .then(
                 IntStream.range(0, TransactionLimits.KEYS_MAX)
-                    .mapToObj(i -> put(bytes("k" + i), value))
+                    .mapToObj(i -> put(bytes("{k}" + i), value))
                     .toList()),
         "at most 1048576 bytes");
   }
@@ -169,19 +169,19 @@ final class TransactionCommitTest {
     String large = "x".repeat(600_000);
     world.run(appendTo(large, A));
     world.run(appendTo(large, D));
-    refused(appendTo(large, B, C), "at most 1048576 bytes, this one has");
+    refused(appendTo(large, B, B.concat(B), C), "at most 1048576 bytes, this one has");
     refused(always().then(append(A, bytes(large)), put(B, B), put(C, C)), "a value has at most");
     refused(always().then(put(B, B), put(C, C), append(D, bytes(large))), "a value has at most");
-    refused(appendTo("x", B, C).read(A, D), "reads at most");
-    refused(always().read(A, D), "reads at most");
+    refused(appendTo("x", B, C).read(A, A, D), "reads at most");
+    refused(always().read(A, A, D), "reads at most");
     refused(appendTo("x", B, ByteString.EMPTY), "a key has 1 to");
     refused(
         when(Compare.newBuilder().setKey(A).build()).then(put(B, B)),
         "a compare that this release does not know");
     refused(always().then(Write.newBuilder().setKey(A).setDelete(false).build()), "must be true");
     refused(
-        always().read(IntStream.range(0, 1_025).mapToObj(i -> bytes("k" + i)).toList()),
-        "at most 1024 keys");
+        always().read(IntStream.range(0, 16_385).mapToObj(i -> bytes("k" + i)).toList()),
+        "at most 16384 keys");
     assertThat(world.text(B) + world.text(C)).isEmpty();
     world.awaitNoRows();
   }

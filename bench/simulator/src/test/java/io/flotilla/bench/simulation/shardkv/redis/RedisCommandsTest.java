@@ -194,10 +194,10 @@ class RedisCommandsTest {
     assertThat(ask("BITFIELD k INCRBY i64 4294967295 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k" + each(16_000, " SET u8 #%d 1"))).contains("computes or returns");
     assertThat(ask("SET k v EX 400000000")).contains("invalid expire time", "10 years");
-    assertThat(ask("MSET" + each(1_025, " k%d v"))).contains("at most 1024 keys");
-    assertThat(ask("MULTI" + each(1_025, "; SET k%d v") + "; EXEC"))
-        .contains("at most 1024 keys; EXECABORT");
-    assertThat(ask("WATCH" + each(1_025, " k%d") + "; MULTI; SET k v; EXEC"))
+    assertThat(ask("MSET" + each(16_385, " k%d v"))).contains("at most 16384 keys");
+    assertThat(ask("MULTI" + each(16_385, "; SET k%d v") + "; EXEC"))
+        .contains("at most 16384 keys; EXECABORT");
+    assertThat(ask("WATCH" + each(16_385, " k%d") + "; MULTI; SET k v; EXEC"))
         .endsWith("QUEUED; nil");
     assertThat(ask("MULTI; SET k v; DBSIZE; EXEC")).contains("not allowed", "EXECABORT");
     assertThat(ask("KEYS " + "*a".repeat(200))).contains("a pattern has at most");

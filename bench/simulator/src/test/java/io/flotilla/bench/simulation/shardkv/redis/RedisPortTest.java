@@ -110,7 +110,7 @@ final class RedisPortTest {
     Link crossing = new Link(leader().id(), true);
     assertThat(error(crossing.call("WATCH key other"))).startsWith("CROSSSLOT");
     Link oversized = new Link(1, false);
-    oversized.stream.write(ReplyWriter.encode(Request.of("WATCH", KEY, "k".repeat(17 << 20))));
+    oversized.stream.write(ReplyWriter.encode(Request.of("WATCH", KEY, "k".repeat(21 << 20))));
     assertThat(error(oversized.await(1).get(0))).contains("a command has at most");
 
     for (Link link : List.of(full, crossing, oversized)) {

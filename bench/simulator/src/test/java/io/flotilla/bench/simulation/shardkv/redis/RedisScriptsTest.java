@@ -59,9 +59,10 @@ class RedisScriptsTest {
   @Test
   void theScriptsOfAnExecShareTheLimitOfKeys() {
     String reads =
-        "EVAL `local t = {} for i = 1, 4001 do t[i] = ARGV[1] .. i end redis.call('mget', unpack(t))` 0 ";
+        "EVAL `local t = {} for i = 1, 5500 do t[i] = ARGV[1] .. i end redis.call('mget', unpack(t))` 0 ";
 
-    assertThat(ask("MULTI; " + reads + "a; " + reads + "b; EXEC")).endsWith("at most 8000 keys");
+    assertThat(ask("MULTI; " + reads + "a; " + reads + "b; " + reads + "c; EXEC"))
+        .endsWith("at most 16384 keys");
   }
 
   /** BullMQ does this whenever it finishes a job while 1,000 others are too old. */
@@ -186,8 +187,9 @@ class RedisScriptsTest {
           string.find(('a'):rep(40), ('a*'):rep(40) .. 'b')                  | steps
           local t = {} t[1] = t return t                                     | too deeply
           local t = {} for i = 1, 60 do t = {t, t} end return t              | no effect
-          for i = 1, 8001 do redis.call('set', i, i) end                     | 8000 keys
-          for i = 1, 2 do redis.call('set', i, ('x'):rep(6e5)) end           | wrote more
+          for i = 1, 16385 do redis.call('set', i, i) end                    | 16384 keys
+          local s = ('x'):rep(6e5) for i = 1, 36 do redis.call('set', i, s) end | wrote more
+          for i = 1, 2 do redis.call('set', '{t}' .. i, ('x'):rep(6e5)) end  | in the shard of
           """)
   void aBadScriptIsNamedAndHasNoEffect(String script, String cause) {
     assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
