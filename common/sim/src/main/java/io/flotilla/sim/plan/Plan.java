@@ -1,7 +1,9 @@
 package io.flotilla.sim.plan;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A change of a cluster that is rehearsed under load.
@@ -24,7 +26,7 @@ public record Plan(
   public static final int DEFAULT_CLIENTS = 64;
 
   public Plan {
-    commands = Map.copyOf(commands);
+    commands = Collections.unmodifiableMap(new TreeMap<>(commands));
     steps = List.copyOf(steps);
   }
 

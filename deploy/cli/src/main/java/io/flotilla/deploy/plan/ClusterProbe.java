@@ -38,6 +38,9 @@ import java.util.function.Supplier;
 final class ClusterProbe implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
 
+  /** A leader that has just been cut off still reports that it leads. */
+  private static final long NOTICE_MILLIS = 3_000;
+
   private final Tls tls;
   private final Consumer<String> progress;
   private final FlotillaClient client;
@@ -122,6 +125,7 @@ final class ClusterProbe implements AutoCloseable {
 
   /** Waits until the controller and every group have a leader and a majority. */
   void awaitService() {
+    Await.pause(NOTICE_MILLIS);
     waitWhile(
         () -> {
           NodeReports reports = Await.end(monitor.reports(List.copyOf(endpoints())));

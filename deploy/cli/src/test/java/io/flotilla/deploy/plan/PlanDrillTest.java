@@ -41,7 +41,7 @@ final class PlanDrillTest {
 
   @Test
   @Tag("process")
-  void grownClusterFailsWhenItsMajorityIsCutOff() throws IOException {
+  void grownClusterFailsWhenItsLastStepLeavesNoMajority() throws IOException {
     CommandResult result =
         play(
             """
@@ -53,7 +53,7 @@ final class PlanDrillTest {
               - add-nodes: 2
               - replicas: 3
               - partition: 3
-              - kill: 2
+              - partition: 2
             """,
             "--base-port=" + Ports.base(3));
 
