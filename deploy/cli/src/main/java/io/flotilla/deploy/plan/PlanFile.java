@@ -88,12 +88,17 @@ public final class PlanFile {
 
   private static Budget budget(YamlSection top) throws TextException {
     YamlSection budget = top.section("budget", List.of("max-pause", "max-failed", "max-p99"));
-    return new Budget(
-        budget.duration("max-pause"),
-        budget.find("max-failed").isPresent()
-            ? Optional.of((long) fromZero(budget, "max-failed"))
-            : Optional.empty(),
-        budget.duration("max-p99"));
+    Budget given =
+        new Budget(
+            budget.duration("max-pause"),
+            budget.find("max-failed").isPresent()
+                ? Optional.of((long) fromZero(budget, "max-failed"))
+                : Optional.empty(),
+            budget.duration("max-p99"));
+    // The percentile counts only calls that succeed, so it would not notice an outage.
+    return given.maxP99().isPresent() && given.maxPause().isEmpty()
+        ? given.or(NO_FAILED_CALL)
+        : given;
   }
 
   static int fromZero(YamlSection section, String key) throws TextException {

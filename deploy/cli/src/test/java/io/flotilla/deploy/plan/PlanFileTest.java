@@ -62,6 +62,7 @@ final class PlanFileTest {
   @Test
   void planWithoutBudgetAllowsNoFailedCall() throws IOException {
     assertThat(read("steps: [wait: 1s]").budget().maxFailed()).contains(0L);
+    assertThat(read("budget: {max-p99: 1s}\nsteps: [wait: 1s]").budget().maxFailed()).contains(0L);
     assertThat(BuiltInPlans.read("rolling-restart", 1).budget()).isEqualTo(Budget.NONE);
   }
 
