@@ -49,3 +49,4 @@ if __name__ == "__main__":
     push(50_000)
     set_many(10_000)
     enqueue_many(10_000)
+    client.flushdb()

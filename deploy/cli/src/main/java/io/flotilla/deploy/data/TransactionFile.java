@@ -56,7 +56,7 @@ final class TransactionFile {
     StringJoiner text = new StringJoiner("\n");
     for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
       if (text.add(line.get()).length() > CHARS_MAX) {
-        throw new TextException(lines.line(), "the input is longer than 16 MiB");
+        throw new TextException(lines.line(), "the input is longer than 32 MiB");
       }
     }
     return text.toString();
