@@ -52,9 +52,12 @@ final class RefusedReads {
     return taken;
   }
 
-  /** Takes the reply of a read. */
+  /** Takes the reply of a read. Damage is no limit, and its error advises the removal. */
   void note(Command command, Request request, Reply reply) {
-    if (Reply.isRefusal(reply) || reply.equals(NO_ROOM)) {
+    boolean isLimit =
+        reply instanceof Reply.Failure failure
+            && failure.refusal().filter(cause -> cause != Refusal.DAMAGE).isPresent();
+    if (isLimit || reply.equals(NO_ROOM)) {
       for (ByteString key : command.keys(request)) {
         ends.remove(key);
         ends.put(key, arrived);
