@@ -29,7 +29,7 @@ public final class ScriptAttempt {
   /** The same for undeclared keys. */
   private static final int SHARED_USES_MAX = 256;
 
-  /** A run on stand-ins ends after so many keys that it has or wants already. */
+  /** A run on stand-ins ends after so many keys in a row that it has or wants already. */
   private static final int REPEATS_MAX = 4_096;
 
   private static final int MISSING_MAX = 8;
@@ -141,9 +141,7 @@ public final class ScriptAttempt {
     if (guesses.size() >= guessesMax || repeats >= REPEATS_MAX) {
       throw needs("rows that were not read");
     }
-    if (isStored || !guesses.add(use)) {
-      repeats++;
-    }
+    repeats = isStored || !guesses.add(use) ? repeats + 1 : 0;
   }
 
   public Set<Use> guesses() {
