@@ -163,6 +163,7 @@ class RedisComparisonTest {
         };
     try (Connection theirs = new Connection(redisPort, 2)) {
       new CollectionComparison(new SplittableRandom(2 * SEED)).run(theirs::ask, ours, COMMANDS);
+      new LargeStringComparison(new SplittableRandom(SEED)).run(theirs::ask, ours, COMMANDS / 6);
     }
   }
 
@@ -280,7 +281,9 @@ class RedisComparisonTest {
     try (Connection theirs = new Connection(redisPort, 2);
         Connection ours = new Connection(port, 2)) {
       ours.ask(List.of(Request.of("SELECT", "3")));
-      for (String value : List.of("", "-7", "-300", "70000", "text", "ab".repeat(500), numbers)) {
+      for (String value :
+          List.of(
+              "", "-7", "-300", "70000", "text", "ab".repeat(500), numbers, numbers.repeat(15))) {
         assertThat(theirs.ask(List.of(Request.of("SET", "k", value, "EX", "999"), migrate)))
             .containsOnly(Reply.OK);
         List<Reply> moved =

@@ -95,6 +95,8 @@ final class RedisPipelines {
       RedisLink link = pick(links);
       if (random.nextInt(4) == 0) {
         watch(link, pick(links));
+      } else if (random.nextInt(10) == 0) {
+        series();
       } else {
         pipeline();
       }
@@ -194,6 +196,15 @@ final class RedisPipelines {
   private void script() {
     List<List<String>> commands = commands();
     add(scriptOf(commands), executed(commands));
+  }
+
+  /** Scripts that declare the same keys, as those of a job queue do. */
+  private void series() {
+    for (int left = random.nextInt(4, 9); left > 0; left--) {
+      List<List<String>> commands = commands();
+      Stream<String> start = Stream.of("EVAL", scriptOf(commands).get(1), "" + KEYS.size());
+      add(Stream.concat(start, KEYS.stream()).toList(), executed(commands));
+    }
   }
 
   private static List<String> scriptOf(List<List<String>> commands) {

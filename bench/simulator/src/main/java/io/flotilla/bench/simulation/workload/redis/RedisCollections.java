@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.workload.redis.RedisTokens.Call;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.sim.Simulation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * Makes the commands on collections for a {@link RedisWorkload}, and judges their replies by {@link
  * RedisTokens}. Jobs pass through two lists, members through two sets, and timers from a sorted set
  * into a hash. Copies of these are made and dropped, so that pages lose their heads. {@link
- * RedisEvents} adds a stream.
+ * RedisEvents} adds a stream, and {@link RedisLargeString} a string on pages.
  */
 final class RedisCollections {
   private static final int ADDED_MAX = 12;
@@ -72,6 +73,7 @@ final class RedisCollections {
   private final Consumer<String> reach;
   private final Map<Family, RedisTokens> models = new TreeMap<>();
   private final RedisEvents events;
+  private final RedisLargeString string;
 
   /** With a tag, the keys of a family share a slot, and work in cluster mode too. */
   private final boolean hasTags;
@@ -83,16 +85,25 @@ final class RedisCollections {
     this.random = random;
     this.reach = reach;
     this.events = new RedisEvents(simulation, random, reach);
+    this.string = new RedisLargeString(simulation, random, reach);
     this.hasTags = random.nextBoolean();
     for (Family family : Family.values()) {
       models.put(family, new RedisTokens(family.name().toLowerCase(Locale.ROOT)));
     }
   }
 
-  /** A few exchanges on one family or on the stream, which begin now. */
+  /** A few exchanges on one family, the stream or the string, which begin now. */
   List<Exchange> any() {
     if (random.nextInt(4) == 0) {
       return Stream.generate(events::any).limit(random.nextInt(1, 5)).toList();
+    }
+    if (random.nextInt(8) == 0) {
+      return List.of(string.any(), string.any());
+    }
+    if (random.nextInt(16) == 0) {
+      // So many scripts of one queue share their commits.
+      return Collections.nCopies(
+          5, new Exchange(List.of(request(Family.TIMERS, Family.TIMERS.moves)), this::moved));
     }
     Family family = Family.values()[random.nextInt(Family.values().length)];
     return Stream.generate(() -> any(family)).limit(random.nextInt(1, 5)).toList();
@@ -111,9 +122,10 @@ final class RedisCollections {
     };
   }
 
-  /** A look at each family, and at the stream. */
+  /** A look at each family, the stream and the string. */
   List<Exchange> looks() {
-    return Stream.concat(Stream.of(Family.values()).map(this::look), Stream.of(events.look()))
+    return Stream.concat(
+            Stream.of(Family.values()).map(this::look), Stream.of(events.look(), string.look()))
         .toList();
   }
 
@@ -121,7 +133,9 @@ final class RedisCollections {
     Stream<String> ofFamilies =
         Stream.of(Family.values())
             .flatMap(family -> Stream.of("first", "second", "copy").map(key -> word(family, key)));
-    return Stream.concat(ofFamilies, Stream.of(RedisEvents.KEY)).toList();
+    return Stream.concat(
+            ofFamilies, Stream.of(RedisEvents.KEY, RedisLargeString.KEY, RedisLargeString.COPY))
+        .toList();
   }
 
   void judge() {

@@ -104,6 +104,7 @@ public final class RedisWorkload {
             "redis pop",
             "redis move between collections",
             "redis collection with pages",
+            "redis large string",
             "redis stream trimmed",
             "redis stream id ahead of the clock",
             "redis scan",

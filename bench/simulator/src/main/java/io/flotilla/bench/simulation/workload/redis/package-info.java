@@ -7,6 +7,7 @@
  * ├ RedisSteps, RedisScripts, RedisHistory     commands; scripts; their judge
  * ├ RedisDeadline, RedisManyKeys, RedisScan    a key with a TTL; wide commands; a scan
  * ├ RedisEvents                                commands on a stream, and their judge
+ * ├ RedisLargeString                           commands on a string with pages, and their judge
  * └ RedisCollections, RedisTokens, RedisPages  commands on collections, and their judges
  * RedisWorkers                                 clients that wait for jobs with blocking pops
  * RedisMessages, RedisInbox                    pub/sub, and its judge

@@ -21,8 +21,8 @@ class RedisLargeStringsTest {
     PagedScene paged = new PagedScene();
     String value = LARGE.repeat(10).substring(0, LargeStrings.BYTES_MAX);
 
-    assertThat(paged.ask(1, "SET a " + value + " EX 999; RENAME a b; PERSIST b"))
-        .isEqualTo("OK; OK; 1");
+    assertThat(paged.ask(1, "MULTI; SET a " + value + " EX 999; EXEC; RENAME a b; PERSIST b"))
+        .isEqualTo("OK; QUEUED; [OK]; OK; 1");
     assertThat(paged.ask(2, "EVAL `return redis.call('set', 'c', redis.call('get', 'b'))` 0"))
         .isEqualTo("OK");
     assertThat(paged.ask(3, "GETSET c small").equals(value)).isTrue();

@@ -7,6 +7,7 @@ import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -76,20 +77,20 @@ class RedisScriptQueueTest {
     assertThat(redis.ask(link, "LLEN " + prefix + "wait")).isEqualTo("500");
   }
 
-  /**
-   * The reads of another connection make the queue of the scripts dissolve when their key cools
-   * down.
-   */
+  /** A contended key of their slot makes the queue of the scripts dissolve when it cools down. */
   @Test
-  void pipelinedScriptsKeepTheirOrderWhenTheirKeyCoolsDown() {
+  void pipelinedScriptsKeepTheirOrderWhenTheirQueueDissolves() {
     redis.simulation.network().jitterCalls(60 * RedisScene.MILLI);
-    String next = "EVAL `for i = 1, 3000 do end return redis.call('incr', KEYS[2])` 2 {q}a {q}id";
-    for (int node = 1; node <= 2; node++) {
-      var unused = redis.send(redis.connect(node), "APPEND {q}a x");
-      repeat(redis.connect(node), "GET {q}a");
+    String next = "EVAL `for i = 1, 9000 do end return redis.call('incr', KEYS[2])` 2 {q}a# {q}id#";
+    List<CompletableFuture<List<String>>> pipelines = new ArrayList<>();
+    for (int node = 1; node <= 4; node++) {
+      repeat(redis.connect(node), "APPEND {q}hot x");
+      pipelines.add(redis.send(redis.connect(node), times(400, next.replace("#", "" + node))));
     }
 
-    assertThat(redis.ask(redis.connect(1), times(600, next))).isEqualTo(numbers(1, 600));
+    for (CompletableFuture<List<String>> replies : pipelines) {
+      assertThat(String.join("; ", redis.scene.await(replies))).isEqualTo(numbers(1, 400));
+    }
   }
 
   private static String times(int count, String command) {

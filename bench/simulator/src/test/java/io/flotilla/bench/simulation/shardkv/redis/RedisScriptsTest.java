@@ -52,7 +52,7 @@ class RedisScriptsTest {
   @Test
   void aValueThatGrowsTooLongUndoesTheWholeScript() {
     assertThat(
-            ask("EVAL `redis.call('incr', 'k') redis.call('setrange', 'v', 2e6, 'x')` 0; EXISTS k"))
+            ask("EVAL `redis.call('incr', 'k') redis.call('setrange', 'v', 2e7, 'x')` 0; EXISTS k"))
         .matches("ERR string exceeds .*; 0");
   }
 
