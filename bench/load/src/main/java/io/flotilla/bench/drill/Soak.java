@@ -20,6 +20,7 @@ import java.util.function.ToDoubleFunction;
 public final class Soak {
   public static final String NAME = "soak";
   public static final int CLIENTS = 8;
+  public static final int SECONDS_DEFAULT = 1_200;
 
   /** The recorded clients slow down in a long run, because the check holds all calls in memory. */
   private static final long CALLS_MAX = 300_000;
@@ -27,7 +28,7 @@ public final class Soak {
   private static final int ROUNDS_MAX = 120;
 
   /** A shorter run can find a leak, but proves little if it finds none. */
-  private static final int SECONDS_MIN = 600;
+  public static final int SECONDS_MIN = 600;
 
   private static final double MIB = 1 << 20;
   private static final double DISK_NOISE_MIB = 8;
@@ -62,7 +63,7 @@ public final class Soak {
             false);
     return new DrillScript(
         NAME,
-        "data is churned while the cluster grows and shrinks",
+        "data is churned for " + Math.round(seconds) + " s while the cluster grows and shrinks",
         pace,
         false,
         context -> new Soak(context, meter, seconds).play(),

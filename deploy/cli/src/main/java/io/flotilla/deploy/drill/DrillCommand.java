@@ -99,7 +99,7 @@ public final class DrillCommand extends TlsCommand {
       names = "--seconds",
       converter = Converters.Seconds.class,
       paramLabel = "S",
-      description = "For each built-in drill that repeats (default 60).")
+      description = "For each built-in drill that repeats (default 60; for soak 20m).")
   private double seconds = 60;
 
   @Option(names = "--seed", paramLabel = "N", description = "Seed for the random actions.")
@@ -244,13 +244,21 @@ public final class DrillCommand extends TlsCommand {
     return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, settings);
   }
 
+  private boolean isTimed() {
+    return spec.commandLine().getParseResult().hasMatchedOption("--seconds");
+  }
+
   private DrillReport soak(long drawn) throws IOException {
     ServerUse.requireTools();
+    double time = isTimed() ? seconds : Soak.SECONDS_DEFAULT;
+    if (time < Soak.SECONDS_MIN) {
+      shell().warn("a soak of less than " + Soak.SECONDS_MIN + " s can fail, but it cannot pass");
+    }
     DrillRun.Settings settings =
-        new DrillRun.Settings(seconds, drawn, openHome().resolve(name), Soak.CLIENTS, budget.get());
+        new DrillRun.Settings(time, drawn, openHome().resolve(name), Soak.CLIENTS, budget.get());
     DrillGround ground =
         DrillGround.forSoak(emptyDirectory(settings), freeBasePort(), progress(name));
-    return onOwnCluster(Soak.script(ground::useOf, seconds), ground, settings);
+    return onOwnCluster(Soak.script(ground::useOf, time), ground, settings);
   }
 
   private DrillReport large(long drawn) throws IOException {
@@ -297,8 +305,7 @@ public final class DrillCommand extends TlsCommand {
       throw CommandFailure.usage("--simulate takes from 0 to %d seeds", SEEDS_MAX);
     }
     // The seeds repeat a built-in plan anyway, so one round of it is enough.
-    boolean isTimed = spec.commandLine().getParseResult().hasMatchedOption("--seconds");
-    Plan plan = name.equals(PLAN) ? readPlan() : BuiltInPlans.read(name, isTimed ? seconds : 1);
+    Plan plan = name.equals(PLAN) ? readPlan() : BuiltInPlans.read(name, isTimed() ? seconds : 1);
     Setup setup =
         endpoints.isEmpty()
             ? SimulatedSetup.ofOwn(plan)
