@@ -32,6 +32,8 @@ final class PlainTransact {
   /** Their requests, and the values that they read, also count toward the budget of the port. */
   private static final int RUNNING_MAX = 256;
 
+  private static final long BREAK_NANOS = 1_000_000;
+
   private final EventLoop loop;
   private final FlotillaClient client;
   private final NodeState nodeState;
@@ -44,7 +46,16 @@ final class PlainTransact {
   }
 
   void bind(LoopServer server) {
-    server.bind(Kv.TRANSACT, this::transact);
+    server.bind(Kv.TRANSACT, this::arrived);
+  }
+
+  /** Parsing a large request has taken long, so the loop serves its sockets before the checks. */
+  private void arrived(TransactRequest request, Reply<TransactResponse> reply) {
+    if (reply.call().request().size() > TransactionLimits.BYTES_MAX) {
+      loop.schedule(BREAK_NANOS, () -> transact(request, reply));
+    } else {
+      transact(request, reply);
+    }
   }
 
   private void transact(TransactRequest request, Reply<TransactResponse> reply) {

@@ -34,13 +34,13 @@ class RedisRefusalsTest {
     redis.ask(link, "HSET hash f v; SET half " + HALF + "; RPUSH list" + " x".repeat(30_000));
     List<String> refused =
         List.of(
-            "MULTI; " + repeat(1_100, "SET key# v") + "; EXEC",
-            "MULTI; " + repeat(15, "RPUSH jobs " + HALF) + "; EXEC",
-            "MSET a " + HALF + " b " + HALF,
+            "MULTI; " + repeat(16_385, "SET key# v") + "; EXEC",
+            "MULTI; " + repeat(57, "RPUSH jobs " + HALF) + "; EXEC",
+            "MSET a " + HALF + " {a}b " + HALF,
             "SET a " + HALF.repeat(18),
             "APPEND half " + HALF.repeat(17),
             "RPUSH jobs " + "x".repeat(1_000_000),
-            "EVAL `redis.call('mset', 'a', ARGV[1], 'b', ARGV[1])` 0 " + HALF,
+            "EVAL `redis.call('mset', 'a', ARGV[1], '{a}b', ARGV[1])` 0 " + HALF,
             "EVAL `for i = 1, 2 do redis.call('publish', 'c', ARGV[1]) end` 0 " + HALF,
             "EVAL " + "-".repeat(65_537) + " 0",
             "EVAL `string.rep('x', 4e7)` 0",
@@ -173,7 +173,7 @@ class RedisRefusalsTest {
   @Test
   void aLastingCauseIsLoggedOnceAMinute() {
     String tooMany =
-        "MSET" + IntStream.range(0, 1_100).mapToObj(i -> " k" + i + " v").collect(joining());
+        "MSET" + IntStream.range(0, 16_385).mapToObj(i -> " k" + i + " v").collect(joining());
 
     redis.ask(link, tooMany + "; " + tooMany);
     assertThat(counted("redis warnings")).isEqualTo(1);
