@@ -14,6 +14,7 @@ import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.sim.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -142,13 +143,15 @@ class RedisComparisonTest {
     }
   }
 
-  /** Only a simulated node can have other pages. */
-  @Test
-  void collectionsOnTinyPagesReplyAsInRedis() throws IOException {
+  /** Only a simulated node can have other pages, and take small commands for large ones. */
+  @ParameterizedTest
+  @ValueSource(longs = {4 << 20, 256})
+  void collectionsOnTinyPagesReplyAsInRedis(long large) throws IOException {
     Scene scene = new Scene(new Simulation(SEED), 3);
     for (ClusterNode node : scene.cluster().nodes()) {
       node.serveRedis(true);
       node.useRedisPages(64, Scene.LONG_NANOS);
+      node.limitRedisWork(WorkLimit.USUAL.largeAbove(large));
       node.process().crash(false);
       node.restart();
     }

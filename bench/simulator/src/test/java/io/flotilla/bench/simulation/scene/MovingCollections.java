@@ -13,6 +13,7 @@ import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.redis.pages.Page;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
@@ -82,6 +83,11 @@ public final class MovingCollections {
 
   public static final int COUNT = SAMPLES.size();
 
+  /** With this limit, a node stages its pages one at a time. */
+  public static final WorkLimit ALL_LARGE = WorkLimit.USUAL.largeAbove(256);
+
+  private static final String RENAMED = (" " + element(0)).repeat(200).strip();
+
   private final Simulation simulation;
   private final Map<SimCluster, RedisLink> links = new LinkedHashMap<>();
   private final long deadline;
@@ -107,7 +113,10 @@ public final class MovingCollections {
     simulation.runFor(3_000 * MILLI);
     links.put(
         cluster,
-        new RedisLink(simulation, site + "redis", site + ClusterNode.redisAddress(1, false)));
+        new RedisLink(
+            simulation,
+            site + "redis" + simulation.now(),
+            site + ClusterNode.redisAddress(1, false)));
   }
 
   /** The last step that was acknowledged. */
@@ -140,6 +149,33 @@ public final class MovingCollections {
     if (isMoving) {
       start(cluster);
     }
+  }
+
+  /** Renames a further list back and forth without a pause, until that is refused or stopped. */
+  public void keepRenaming(SimCluster cluster) {
+    ask(cluster, List.of("RPUSH p/here " + RENAMED));
+    shouldMove = true;
+    rename(cluster, "p/here", "p/there");
+    simulation.runFor(20 * MILLI);
+  }
+
+  private void rename(SimCluster cluster, String from, String to) {
+    send(
+        cluster,
+        List.of("RENAME " + from + " " + to),
+        replies -> {
+          if (shouldMove && replies.equals(List.of("OK"))) {
+            rename(cluster, to, from);
+          }
+        });
+  }
+
+  /** Exactly one key has that list, and the staged pages go when their claim has expired. */
+  public void assertRenamedIsWhole(SimCluster cluster) {
+    simulation.runFor(40_000 * MILLI);
+    assertThat(ask(cluster, List.of("LRANGE p/here 0 -1", "LRANGE p/there 0 -1")))
+        .containsExactlyInAnyOrder("[]", "[" + RENAMED + "]");
+    assertNoPageIsLeft(cluster);
   }
 
   public void awaitSteps(int count) {

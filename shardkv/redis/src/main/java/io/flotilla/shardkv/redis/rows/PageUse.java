@@ -64,7 +64,7 @@ final class PageUse {
           Refusal.WORK,
           "a command or transaction may read "
               + bytesMax
-              + " bytes of pages at this node; work in parts, such as ranges or scans");
+              + " bytes of pages with this node's heap; work in parts, such as ranges or scans");
     }
     bytes += more;
   }

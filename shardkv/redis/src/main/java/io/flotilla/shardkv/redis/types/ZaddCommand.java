@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.types;
 
 import io.flotilla.shardkv.redis.Arguments;
 import io.flotilla.shardkv.redis.CommandError;
+import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rows;
@@ -47,7 +48,12 @@ final class ZaddCommand {
 
   static Reply zadd(Request request, Rows rows) {
     // A request can hold more numerals than a command has time to read.
-    rows.charge((long) Scores.PARSE_WORK * (request.size() / 2));
+    long work = (long) Scores.PARSE_WORK * (request.size() / 2);
+    if (!rows.allows(rows.work() + work)) {
+      // The refusal names the collection that is open.
+      rows.open(request.word(1), Kind.ZSET);
+    }
+    rows.charge(work);
     return new ZaddCommand(request).apply(Ranking.open(rows, request.word(1)), rows);
   }
 

@@ -31,6 +31,7 @@ import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,15 +113,23 @@ public final class MemoryPort {
   private Reply call(Rule rule, Request request) {
     Draft draft = draft(rule, request);
     for (PagePlan.Stage stage : draft.plan().stages) {
-      StagedWrites.Result result =
+      // With answers at once, each batch would deepen the stack.
+      ArrayDeque<Runnable> calls = new ArrayDeque<>();
+      CompletableFuture<StagedWrites.Result> result =
           new StagedWrites(
                   stage,
                   limit.batchBytes(),
                   key -> CompletableFuture.completedFuture(row(key).getValue()),
-                  batch -> CompletableFuture.completedFuture(stage(batch, stage.place())))
-              .start()
-              .join();
-      if (result == StagedWrites.Result.WRONG_PAGE) {
+                  batch -> {
+                    CompletableFuture<TransactionResult> answer = new CompletableFuture<>();
+                    calls.add(() -> answer.complete(stage(batch, stage.place())));
+                    return answer;
+                  })
+              .start();
+      while (!calls.isEmpty()) {
+        calls.remove().run();
+      }
+      if (result.join() == StagedWrites.Result.WRONG_PAGE) {
         return Reply.error("wrong page");
       }
     }

@@ -12,6 +12,7 @@ import io.flotilla.bench.simulation.workload.redis.RedisMessages;
 import io.flotilla.bench.simulation.workload.redis.RedisWorkers;
 import io.flotilla.bench.simulation.workload.redis.RedisWorkload;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
+import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.sim.SimMeter;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,9 @@ final class RedisClients implements Activity {
   private static final long SWEEP_PAUSE_NANOS = 700_000_000L;
   private static final int MISHAP_OF = 8;
   private static final int KILLS_MAX = 2;
+
+  /** At some nodes, a command on a few elements is large, and stages its pages. */
+  private static final long LARGE_MIN = 1 << 10;
 
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
@@ -44,6 +48,11 @@ final class RedisClients implements Activity {
     run.cluster
         .nodes()
         .forEach(node -> node.useRedisPages(64 << random.nextInt(3), SWEEP_PAUSE_NANOS));
+    for (ClusterNode node : run.cluster.nodes()) {
+      if (random.nextBoolean()) {
+        node.limitRedisWork(WorkLimit.USUAL.largeAbove(LARGE_MIN << random.nextInt(3)));
+      }
+    }
     ForwardedCommitFaults commitFaults =
         new ForwardedCommitFaults(run.simulation, step -> fateOf(run, step));
     run.cluster.nodes().forEach(commitFaults::install);

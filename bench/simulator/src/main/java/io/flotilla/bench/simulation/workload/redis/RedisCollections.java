@@ -30,19 +30,20 @@ final class RedisCollections {
     JOBS(
         "RPUSH first|LPUSH first",
         "LPOP first #|RPOP first #|LPOP second #",
-        "LMOVE first second LEFT RIGHT|RPOPLPUSH second first|LMOVE first first RIGHT LEFT",
+        "LMOVE first second LEFT RIGHT|RPOPLPUSH second first|LMOVE first first RIGHT LEFT"
+            + "|EVAL swap 3 first second copy|EVAL weed 1 first",
         "LRANGE first 0 -1;LRANGE second 0 -1",
         "COPY first copy REPLACE|LTRIM copy 3 -9"),
     MEMBERS(
         "SADD first",
         "SPOP first #|SPOP second #",
-        "SMOVE first second token|SMOVE second first token",
+        "SMOVE first second token|SMOVE second first token|EVAL swap 3 first second copy",
         "SMEMBERS first;SMEMBERS second",
         "SUNIONSTORE copy first second|SDIFFSTORE copy copy second"),
     TIMERS(
         "ZADD first",
         "ZPOPMIN first #|ZPOPMAX first #",
-        "EVAL script 2 first second",
+        "EVAL script 2 first second|EVAL trim 2 first second",
         "ZRANGE first 0 -1;HKEYS second",
         "ZRANGESTORE copy first 0 -1|ZREMRANGEBYRANK copy 2 -4");
 
@@ -64,6 +65,25 @@ final class RedisCollections {
   private static final String FIRE =
       "local due = redis.call('zpopmin', KEYS[1]) if due[1] then"
           + " redis.call('hset', KEYS[2], due[1], due[2]) end return #due";
+
+  /** Either collection may be absent. */
+  private static final String SWAP =
+      "redis.call('del', KEYS[3]) redis.pcall('rename', KEYS[1], KEYS[3])"
+          + " redis.pcall('rename', KEYS[2], KEYS[1]) redis.pcall('rename', KEYS[3], KEYS[2])";
+
+  /** A look would find a token that is left, or miss one that is gone. */
+  private static final String WEED =
+      "redis.call('lpush', KEYS[1], 'token0') redis.call('rpush', KEYS[1], 'token0')"
+          + " redis.call('lrem', KEYS[1], 0, 'token0')";
+
+  /** Moves a range of timers, and checks that both maps of the sorted set have lost the same. */
+  private static final String TRIM =
+      "local due = redis.call('zrangebyscore', KEYS[1], 5, 35)"
+          + " redis.call('zremrangebyscore', KEYS[1], 5, 35)"
+          + " local extra = redis.call('zcard', KEYS[1]) - redis.call('zcount', KEYS[1], 0, 50)"
+          + " for _, timer in ipairs(due) do redis.call('hset', KEYS[2], timer, 0)"
+          + " if redis.call('zscore', KEYS[1], timer) then extra = 1 end end"
+          + " return extra == 0 and #due or redis.error_reply('damaged')";
 
   /** Requests that are sent together, and what takes the reply to the last of them. */
   record Exchange(List<Request> requests, Consumer<Reply> take) {}
@@ -244,6 +264,9 @@ final class RedisCollections {
       case "first", "second", "copy" -> (hasTags ? "{" + name + "}" : name + "-") + word;
       case "token" -> "token" + Math.max(1, tokens - random.nextInt(4 * ADDED_MAX));
       case "script" -> FIRE;
+      case "swap" -> SWAP;
+      case "weed" -> WEED;
+      case "trim" -> TRIM;
       default -> word;
     };
   }

@@ -97,6 +97,21 @@ final class CollectionCopiesTest {
     moving.assertNoPageIsLeft(target);
   }
 
+  @Test
+  void aBackupInTheMiddleOfARenameHasTheSourceWholeAndLeavesNoPage() {
+    live.nodes().get(0).limitRedisWork(MovingCollections.ALL_LARGE);
+    moving.serve(live, "");
+    moving.keepRenaming(live);
+    scene.backUp();
+    moving.stop();
+    SimCluster target = cluster(FeatureLevel.LATEST);
+    moving.serve(target, "restored-");
+
+    restore(target, options(Mode.CLUSTER, "", ""), Optional.empty());
+
+    moving.assertRenamedIsWhole(target);
+  }
+
   /** The memo ends with a bit for each part, and has the new name only from this restore on. */
   private static boolean hasStoredParts(ReservationSnapshot seen) {
     ByteString memo = seen.memo();

@@ -48,6 +48,22 @@ final class MirroredCollectionsTest extends TwoSites {
   }
 
   @Test
+  void aSwitchInTheMiddleOfARenameLeavesTheSourceWholeAndNoPage() {
+    east.nodes().get(0).limitRedisWork(MovingCollections.ALL_LARGE);
+    MovingCollections moving = mirrored();
+    moving.awaitSteps(2);
+    moving.stop();
+    moving.keepRenaming(east);
+    awaitCuts();
+
+    await(commands.switchOver(east, west, this).end());
+
+    moving.assertRenamedIsWhole(west);
+    assertThat(moving.stepIn(west, "p/")).isEqualTo(moving.step());
+    moving.assertNoPageIsLeft(east);
+  }
+
+  @Test
   void aPromotionHasThemWholeAndTheListOfLostWritesHasAllTheirPages() {
     MovingCollections moving = mirrored();
     commands.killAll();
