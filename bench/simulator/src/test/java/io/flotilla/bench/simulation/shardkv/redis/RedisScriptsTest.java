@@ -181,7 +181,7 @@ class RedisScriptsTest {
           """
           return (                                                           | Error compiling
           while true do pcall(function() while true do end end) end          | steps
-          while true do redis.pcall('setbit', 'k', 8e6, 1) redis.pcall('bitcount', 'k') end | steps
+          while true do redis.pcall('setbit', 'k', 8e6, 1) redis.pcall('bitcount', 'k') end | too much
           local s = 'x' while true do s = s .. s end                         | no effect
           local function f() return 1 + f() end f()                          | no effect
           string.find(('a'):rep(40), ('a*'):rep(40) .. 'b')                  | steps
