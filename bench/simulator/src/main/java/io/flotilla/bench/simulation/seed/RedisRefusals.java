@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.seed;
 
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
 import java.util.Collections;
@@ -58,7 +59,10 @@ final class RedisRefusals {
           command("CLIENT PAUSE 9", "unknown subcommand"),
           command("CLIENT SETNAME " + "n".repeat(1_100), "a client name has"),
           new Refused(
-              Stream.concat(Stream.of("MSETNX"), IntStream.range(0, 2_200).mapToObj(i -> "k" + i))
+              Stream.concat(
+                      Stream.of("MSETNX"),
+                      IntStream.range(0, 2 * TransactionLimits.TOTAL_KEYS_MAX + 2)
+                          .mapToObj(i -> "k" + i))
                   .toList(),
               Reply.error("an atomic command")));
 

@@ -2,10 +2,10 @@ package io.flotilla.bench.simulation.workload.redis;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.bench.simulation.workload.ListKeys;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.LargeStrings;
 import io.flotilla.sim.history.serial.Effect;
 import java.util.List;
 import java.util.Optional;
@@ -137,7 +137,7 @@ final class RedisSteps {
 
   /** Its append must not stay, also if it shares a commit with other commands or runs elsewhere. */
   private Step refused(String key) {
-    Request tooLong = Request.of("SETRANGE", key, "" + KeyLimits.VALUE_BYTES_MAX, "x");
+    Request tooLong = Request.of("SETRANGE", key, "" + LargeStrings.BYTES_MAX, "x");
     return new Step(
         multi(Stream.of(append(appends(List.of(key)).appends().get(0)), tooLong)),
         NOTHING,
