@@ -65,6 +65,11 @@ public final class TransactionLimits {
   /** The longest time for which a caller that keeps losing may keep other writers waiting. */
   public static final int PRIORITY_MILLIS_MAX = 1_000;
 
+  /**
+   * As the time of a priority, this asks for the longest one again if the caller has it already.
+   */
+  @Internal public static final int PRIORITY_RENEWAL = Integer.MAX_VALUE;
+
   /** The message for a transaction whose answer would be too large. */
   public static final String READS_TOO_LARGE =
       "a transaction reads at most "

@@ -4,6 +4,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -269,10 +270,17 @@ public final class Operations {
         && nodeState.level() >= FeatureLevel.THIRD;
   }
 
-  /** The list needs its level, because an older node forwards it without checking its rights. */
+  /**
+   * The list and a renewal need their levels, because an older node forwards them without checking
+   * their rights.
+   */
   private boolean passPriority(OpenGroup group, PendingOperation operation) {
     boolean isList =
         operation.request().getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.SIXTH;
+    if (operation.request().getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
+        && nodeState.level() >= FeatureLevel.SEVENTH) {
+      locks.renewPriorities(operation.request());
+    }
     return locks.passGet(group, operation, isList);
   }
 }

@@ -188,7 +188,7 @@ public final class KeyPriorities {
   /** Asks to keep the priorities for the longest time again. Returns false if they have ended. */
   public boolean renew() {
     for (List<PriorityKey> keys : byGroup(new Used(List.copyOf(held), List.of()).inOrder())) {
-      var unused = ask(keys, TransactionLimits.PRIORITY_MILLIS_MAX, true);
+      var unused = ask(keys, TransactionLimits.PRIORITY_RENEWAL, true);
     }
     return !held.isEmpty();
   }

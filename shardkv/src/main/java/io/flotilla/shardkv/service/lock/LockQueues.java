@@ -158,6 +158,13 @@ public final class LockQueues {
     return !isList;
   }
 
+  /** Renews those priorities of a get's list that its caller has. */
+  public void renewPriorities(Operation request) {
+    request
+        .getPriorityKeysList()
+        .forEach(key -> priorities.renew(key.getKey(), request.getPriority()));
+  }
+
   /** Keeps what it has taken while it waits for the next key, as a transaction keeps its locks. */
   private void takePriorities(
       OpenGroup group, PendingOperation operation, List<Part.Claim> claims, boolean isAtOnce) {
@@ -165,9 +172,6 @@ public final class LockQueues {
     long millis = Integer.toUnsignedLong(operation.request().getPriorityMillis());
     for (Part.Claim claim : claims) {
       if (priorities.has(claim.key().bytes(), holder)) {
-        if (isAtOnce && millis >= TransactionLimits.PRIORITY_MILLIS_MAX) {
-          priorities.renew(claim.key().bytes());
-        }
         continue;
       }
       if (awaited(group, operation, List.of(claim)).isEmpty()) {

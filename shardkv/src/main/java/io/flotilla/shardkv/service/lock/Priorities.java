@@ -132,16 +132,16 @@ final class Priorities {
     }
   }
 
-  /** Gives the priority on a key the longest time again. */
-  void renew(ByteString key) {
+  /** Gives the priority on a key the longest time again, if {@code holder} has it. */
+  void renew(ByteString key, long holder) {
     Priority old = byKey.get(key);
     if (old != null
+        && old.holder() == holder
         && old.claim().range().isEmpty()
         && loop.nanoTime() - old.beganNanos() < RENEWED_NANOS_MAX) {
       old.expiry().cancel();
-      Timeout expiry = loop.schedule(nanosMax(), () -> end(key, old.holder()));
-      byKey.put(
-          key, new Priority(old.claim(), old.holder(), old.beganNanos(), expiry, old.onEnd()));
+      Timeout expiry = loop.schedule(nanosMax(), () -> end(key, holder));
+      byKey.put(key, new Priority(old.claim(), holder, old.beganNanos(), expiry, old.onEnd()));
     }
   }
 

@@ -102,8 +102,13 @@ public final class OperationRights {
 
   private static Optional<RpcFailure> checkGet(Operation operation, Access access) {
     Optional<RpcFailure> refusal = access.check(Role.READ, Intake.keyOf(operation));
+    // Renewals keep the writers of a key waiting for longer than their deadlines.
+    Role role =
+        operation.getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
+            ? Role.WRITE
+            : Role.READ;
     for (int i = 0; i < operation.getPriorityKeysCount() && refusal.isEmpty(); i++) {
-      refusal = access.check(Role.READ, operation.getPriorityKeys(i).getKey());
+      refusal = access.check(role, operation.getPriorityKeys(i).getKey());
     }
     return refusal;
   }

@@ -68,6 +68,16 @@ final class OperationRightsTest {
     assertThat(admits(Operation.newBuilder().setDeleteRange(range))).isEqualTo(isAllowed);
   }
 
+  @ParameterizedTest
+  @CsvSource({"r/k,1000,true", "r/k,2147483647,false", "w/k,2147483647,true"})
+  void onlyAWriterMayRenewAPriority(String name, int millis, boolean isAllowed) {
+    Operation.Builder get = Operation.newBuilder().setPriority(1).setPriorityMillis(millis);
+    get.getGetBuilder().setKey(key(name));
+    get.addPriorityKeysBuilder().setKey(key(name));
+
+    assertThat(admits(get)).isEqualTo(isAllowed);
+  }
+
   @Test
   void everyOperationOfOneKeyNeedsWriteExceptGet() {
     List<Descriptors.FieldDescriptor> cases =
