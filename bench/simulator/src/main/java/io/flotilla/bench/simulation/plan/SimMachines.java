@@ -132,14 +132,9 @@ final class SimMachines {
         && partitions.stream().allMatch(side -> side.contains(one) == side.contains(other));
   }
 
-  /** Whether the node has started, and is free of the added failure. */
-  boolean isUp(int id) {
-    return node(id).isStarted() && !failed.containsKey(id);
-  }
-
   /** What a server's readiness probe would answer. */
   boolean isReady(int id) {
-    return isUp(id) && caughtUp.contains(id);
+    return node(id).isStarted() && !failed.containsKey(id) && caughtUp.contains(id);
   }
 
   /** A node reads its zone when it starts. */

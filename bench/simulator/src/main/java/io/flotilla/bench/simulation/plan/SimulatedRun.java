@@ -165,7 +165,7 @@ final class SimulatedRun implements Truth.Listener {
     owned.values().forEach(shards -> probes.call(shards.get(round % shards.size())));
     state.moves().forEach(move -> probes.call(move.shard()));
     hasLostMajority |=
-        player.groups().anyMatch(group -> !player.hasMajority(group, machines::isUp));
+        player.groups().anyMatch(group -> !player.hasMajority(group, machines::isReady));
     simulation.at(PROBE_NANOS, "the clients call", () -> probe(round + 1));
   }
 
