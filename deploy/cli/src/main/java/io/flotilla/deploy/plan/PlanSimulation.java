@@ -1,6 +1,7 @@
 package io.flotilla.deploy.plan;
 
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Printable;
 import io.flotilla.bench.drill.report.JunitXml;
@@ -12,6 +13,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Origins;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
@@ -20,14 +22,17 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -38,10 +43,30 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param spec the command as it was typed
  */
 public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget, CommandSpec spec) {
+  /** How long a signal waits for the report of the seeds so far. */
+  private static final Duration REPORT_MAX = Duration.ofSeconds(15);
+
   /**
    * Prints the verdict, writes junit.xml, and returns the exit code. A single run tells its story.
    */
   public int run(long firstSeed, int count, Path home) throws IOException {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    CountDownLatch reported = new CountDownLatch(1);
+    Runnable cancel =
+        () -> {
+          isCancelled.set(true);
+          var unused = Uninterruptibles.awaitUninterruptibly(reported, REPORT_MAX);
+        };
+    try (SignalStop stop = new SignalStop(shell, cancel, Exit.UNDECIDED)) {
+      stop.arm();
+      int exit = playAndReport(firstSeed, count, home, isCancelled);
+      reported.countDown();
+      return exit;
+    }
+  }
+
+  private int playAndReport(long firstSeed, int count, Path home, AtomicBoolean isCancelled)
+      throws IOException {
     long startNanos = System.nanoTime();
     String cluster =
         String.format(
@@ -64,7 +89,8 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
             asWritten,
             count == 0 || asWritten.complaint().isPresent()
                 ? Map.of()
-                : play(seeds, firstSeed, count));
+                : play(seeds, firstSeed, count, isCancelled),
+            isCancelled.get());
     report.print(shell);
     try (Writer sink = Files.newBufferedWriter(junit)) {
       JunitXml.write(
@@ -84,7 +110,8 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
     return report.exit();
   }
 
-  private Map<Step, List<SeedVerdict>> play(PlanSeeds seeds, long first, int count) {
+  private Map<Step, List<SeedVerdict>> play(
+      PlanSeeds seeds, long first, int count, AtomicBoolean isCancelled) {
     shell.say(
         "drill %s: playing %s, in which one more node fails for %s",
         plan.name(), Plural.of(count, "seed", "seeds"), Durations.exact(seeds.failureNanos()));
@@ -105,7 +132,7 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
                       threads.submit(
                           () -> judge(seeds.play(seed), "--simulate 1 --seed " + seed, isReplay)))
               .toList();
-      for (int done = 0; done < count; done++) {
+      for (int done = 0; done < count && !isCancelled.get(); done++) {
         String line = done + " of " + count + " seeds have been played";
         progress.report(() -> line);
         byStep

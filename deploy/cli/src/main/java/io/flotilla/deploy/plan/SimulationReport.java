@@ -22,11 +22,16 @@ import java.util.stream.Stream;
  * @param asWritten the run without a further failure
  * @param byStep the runs whose failure came during each step
  */
-record SimulationReport(SeedVerdict asWritten, Map<Step, List<SeedVerdict>> byStep) {
+record SimulationReport(
+    SeedVerdict asWritten, Map<Step, List<SeedVerdict>> byStep, boolean isCancelled) {
   List<TestCase> cases() {
     List<TestCase> cases = new ArrayList<>();
     cases.add(caseOf("the plan as written", List.of(asWritten)));
     byStep.forEach((step, runs) -> cases.add(caseOf("one failure during " + nameOf(step), runs)));
+    if (isCancelled) {
+      cases.add(
+          new TestCase("all seeds", 0, TestCase.Result.UNDECIDED, "the run was cancelled", ""));
+    }
     return cases;
   }
 
@@ -34,7 +39,7 @@ record SimulationReport(SeedVerdict asWritten, Map<Step, List<SeedVerdict>> bySt
     if (cases().stream().anyMatch(TestCase::hasFailed)) {
       return Exit.NO;
     }
-    return byStep.containsValue(List.of()) ? Exit.UNDECIDED : Exit.DONE;
+    return isCancelled || byStep.containsValue(List.of()) ? Exit.UNDECIDED : Exit.DONE;
   }
 
   void print(Shell shell) throws IOException {
