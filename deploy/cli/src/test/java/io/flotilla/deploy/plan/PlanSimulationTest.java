@@ -1,0 +1,173 @@
+package io.flotilla.deploy.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Plans in the simulator, through the command. */
+final class PlanSimulationTest {
+  @TempDir Path temp;
+
+  @Test
+  @Tag("seeds")
+  void addingBeforeDrainingSurvivesEveryFailure() throws IOException {
+    String out = simulate("[add-nodes: 1, drain: 1, stop: 1]", "--simulate=9").succeeded().out();
+
+    assertThat(out)
+        .contains("has ended in 10 of 10 runs", "cannot show", "passed in simulation")
+        .containsPattern("'add-nodes: 1' \\S+ +3 +3 +0 +0 ")
+        .containsPattern("'stop: 1' \\S+ +3 +3 +0 +0 ");
+    assertThat(junit()).contains("tests=\"4\" failures=\"0\"");
+  }
+
+  @Test
+  @Tag("seeds")
+  void stoppingBeforeAddingIsRiskyOnlyFromTheStopOn() throws IOException {
+    CommandResult result = simulate("[wait: 1s, stop: 1, add-nodes: 1]", "--simulate=6");
+
+    assertThat(result.exit()).isEqualTo(Exit.NO);
+    assertThat(result.out())
+        .contains("has ended in 7 of 7 runs", "the service stops until that node returns")
+        .containsPattern("'wait: 1s' \\S+ +2 +2 +0 +0 ")
+        .containsPattern("'add-nodes: 1' \\S+ +2 +2 +2 +2 ");
+    assertThat(junit()).contains("tests=\"4\" failures=\"2\"");
+  }
+
+  @Test
+  @Tag("seeds")
+  void printedCommandReplaysItsSeedEqually() throws IOException {
+    String out = simulate("[kill: 1]", "--simulate", "2", "--seed=7").out();
+    Matcher failed = Pattern.compile("(FAILED: .*)\n  replay: flotilla (.*)").matcher(out);
+    assertThat(failed.find()).as(out).isTrue();
+    String[] replay = (failed.group(2) + " --report " + temp).split(" ", -1);
+
+    CommandResult first = CommandResult.run(replay);
+
+    assertThat(first.out())
+        .contains("'kill: 1' begins", "FAILURE: node", "REPAIR: node", failed.group());
+    assertThat(CommandResult.run(replay).out()).isEqualTo(first.out());
+  }
+
+  @ParameterizedTest
+  @Tag("seeds")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      [kill: [1, 2]] | without a majority
+      [freeze: [1, 2], wait: 25s, thaw: [1, 2]] | (?s)pause was 2[56].*max-failed is exceeded
+      [kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
+      [drain: 1] | was refused
+      """)
+  void planThatFailsAsWrittenNeedsNoSeeds(String steps, String why) throws IOException {
+    CommandResult result = simulate(steps, "--simulate=200");
+
+    assertThat(result.exit()).as(result.err()).isEqualTo(Exit.NO);
+    assertThat(result.out())
+        .contains("FAILED: the plan as written", "of 1 run.")
+        .containsPattern(why);
+  }
+
+  @Test
+  @Tag("seeds")
+  void longerElectionTimeoutExceedsTheBudgetAfterItIsSet() throws IOException {
+    String steps = "[set: {%s}, partition: 1, wait: 5s, heal]";
+    simulate(steps.replace("%s", "raft.lease: true"), "--simulate=0", "--max-pause=2s").succeeded();
+
+    assertThat(
+            simulate(steps.replace("%s", "raft.election: 3s-4s"), "--simulate=0", "--max-pause=2s")
+                .out())
+        .contains("max-pause is exceeded");
+  }
+
+  @Test
+  @Tag("seeds")
+  void changesOfGroupsEndDespiteOneFailure() throws IOException {
+    String steps =
+        "[join: {group: 7, nodes: [1, 2, 3]}, move: {shard: 0, group: 7}, leave: 7, add-nodes: 2, replicas: 5, replicas: 3]";
+
+    assertThat(simulate(steps, "--simulate=6").succeeded().out()).contains("7 of 7 runs");
+  }
+
+  @Test
+  @Tag("seeds")
+  void failureBesideRestartCostsTheMajorityOnlyUntilThatHasEnded() throws IOException {
+    assertThat(simulate("[{repeat: 2, steps: [restart: 1]}]", "--simulate=3").succeeded().out())
+        .containsPattern("'restart: 1' \\S+ +3 +3 +[1-3] +0 ");
+  }
+
+  @Test
+  @Tag("seeds")
+  void stepWithoutSeedLeavesTheVerdictUndecided() throws IOException {
+    assertThat(simulate("[wait: 1ms, wait: 2ms, wait: 3ms]", "--simulate=2").exit())
+        .isEqualTo(Exit.UNDECIDED);
+  }
+
+  @Test
+  @Tag("process")
+  void runningClusterGivesItsShapeAndTiming() throws IOException {
+    try (SingleNode node =
+        new SingleNode(temp.resolve("cluster"), false, "raft: {election: 500ms-1s}\n")) {
+      String endpoints = "--endpoints=" + node.endpoint();
+      simulate("[wait: 1s]", "--simulate=1", endpoints).refused("placement is off");
+      node.run("ctl", "placement", "enable", "--replicas=1", "--wait").succeeded();
+      simulate("[kill: 2]", "--simulate=1", endpoints).refused("there is no node 2");
+
+      CommandResult result = simulate("[wait: 1s]", "--simulate=1", endpoints);
+
+      assertThat(result.err()).contains("nodes: 1, replicas: 1", "fails for 10s");
+      assertThat(result.out()).contains("2 of 2 runs");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      [wait: 1s, {repeat: 2, steps: [run: echo]}] | cannot run your command
+      [set: {limits.disk: 1GiB}] | can set only raft.heartbeat
+      [set: {raft.heartbeat: 1ms}] | at least 10ms
+      [{repeat: 7, steps: [wait: 10m]}] | at most an hour
+      [kill: 4] | there is no node 4
+      """)
+  void stepThatCannotBePlayedIsRefusedBeforeAnythingRuns(String steps, String why)
+      throws IOException {
+    simulate(steps, "--simulate=200").refused("change.yaml:2: ", why);
+
+    assertThat(temp.resolve("change-simulated")).doesNotExist();
+  }
+
+  @Test
+  void onlyPlansAreSimulated() {
+    CommandResult.run("drill", "transfers", "--simulate=1").refused("scale-out");
+    CommandResult.run("drill", "scale-out", "--simulate=-1").refused("--simulate");
+  }
+
+  private CommandResult simulate(String steps, String... options) throws IOException {
+    Path file =
+        Files.writeString(
+            temp.resolve("change.yaml"), "cluster: {groups: 3, shards: 8}\nsteps: " + steps);
+    return CommandResult.run(
+        Stream.concat(
+                Stream.of("drill", "plan", file.toString(), "--report=" + temp), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private String junit() throws IOException {
+    return Files.readString(temp.resolve("change-simulated/junit.xml"));
+  }
+}
