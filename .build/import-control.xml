@@ -274,6 +274,10 @@
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
+    <!-- Real and simulated drills share their plans and histories. -->
+    <subpackage name="(drill|plan|playground)" regex="true">
+      <allow pkg="io\.flotilla\.sim\.(plan|history)" regex="true"/>
+    </subpackage>
     <!-- The server (deploy/server) knows neither its test rig nor the command (deploy/cli). -->
     <subpackage name="http">
       <allow pkg="io.grpc.netty.shaded.io.netty"/>
