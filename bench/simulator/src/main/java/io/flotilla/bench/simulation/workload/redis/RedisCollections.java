@@ -123,7 +123,7 @@ final class RedisCollections {
     if (random.nextInt(16) == 0) {
       // So many scripts of one queue share their commits.
       return Collections.nCopies(
-          5, new Exchange(List.of(request(Family.TIMERS, Family.TIMERS.moves)), this::moved));
+          5, new Exchange(List.of(request(Family.TIMERS, pick(Family.TIMERS.moves))), this::moved));
     }
     Family family = Family.values()[random.nextInt(Family.values().length)];
     return Stream.generate(() -> any(family)).limit(random.nextInt(1, 5)).toList();
