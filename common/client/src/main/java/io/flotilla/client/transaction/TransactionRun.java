@@ -243,7 +243,11 @@ public final class TransactionRun implements PendingWork.Work {
     if (step.operation().hasLook() && invalid.contains("reads at most")) {
       // The values of a group do not fit one answer. The next try asks each shard.
       sent.forEach(context.calls()::cancel);
-      start();
+      if (hasRoom.test(TransactionLimits.BYTES_MAX)) {
+        start();
+      } else {
+        fail(new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
+      }
       return;
     }
     if (parts.isLarge() && invalid.contains("an option that this release does not know")) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
@@ -105,10 +106,14 @@ final class Shortcuts {
     };
   }
 
+  /**
+   * Leaves values of over 1 MiB in all to the rule, which counts their memory and locks nothing.
+   */
   private static CompletableFuture<Reply> snapshot(Store store, Job job) {
     return store
         .client()
-        .transact(Transaction.always().read(job.keys()))
+        .transactWithin(Transaction.always().read(job.keys()), bytes -> false)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(invalidIfFull(failure)))
         .thenApply(
             result -> {
               if (result.rows().stream().anyMatch(KeyValue::getCollection)) {
@@ -120,6 +125,12 @@ final class Shortcuts {
               Stream<ByteString> keys = job.request().words().stream().skip(1);
               return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
             });
+  }
+
+  private static Throwable invalidIfFull(Throwable failure) {
+    return failure.toString().contains(CallerMemory.FULL.message())
+        ? new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, "the values are large")
+        : failure;
   }
 
   private static Optional<CompletableFuture<Reply>> touch(Store store, Request request) {

@@ -58,6 +58,44 @@ class RedisLargeStringsTest {
   }
 
   @Test
+  void overwrittenPagesGoBeforeTheNextPass() {
+    PagedScene paged = new PagedScene();
+    paged.ask(1, "SET a " + LARGE);
+    int pages = paged.rowsOf("a").size();
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(paged.ask(1, "SET a " + LARGE)).isEqualTo("OK");
+    }
+    paged.scene.pass(2 * PagedScene.SECOND);
+
+    assertThat(paged.rowsOf("a").size()).isEqualTo(pages);
+    assertThat(paged.ask(2, "GET a").equals(LARGE)).isTrue();
+  }
+
+  @Test
+  void aLargeMgetTakesNoLocks() {
+    PagedScene paged = new PagedScene();
+    String value = LARGE.substring(0, 400_000);
+    List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+    keys.forEach(key -> paged.ask(1, "SET " + key + " " + value));
+    paged.scene.pass(PagedScene.SECOND);
+    List<Long> before = lastIndexes(paged);
+
+    assertThat(paged.ask(1, "MGET " + String.join(" ", keys)).replace(value, "v"))
+        .isEqualTo("[v v v v v v]");
+
+    assertThat(lastIndexes(paged)).isEqualTo(before);
+  }
+
+  private static List<Long> lastIndexes(PagedScene paged) {
+    return paged.scene.cluster().nodes().stream()
+        .flatMap(node -> node.state().stream())
+        .flatMap(state -> state.groups().stream())
+        .map(group -> group.raft().status().last().index())
+        .toList();
+  }
+
+  @Test
   void theyWaitForTheirFeatureLevel() {
     RedisScene old =
         new RedisScene(
