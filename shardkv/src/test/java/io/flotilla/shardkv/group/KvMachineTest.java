@@ -61,7 +61,7 @@ class KvMachineTest {
 
   @Test // the other replicas have applied it
   void commandOfANewerReleaseStopsTheReplica() {
-    for (byte[] head : new byte[][] {{2, 1}, {1, 15}, {1, 24}, {1, 47}}) {
+    for (byte[] head : new byte[][] {{2, 1}, {1, 15}, {1, 24}, {1, 48}}) {
       KvMachine machine = open(checkpoints);
       Entry newer = new Entry(1, 1, Entry.Kind.COMMAND, ByteString.copyFrom(head));
       assertThatThrownBy(() -> applyEntries(machine, List.of(newer)))
