@@ -59,13 +59,15 @@ public record DrillScript(
         (site, progress) -> {});
   }
 
-  /** A drill whose steps come from a plan. They record themselves in the load's history. */
-  public static DrillScript ofPlan(
-      String name, Runnable preparation, Consumer<RecordedLoad> steps) {
+  /** Where the steps of a plan record themselves, and what they add to the report. */
+  public record PlanLog(RecordedLoad load, Consumer<String> notes, Consumer<String> problems) {}
+
+  /** A drill whose steps come from a plan. */
+  public static DrillScript ofPlan(String name, Runnable preparation, Consumer<PlanLog> steps) {
     return new DrillScript(
         name,
         "the plan begins",
-        context -> steps.accept(context.load()),
+        context -> steps.accept(new PlanLog(context.load(), context::note, context::problem)),
         (site, progress) -> preparation.run());
   }
 

@@ -20,4 +20,12 @@ public record Budget(
     return new Budget(
         maxPause.or(other::maxPause), maxFailed.or(other::maxFailed), maxP99.or(other::maxP99));
   }
+
+  /**
+   * Whether a plan may take a group's majority away. Calls are retried, so a short outage would
+   * pass a budget that only forbids failed calls.
+   */
+  public boolean allowsOutage() {
+    return maxPause.isPresent() || !maxFailed.equals(Optional.of(0L));
+  }
 }

@@ -32,6 +32,10 @@ final class LoginOptions {
       description = "Log in by the token in FILE; else " + TOKEN + ".")
   private Optional<Path> tokenFile = Optional.empty();
 
+  Optional<String> user() {
+    return user;
+  }
+
   boolean hasOption() {
     return user.isPresent() || passwordFile.isPresent() || tokenFile.isPresent();
   }

@@ -10,6 +10,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.config.ClientVariables;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -77,12 +78,13 @@ public abstract class TlsCommand extends FlotillaCommand {
     loaded = tls;
   }
 
-  /** The TLS files that options name, as variables for another program. */
+  /** The TLS files and the user that options name, as variables for another program. */
   protected final Map<String, String> tlsVariables() {
     Map<String, String> variables = new TreeMap<>();
     caFile.ifPresent(file -> variables.put(CA, file.toAbsolutePath().toString()));
     certFile.ifPresent(file -> variables.put(CERT, file.toAbsolutePath().toString()));
     keyFile.ifPresent(file -> variables.put(KEY, file.toAbsolutePath().toString()));
+    login.user().ifPresent(name -> variables.put(ClientVariables.USER, name));
     return variables;
   }
 

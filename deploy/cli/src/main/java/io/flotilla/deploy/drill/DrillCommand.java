@@ -320,7 +320,8 @@ public final class DrillCommand extends TlsCommand {
         new DrillRun.Settings(
             seconds, drawn, directory, plan.clients(), budget.get().or(plan.budget()));
     PlanDrill drill =
-        new PlanDrill(plan, shell().env(), commands, directory, progress(plan.name()));
+        new PlanDrill(
+            plan, settings.budget(), shell().env(), commands, directory, progress(plan.name()));
     if (!endpoints.isEmpty()) {
       return onGiven(drill.onGiven(endpoints, tls(), tlsVariables()), settings);
     }

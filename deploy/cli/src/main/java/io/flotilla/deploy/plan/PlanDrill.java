@@ -3,11 +3,11 @@ package io.flotilla.deploy.plan;
 import com.google.common.collect.Maps;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.bench.drill.DrillScript;
-import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ClientVariables;
 import io.flotilla.deploy.playground.DrillGround;
+import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +19,7 @@ import java.util.function.Function;
 /** Makes a drill of a plan, for its own cluster or for a running one. */
 public final class PlanDrill {
   private final Plan plan;
+  private final Budget budget;
   private final Map<String, String> environment;
   private final Function<Shell, Commands> commands;
   private final Path log;
@@ -31,11 +32,13 @@ public final class PlanDrill {
    */
   public PlanDrill(
       Plan plan,
+      Budget budget,
       Map<String, String> environment,
       Function<Shell, Commands> commands,
       Path directory,
       Consumer<String> progress) {
     this.plan = plan;
+    this.budget = budget;
     this.environment = environment;
     this.commands = commands;
     this.log = directory.resolve("commands.log");
@@ -44,6 +47,10 @@ public final class PlanDrill {
 
   /** The drill turns placement on, and lets it come to rest before the clients start. */
   public DrillScript onOwn(DrillGround ground) {
+    if (!plan.commands().isEmpty()) {
+      progress.accept(
+          "warning: without --endpoints, the drill uses neither your cluster nor the plan's 'commands'");
+    }
     // The user's login belongs to another cluster.
     UserShell shell = shell(ground.endpoints(), Maps.toMap(ClientVariables.ALL, name -> ""));
     return DrillScript.ofPlan(
@@ -53,9 +60,14 @@ public final class PlanDrill {
             ctl(cluster).await("placement", "enable", "--replicas", plan.cluster().replicas());
           }
         },
-        load -> {
+        report -> {
           try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
-            play(load, PlanState.Start.of(plan.cluster()), new OwnMachines(ground), cluster, shell);
+            play(
+                report,
+                PlanState.Start.of(plan.cluster()),
+                new OwnMachines(ground),
+                cluster,
+                shell);
           }
         });
   }
@@ -75,21 +87,21 @@ public final class PlanDrill {
     return DrillScript.ofPlan(
         plan.name(),
         () -> {},
-        load -> {
+        report -> {
           try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
-            play(load, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
+            play(report, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
           }
         });
   }
 
   private void play(
-      RecordedLoad load,
+      DrillScript.PlanLog report,
       PlanState.Start start,
       Machines machines,
       ClusterProbe cluster,
       UserShell shell) {
     Operator operator = new Operator(new PlanState(start), machines, ctl(cluster), cluster, shell);
-    new PlanRun(operator, load, progress).play(plan.steps());
+    new PlanRun(operator, budget, report, progress).play(plan.steps());
   }
 
   private Ctl ctl(ClusterProbe cluster) {

@@ -61,11 +61,14 @@ public final class PlanFile {
   }
 
   private static String name(YamlSection top, String file) throws TextException {
-    String stem = file.substring(file.lastIndexOf('/') + 1).replaceFirst("\\.ya?ml$", "");
+    String stem =
+        file.substring(file.lastIndexOf('/') + 1)
+            .replaceFirst("\\.ya?ml$", "")
+            .replaceAll("[^\\w.-]+", "-");
     String name = top.text("name").orElse(stem.matches(NAME) ? stem : "plan");
     if (!name.matches(NAME)) {
       throw top.wrong(
-          "name", "names a folder, so it takes at most 64 letters, digits, dots and dashes");
+          "name", "names a folder, so it takes at most 64 ASCII letters, digits, dots and dashes");
     }
     return name;
   }

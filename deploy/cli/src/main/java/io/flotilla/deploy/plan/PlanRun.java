@@ -4,15 +4,19 @@ import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.drill.DrillScript;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Step;
+import io.flotilla.v1.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,21 +31,35 @@ final class PlanRun {
   /** The groups of a lost node elect new leaders in far less time. */
   private static final Duration ELECTIONS_MAX = Duration.ofSeconds(20);
 
+  private static final List<Action.Verb> SILENCING =
+      List.of(Action.Verb.KILL, Action.Verb.STOP, Action.Verb.FREEZE, Action.Verb.PARTITION);
+
   private final Operator operator;
-  private final RecordedLoad load;
+  private final Budget budget;
+  private final DrillScript.PlanLog log;
   private final StepProgress progress;
+  private boolean hasLostMajority;
 
   private interface Work {
     void run() throws IOException;
   }
 
-  PlanRun(Operator operator, RecordedLoad load, StepProgress progress) {
+  PlanRun(Operator operator, Budget budget, DrillScript.PlanLog log, StepProgress progress) {
     this.operator = operator;
-    this.load = load;
+    this.budget = budget;
+    this.log = log;
     this.progress = progress;
   }
 
   void play(List<Step> steps) {
+    try {
+      playToEnd(steps);
+    } finally {
+      operator.state().leftovers().forEach(log.notes());
+    }
+  }
+
+  private void playToEnd(List<Step> steps) {
     if (passAll(steps) && !operator.state().missing().isEmpty()) {
       // An outage that begins with the last step has not cost the clients anything yet.
       var unused =
@@ -55,8 +73,10 @@ final class PlanRun {
   }
 
   private boolean passAll(List<Step> steps) {
-    for (Step step : steps) {
-      if (!passes(step)) {
+    for (Iterator<Step> rest = steps.iterator(); rest.hasNext(); ) {
+      if (!passes(rest.next())) {
+        rest.forEachRemaining(
+            step -> log.notes().accept(step.place() + ": '" + step.name() + "' was skipped"));
         return false;
       }
     }
@@ -77,13 +97,33 @@ final class PlanRun {
     }
     Duration limit =
         step.action() instanceof Action.Wait wait ? wait.time().plus(step.limit()) : step.limit();
-    return passes(step.place(), step.name(), limit, () -> operator.perform(step));
+    return passes(step.place(), step.name(), limit, () -> perform(step));
+  }
+
+  /** A lost majority does not end the plan, because its next steps may bring the nodes back. */
+  private void perform(Step step) throws IOException {
+    boolean isChecked =
+        !hasLostMajority
+            && step.action() instanceof Action.Control control
+            && SILENCING.contains(control.verb());
+    // The controller may be unable to answer after the step.
+    List<NodeStatus> before = isChecked ? operator.cluster().learnNodes() : List.of();
+    operator.perform(step);
+    if (operator.state().lacksMajority(before)) {
+      hasLostMajority = true;
+      String loss = step.place() + ": '" + step.name() + "' takes the majority of a group away";
+      if (budget.allowsOutage()) {
+        log.notes().accept("warning: " + loss);
+      } else {
+        log.problems().accept(loss + "; a budget with max-pause would allow that");
+      }
+    }
   }
 
   private boolean passes(String place, String name, Duration limit, Work work) {
     progress.begin(name);
     long outputStart = operator.shell().outputEnd();
-    RecordedLoad.Fault step = load.fault(name);
+    RecordedLoad.Fault step = log.load().fault(name);
     Optional<String> failure = within(limit, work).map(why -> place + ": " + why);
     step.over(new StepOutcome(failure, operator.shell().outputSince(outputStart)));
     return failure.isEmpty();

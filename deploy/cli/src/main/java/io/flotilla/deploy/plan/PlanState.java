@@ -1,5 +1,7 @@
 package io.flotilla.deploy.plan;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.Reasons;
@@ -11,6 +13,7 @@ import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Plan;
 import io.flotilla.sim.plan.Step;
+import io.flotilla.v1.NodeStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -188,6 +191,50 @@ public final class PlanState {
         .filter(node -> nodes.get(node) != Condition.RUNNING || cutOff.contains(node))
         .filter(node -> !drained.contains(node))
         .toList();
+  }
+
+  /** What the steps have left of a running cluster, where nobody undoes them. */
+  List<String> leftovers() {
+    if (start.commands().isEmpty()) {
+      return List.of();
+    }
+    return missing().stream()
+        .map(
+            node ->
+                "warning: the plan leaves node "
+                    + node
+                    + switch (Objects.requireNonNull(nodes.get(node))) {
+                      case DOWN -> " down; start it yourself";
+                      case FROZEN -> " frozen; thaw it yourself";
+                      case RUNNING -> " cut off; heal that yourself";
+                    })
+        .toList();
+  }
+
+  /**
+   * Whether a group on these nodes has less than half of its replicas on each side of a partition.
+   * Half may be enough, because a new replica is listed before it votes.
+   */
+  boolean lacksMajority(List<NodeStatus> cluster) {
+    ListMultimap<Integer, Integer> processes = ArrayListMultimap.create();
+    for (NodeStatus node : cluster) {
+      int process = node.getProcess() == 0 ? node.getNode().getNode() : node.getProcess();
+      node.getGroupsList().forEach(gid -> processes.put(gid, process));
+      if (node.getController()) {
+        processes.put(0, process);
+      }
+    }
+    return processes.asMap().values().stream()
+        .anyMatch(group -> 2 * largerSide(group) < group.size());
+  }
+
+  private long largerSide(Collection<Integer> group) {
+    List<Integer> up =
+        group.stream()
+            .filter(node -> nodes.getOrDefault(node, Condition.RUNNING) == Condition.RUNNING)
+            .toList();
+    long apart = up.stream().filter(cutOff::contains).count();
+    return Math.max(apart, up.size() - apart);
   }
 
   /** Whether a group can keep its majority while one of its nodes restarts. */

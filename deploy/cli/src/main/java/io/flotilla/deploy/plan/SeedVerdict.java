@@ -51,6 +51,15 @@ record SeedVerdict(
                     run.hasStopped()
                         ? Optional.of("the service stops until that node returns")
                         : excess)
+            .or(
+                () ->
+                    Optional.of(
+                            "the plan takes the majority of a group away; a budget with max-pause would allow that")
+                        .filter(
+                            any ->
+                                run.failure().isEmpty()
+                                    && run.hasLostMajority()
+                                    && !budget.allowsOutage()))
             .map(why -> run.failure().isEmpty() ? why : "if " + run.failure() + ", " + why);
     return new SeedVerdict(
         replay,

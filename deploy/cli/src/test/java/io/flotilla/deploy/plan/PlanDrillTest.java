@@ -65,6 +65,24 @@ final class PlanDrillTest {
 
   @Test
   @Tag("process")
+  void shortLossOfAMajorityFailsInBothWorldsThoughNoCallFails() throws IOException {
+    String plan =
+        """
+        cluster: {nodes: 1, groups: 1, shards: 4}
+        load: {clients: 2}
+        steps: [{freeze: 1}, {wait: 1s}, {thaw: 1}]
+        """;
+
+    for (String world : List.of("--base-port=" + Ports.base(1), "--simulate=0")) {
+      CommandResult result = play(plan, world);
+      assertThat(result.out()).as(result.err()).contains("takes the majority of a group away");
+      assertThat(result.exit()).isEqualTo(1);
+    }
+    play(plan, "--simulate=0", "--max-pause=5s").succeeded();
+  }
+
+  @Test
+  @Tag("process")
   void hangingCommandEndsWithItsChildAndFailsThePlan() throws IOException {
     CommandResult result =
         playOnSecuredNode(
@@ -86,6 +104,7 @@ final class PlanDrillTest {
     assertThat(result.exit()).isEqualTo(1);
     assertThat(temp.resolve("rounds")).content().hasLineCount(2).startsWith("127.0.0.1:");
     assertThat(temp.resolve("later")).doesNotExist();
+    assertThat(result.out()).contains("change.yaml:11: 'run: touch $OUT/later' was skipped");
     long child = Long.parseLong(Files.readString(temp.resolve("child")).strip());
     assertThat(ProcessHandle.of(child).flatMap(process -> process.info().command())).isEmpty();
   }
@@ -100,11 +119,15 @@ final class PlanDrillTest {
             commands:
               set: echo "$DRILL_NODE on $DRILL_HOST gets $DRILL_SETTING=$DRILL_VALUE"
               restart: "true"
+              partition: "true"
             steps:
+              - partition: 1
               - set: {log.slow-operation: 1s}
             """);
 
-    assertThat(result.out()).as(result.err()).contains("log.slow-operation 100ms, not 1s");
+    assertThat(result.out())
+        .as(result.err())
+        .contains("log.slow-operation 100ms, not 1s", "leaves node 1 cut off");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(temp.resolve("reports/change/junit.xml"))
         .content()
