@@ -117,7 +117,7 @@ final class Eval {
       }
       return published.isEmpty() ? reply : new Reply.Publishing(published, Optional.of(reply));
     } catch (LimitExceeded limit) {
-      throw exceeded(Refusal.WORK, String.valueOf(limit.getMessage()));
+      throw exceeded(Refusal.WORK, limit.getMessage() + attempt.noteOnSharedSteps());
     } catch (LeftOut library) {
       throw withoutEffect(Refusal.OTHER, String.valueOf(library.getMessage()));
     } catch (CommandError ended) {

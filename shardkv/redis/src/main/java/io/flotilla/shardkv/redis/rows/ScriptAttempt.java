@@ -112,6 +112,13 @@ public final class ScriptAttempt {
     return new Limits(Math.max(0, lane.steps - (steps - stepsBeforeJob)), bytes);
   }
 
+  /** Explains in a refusal why a script had fewer steps than usual; empty if it had all. */
+  public String noteOnSharedSteps() {
+    return steps == stepsBeforeJob
+        ? ""
+        : " (the scripts of one EXEC share " + lane.steps + " steps)";
+  }
+
   public void spend(long more) {
     steps += more;
   }

@@ -65,6 +65,12 @@ class RedisScriptsTest {
         .endsWith("at most 16384 keys");
   }
 
+  @Test
+  void aRefusalSaysThatTheScriptsOfAnExecShareTheirSteps() {
+    assertThat(ask("MULTI; EVAL `return 1` 0; EVAL `while true do end` 0; EXEC"))
+        .contains("the scripts of one EXEC share 10000000 steps");
+  }
+
   /** BullMQ does this whenever it finishes a job while 1,000 others are too old. */
   @ParameterizedTest
   @CsvSource({"jobs:", "{jobs}:"})
