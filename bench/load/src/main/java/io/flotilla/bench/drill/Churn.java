@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.ClientConfig;
@@ -34,6 +35,7 @@ final class Churn implements AutoCloseable {
   private static final int KEYS = 32;
   private static final int VALUE_BYTES = 512;
   private static final int LARGE_BYTES = 64 << 10;
+  private static final int FILLER_BYTES = 8 << 20;
 
   /** So many elements need several pages. */
   private static final int ELEMENTS = 64;
@@ -63,7 +65,8 @@ final class Churn implements AutoCloseable {
     this.random = new SplittableRandom(seed);
   }
 
-  void start() {
+  void start() throws IOException {
+    fillPageCaches();
     ended =
         CompletableFuture.runAsync(
             this::run, task -> new Thread(task, "flotilla-drill-churn").start());
@@ -84,6 +87,26 @@ final class Churn implements AutoCloseable {
   public void close() {
     isStopping = true;
     ended.join();
+  }
+
+  /**
+   * A node caches 16 MiB of pages. The churn would fill that over many minutes, which looks like a
+   * leak. So each node first reads two large strings.
+   */
+  private void fillPageCaches() throws IOException {
+    String key = PREFIX + "filler";
+    List<String> commands =
+        List.of(
+            "SETRANGE " + key + " " + FILLER_BYTES + " x",
+            "GETRANGE " + key + " 0 0",
+            "DEL " + key);
+    for (String address : site.redis(false)) {
+      try (RedisSocket socket = new RedisSocket(address)) {
+        for (String command : Iterables.concat(commands, commands)) {
+          requireNoError(socket.call(List.of(command)));
+        }
+      }
+    }
   }
 
   private void run() {
