@@ -1,4 +1,6 @@
 """Large batches, which these libraries send as one MULTI or MSET. It gets the port of a single face."""
+# Only ../run installs these libraries, so the type checker does not find them.
+# mypy: disable-error-code="import-not-found"
 import sys
 
 import redis
