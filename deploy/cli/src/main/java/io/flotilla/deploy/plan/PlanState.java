@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -36,9 +36,9 @@ public final class PlanState {
 
   private final Start start;
   private final NavigableMap<Integer, Condition> nodes = new TreeMap<>();
-  private final SortedSet<Integer> cutOff = new TreeSet<>();
-  private final SortedSet<Integer> drained = new TreeSet<>();
-  private final SortedSet<Integer> groups;
+  private final NavigableSet<Integer> cutOff = new TreeSet<>();
+  private final NavigableSet<Integer> drained = new TreeSet<>();
+  private final NavigableSet<Integer> groups;
   private final Map<String, String> settings;
   private int replicas;
   private int stepsChecked;
