@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
+import io.flotilla.bench.stats.Ratio;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import io.flotilla.bench.stats.Ratio;
 import java.util.function.ToDoubleFunction;
 
 /** A table whose rows each set one figure of a side against that of another. */

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import io.flotilla.bench.stats.Ratio;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

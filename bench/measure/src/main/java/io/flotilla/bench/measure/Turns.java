@@ -1,6 +1,7 @@
 package io.flotilla.bench.measure;
 
 import com.google.common.math.Quantiles;
+import io.flotilla.bench.stats.Ratio;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import io.flotilla.bench.stats.Ratio;
 import java.util.List;
 
 /** Compares another cluster with the shared one. The part {@code peers} has that one's rates. */

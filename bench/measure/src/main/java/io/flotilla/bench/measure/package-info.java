@@ -15,7 +15,7 @@
  *   └ Driver, Load                    runs loads and warms stores up; what is called
  *     └ LargeKeySet, Documents        the rows of a large store; those of the part large
  * Comparison, Side, TurnSchedule      lets sides take turns; one of them; their times
- * └ Turn, Turns, Ratio                the figures of a turn; of a side; two sides with an interval
+ * └ Turn, Turns                       the figures of a turn; of a side
  * Store                               running servers and their clients
  * ├ Servers, Setup, Release           Flotilla as it is shipped; what differs; its command
  * ├ Peers, IsolatedClient             etcd, Redis and RheaKV; a client from bench/measure/peers

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.flotilla.bench.stats.Ratio;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -102,18 +103,20 @@ final class ComparisonTest {
   @Tag("slow")
   void equalStoresAreTheSameAndOneThatIsAFifthSlowerIsSlower() throws Exception {
     assertThat(ratios(1, 0.05))
-        .filteredOn(ratio -> ratio.toString().startsWith("the same"))
+        .filteredOn(ratio -> isSame(ratio))
         .hasSizeGreaterThan(SEEDS * 90 / 100);
     assertThat(ratios(0.8, 0.1)).allMatch(ratio -> ratio.high() < 1);
   }
 
   @Test
   @Tag("slow")
-  void muchNoiseIsCalledSoAndNeverTheSame() throws Exception {
-    List<String> said = ratios(0.8, 0.6).stream().map(Ratio::toString).toList();
+  void muchNoiseGivesWideIntervals() throws Exception {
+    List<Ratio> said = ratios(0.8, 0.6);
 
-    assertThat(said).noneMatch(text -> text.startsWith("the same"));
-    assertThat(said).filteredOn(text -> text.startsWith("too noisy")).hasSizeGreaterThan(SEEDS / 2);
+    assertThat(said).noneMatch(ComparisonTest::isSame);
+    assertThat(said)
+        .filteredOn(ratio -> ratio.high() > 1.5 * ratio.low())
+        .hasSizeGreaterThan(SEEDS / 2);
   }
 
   @Test
@@ -163,5 +166,9 @@ final class ComparisonTest {
       ratios.add(turns.get(1).over(turns.get(0)));
     }
     return ratios;
+  }
+
+  private static boolean isSame(Ratio ratio) {
+    return ratio.holds(1) && ratio.low() >= 0.9 && ratio.high() <= 1.1;
   }
 }
