@@ -1,4 +1,5 @@
 """Celery, with the port as its broker and as the store of its results."""
+import gc
 import os
 import sys
 from collections.abc import Callable
@@ -38,6 +39,8 @@ match sys.argv[1]:
         await_workers()
         ledger.flood(lambda number, _: numbered.apply_async([number], ignore_result=True))
     case "produce":
+        # Celery deadlocks, also on Redis, if a result is collected during a SUBSCRIBE (celery/celery#10477).
+        gc.disable()
         await_workers()
         assert chord([total.s([1, 2]), total.s([3])])(total.s()).get(timeout=60) == 6
         ledger.produce(add)

@@ -1,5 +1,6 @@
 """The ledger and the producers of the Python queues. `queues.sh` has the rules."""
 import contextlib
+import faulthandler
 import itertools
 import os
 import time
@@ -29,6 +30,8 @@ def perform(number: int) -> int:
 def produce(add: Callable[[int, int], Callable[[], object]]) -> None:
     """`add` takes a number and a delay in seconds, and returns what waits for the job's result."""
     for number in itertools.count(1):
+        # The log of a producer that hangs must show where, before `run` gives up on it.
+        faulthandler.dump_traceback_later(90)
         is_last = STOP.exists()
         result = add(number, 1 if number % 10 == 5 else 0)
         note("acknowledged", number)
