@@ -136,6 +136,7 @@ final class FactsBuilder {
         health(address),
         free == ProfileService.UNMEASURED ? AMPLE_BYTES : Math.min(free, AMPLE_BYTES),
         history.map(known -> known.backoff(id)).orElse(""),
+        history.filter(known -> known.hasFailedCopy(id)).isPresent(),
         reports.links().getOrDefault(id, LinksResponse.getDefaultInstance()).getSlow());
   }
 

@@ -43,6 +43,7 @@ final class NodeObservations {
     boolean isPaused;
     long backoffNanos;
     long retryNanos;
+    long copyRetryNanos;
     String failure = "";
 
     Track(NodeAddress address, long sinceNanos) {
@@ -115,7 +116,7 @@ final class NodeObservations {
         .toList();
   }
 
-  /** Gives the node nothing for a while, and for twice as long if it fails again soon. */
+  /** Balances nothing to the node for a while, and for twice as long if it fails again soon. */
   void backOff(int node, String failure) {
     Track track = tracks.get(node);
     if (track != null && nanos >= track.retryNanos) {
@@ -124,6 +125,20 @@ final class NodeObservations {
       track.retryNanos = nanos + track.backoffNanos;
       track.failure = failure;
     }
+  }
+
+  /** The same after a failed copy, which also keeps repairs and drains away from the node. */
+  void backOffCopies(int node, String failure) {
+    backOff(node, failure);
+    Track track = tracks.get(node);
+    if (track != null) {
+      track.copyRetryNanos = track.retryNanos;
+    }
+  }
+
+  boolean hasFailedCopy(int node) {
+    Track track = tracks.get(node);
+    return track != null && nanos < track.copyRetryNanos;
   }
 
   /** Why the node gets nothing now; empty if it may. */

@@ -182,7 +182,7 @@ public final class PlacementDriver {
                     failed, "did not keep a leadership; unless it was slow then, " + ADVICE));
     for (Replacement each : state.get().replacements().ended()) {
       if (each.hasFailed() && !ended.contains(each)) {
-        nodes.backOff(each.to(), "did not take a replica (" + each.reason() + "); " + ADVICE);
+        nodes.backOffCopies(each.to(), "did not take a replica (" + each.reason() + "); " + ADVICE);
       }
     }
     ended = List.copyOf(state.get().replacements().ended());

@@ -7,7 +7,8 @@ import io.flotilla.shardctrler.state.FailureDomain;
  *
  * @param process the first node of its process
  * @param freeBytes below the quota of its disk; 0 if it is above
- * @param backoff why it gets nothing for now; empty if no step to it has failed recently
+ * @param backoff why balancing gives it nothing for now; empty if no step to it has failed recently
+ * @param hasFailedCopy whether such a step was the copy of a replica
  * @param slowPart names its slow disk or link; empty if it is well
  */
 public record NodeFacts(
@@ -19,6 +20,7 @@ public record NodeFacts(
     Health health,
     long freeBytes,
     String backoff,
+    boolean hasFailedCopy,
     String slowPart) {
   /** One shared process outweighs the hosts and zones of all other replicas. */
   private static final int PROCESS_WEIGHT = 1_000;
@@ -46,7 +48,12 @@ public record NodeFacts(
     return !slowPart.isEmpty();
   }
 
-  /** Whether it may be given replicas and leaders. */
+  /** A node that was too busy to keep a leadership must not hold up a repair or a drain. */
+  boolean takesRepairs() {
+    return responds() && !isDrained && !hasFailedCopy;
+  }
+
+  /** Whether balancing may give it replicas and leaders. */
   boolean isAvailable() {
     return responds() && !isDrained && backoff.isEmpty();
   }

@@ -178,7 +178,7 @@ final class PlannedPlacement {
     // Only replicas whose processes were merged afterwards share one.
     int siblings = leaving == 0 ? 0 : siblingsIn(members, leaving, leaving);
     return facts.nodes().values().stream()
-        .filter(node -> node.isAvailable() && (node.holdsData() || group.isController()))
+        .filter(node -> node.takesRepairs() && (node.holdsData() || group.isController()))
         .map(NodeFacts::id)
         .filter(node -> !members.contains(node) && siblingsIn(members, leaving, node) <= siblings);
   }
@@ -207,6 +207,7 @@ final class PlannedPlacement {
   Comparator<Integer> preference(List<Integer> others, int leaving) {
     return Comparator.<Integer>comparingInt(node -> overlap(others, leaving, node))
         .thenComparing(this::isLowOnDisk)
+        .thenComparing(node -> !facts.node(node).isAvailable())
         .thenComparingInt(this::replicasOn)
         .thenComparingLong(node -> usageOf(node).bytes)
         .thenComparingInt(node -> node);

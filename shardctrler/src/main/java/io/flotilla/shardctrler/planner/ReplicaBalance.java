@@ -40,6 +40,7 @@ final class ReplicaBalance {
       if (overlap > 0 && !layout.isFull()) {
         layout
             .candidates(group, from)
+            .filter(to -> facts.node(to).isAvailable())
             .filter(
                 to -> layout.overlap(members, from, to) < overlap && layout.fitsEasily(group, to))
             .min(layout.preference(members, from))

@@ -114,10 +114,10 @@ public final class Warnings {
         .anyMatch(group -> layout.candidates(group, node).findAny().isEmpty());
   }
 
-  /** Names a node that responds, but gets nothing for a while after a failed step. */
+  /** Names a node that responds, but gets nothing for a while after a failed copy. */
   private Optional<String> backoff() {
     return facts.nodes().values().stream()
-        .filter(node -> node.responds() && !node.isDrained() && !node.backoff().isEmpty())
+        .filter(node -> node.responds() && !node.isDrained() && node.hasFailedCopy())
         .findFirst()
         .map(
             node ->

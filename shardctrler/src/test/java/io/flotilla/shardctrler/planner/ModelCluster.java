@@ -47,6 +47,7 @@ final class ModelCluster {
     Health health = Health.UP;
     boolean isDrained;
     String backoff = "";
+    boolean hasFailedCopy;
     String slowPart = "";
     long diskBytes = 1_000_000;
 
@@ -147,6 +148,7 @@ final class ModelCluster {
                     each.health,
                     Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
                     each.backoff,
+                    each.hasFailedCopy,
                     each.slowPart)));
     List<GroupFacts> all = new ArrayList<>();
     groups.forEach(

@@ -176,10 +176,26 @@ final class PlannerTest {
   @Test
   void aDrainThatWaitsForARetryAsksForNoNewNode() {
     ModelCluster cluster = ModelCluster.of(3);
-    cluster.add("", "restarted").backoff = "did not keep a leadership";
+    ModelCluster.Machine broken = cluster.add("", "broken");
+    broken.backoff = "did not take a replica";
+    broken.hasFailedCopy = true;
     cluster.machines.get(1).isDrained = true;
 
     assertThat(warnings(cluster)).contains("will try node 4 again").doesNotContain("add a node");
+  }
+
+  @Test
+  void aLostLeadershipHoldsUpBalancingButNoDrain() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.add("", "busy").backoff = "did not keep a leadership";
+    assertThat(Planner.plan(cluster.facts()).steps()).noneMatch(step -> step.to().contains(4));
+
+    cluster.machines.get(1).isDrained = true;
+
+    assertThat(Planner.plan(cluster.facts()).steps())
+        .filteredOn(step -> step.to().contains(4))
+        .hasSize(cluster.groups.size())
+        .allMatch(step -> step.isRepair() && step.from() == 1);
   }
 
   @Test
