@@ -22,7 +22,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks that a cluster recovers in bounded virtual time after the faults end: every group has a
@@ -68,23 +70,62 @@ public final class Liveness {
   /**
    * Runs until every group has had a leader and every shard was served, each within its bound. A
    * new group gets its majority only when its nodes have learned of it from the controller, so its
-   * election follows that of the controller.
+   * time for an election counts from then.
    */
   public void awaitService() {
     long timeout = cluster.config().raft().electionMaxNanos();
-    List<GroupId> late =
-        truth.controller().stream()
-            .flatMap(state -> state.map().groups().values().stream())
-            .filter(group -> truth.group(idOf(group)).isAlive() && lacksMostReplicas(group))
-            .map(Liveness::idOf)
-            .toList();
+    LateGroups late = new LateGroups(LEADER_TIMEOUTS * timeout);
     within(
         LEADER_TIMEOUTS * timeout,
-        () -> withoutLeader(id -> truth.group(id).isAlive() && !late.contains(id)));
+        () -> {
+          late.judge();
+          return withoutLeader(id -> truth.group(id).isAlive() && !late.contains(id));
+        });
     served.clear();
     within(
         (SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout,
-        () -> unserved().or(() -> withoutLeader(late::contains)));
+        () -> {
+          late.judge();
+          return unserved().or(() -> withoutLeader(late::contains));
+        });
+  }
+
+  /** The groups that had no majority when the faults ended, until each has had a leader. */
+  private final class LateGroups {
+    private final long electionNanosMax;
+    private final TreeSet<GroupId> waiting = new TreeSet<>();
+    private final TreeMap<GroupId, Long> majorityNanos = new TreeMap<>();
+
+    LateGroups(long electionNanosMax) {
+      this.electionNanosMax = electionNanosMax;
+      liveGroups()
+          .filter(Liveness.this::lacksMostReplicas)
+          .forEach(group -> waiting.add(idOf(group)));
+    }
+
+    boolean contains(GroupId id) {
+      return waiting.contains(id);
+    }
+
+    void judge() {
+      long now = cluster.simulation().now();
+      waiting.removeIf(id -> watch.leader(id).isPresent());
+      liveGroups()
+          .filter(group -> contains(idOf(group)) && !lacksMostReplicas(group))
+          .map(Liveness::idOf)
+          .forEach(
+              id ->
+                  Check.that(
+                      now - majorityNanos.computeIfAbsent(id, any -> now) <= electionNanosMax,
+                      "liveness: group without a leader: %s",
+                      id));
+    }
+
+    private Stream<GroupMembers> liveGroups() {
+      return truth.controller().stream()
+          .flatMap(state -> state.map().groups().values().stream())
+          .filter(group -> truth.group(idOf(group)).isAlive());
+    }
   }
 
   /** One node may have lost its disk before another has created its replica. */
