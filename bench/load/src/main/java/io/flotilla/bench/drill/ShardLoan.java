@@ -135,7 +135,9 @@ final class ShardLoan {
     return stalled;
   }
 
-  /** Nothing can stay in the drill's group, whoever has put it there. */
+  /**
+   * The drill's group will leave, so a shard that someone else has moved there must go back too.
+   */
   private boolean isOurs(int shard, ShardMap map) {
     int target = map.shard(shard).target();
     return places.getOrDefault(shard, List.of()).contains(target) || (hasGroup && target == gid);

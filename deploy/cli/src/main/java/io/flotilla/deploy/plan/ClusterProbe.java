@@ -59,7 +59,9 @@ final class ClusterProbe implements AutoCloseable {
     this.monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
   }
 
-  /** A running cluster as it is now, for a user who has these commands. */
+  /**
+   * Reads the state from which a plan starts. {@code commands} names those that the plan defines.
+   */
   PlanState.Start describe(Set<String> commands) {
     List<Integer> processes =
         learnNodes().stream()
