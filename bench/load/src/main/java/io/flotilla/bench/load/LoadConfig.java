@@ -46,6 +46,7 @@ public record LoadConfig(
   public static final int VALUE_BYTES_DEFAULT = 128;
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
+  private static final double RAMP_SECONDS = 1;
   private static final int CONCURRENCY_MAX = 16_384;
   private static final double SECONDS_MAX = 86_400;
   private static final double RATE_MAX = 10_000_000;
@@ -88,6 +89,26 @@ public record LoadConfig(
         Optional.empty(),
         TIMEOUT_DEFAULT,
         List.of());
+  }
+
+  /** This load on a warm cluster, where the warm-up only has to fill the slots. */
+  LoadConfig whenWarm(double newRate) {
+    return timed(Math.min(warmupSeconds, RAMP_SECONDS), seconds, newRate);
+  }
+
+  LoadConfig timed(double newWarmup, double newSeconds, double newRate) {
+    return new LoadConfig(
+        workload,
+        concurrency,
+        newSeconds,
+        newWarmup,
+        newRate,
+        keys,
+        keyBytes,
+        valueBytes,
+        history,
+        timeout,
+        servers);
   }
 
   private static void require(boolean holds, String otherwise) {

@@ -7,12 +7,15 @@ import io.flotilla.bench.page.Page;
 import io.flotilla.bench.page.Page.Tile;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** An HTML page of latency over throughput for one workload at several concurrencies. */
+/** An HTML page of latency over throughput for one workload at several loads. */
 public final class LoadPage {
   private static final int HEIGHT = 420;
   private static final int TICKS_MAX = 8;
@@ -20,27 +23,26 @@ public final class LoadPage {
 
   private LoadPage() {}
 
-  /**
-   * Writes the page to {@code sink}, which the caller closes.
-   *
-   * @param loads the settings, at least one
-   * @param reports the result of each load
-   */
-  public static void write(
-      Origin origin, List<LoadConfig> loads, List<LoadReport> reports, Writer sink)
-      throws IOException {
-    LoadConfig load = loads.get(0);
+  /** Writes the page to {@code sink}, which the caller closes. */
+  public static void write(Origin origin, Findings findings, Writer sink) throws IOException {
+    LoadConfig load = findings.trials().get(0).load();
     String name = "bench " + load.workload().word();
     Page page = new Page(name);
     page.head(name);
     page.reason(origin.line());
-    page.reason(conditions(load));
-    page.tiles(tiles(reports));
-    page.figure(curves(reports));
-    page.section("Each load", "latencies of acknowledged operations");
+    page.reason("The client ran on " + Host.machine() + ", in " + Host.jvm() + ".");
+    page.reason(conditions(load, findings.search().isPresent()));
+    findings.answers().forEach(answer -> page.paragraph(sentence(answer)));
+    findings.problem().ifPresent(page::problem);
+    findings.warnings().forEach(warning -> page.problem(sentence(warning)));
+    page.tiles(tiles(findings));
+    page.figure(curves(findings));
+    page.section("Each load", "latencies leave out failed operations");
     page.table(
         List.of(
             "outstanding",
+            "offered",
+            "warm-up",
             "per second",
             "p50",
             "p99",
@@ -49,15 +51,16 @@ public final class LoadPage {
             "errors",
             "unknown",
             "CPU per operation"),
-        reports.stream().map(LoadPage::row).toList());
-    page.foot(
-        String.format(
-            Locale.ROOT, "%.3g s each, after %.3g s", load.seconds(), load.warmupSeconds()),
-        origin.command());
+        findings.trials().stream().map(LoadPage::row).toList());
+    page.foot(String.format(Locale.ROOT, "%.3g s each", load.seconds()), origin.command());
     page.write(sink);
   }
 
-  private static String conditions(LoadConfig load) {
+  private static String sentence(String line) {
+    return Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
+  }
+
+  private static String conditions(LoadConfig load, boolean isSearch) {
     String loop =
         load.rate() == 0
             ? "Closed loop: each answer starts the next operation."
@@ -71,12 +74,15 @@ public final class LoadPage {
         load.keys(),
         load.keyBytes(),
         load.valueBytes(),
-        loop);
+        isSearch ? "Open loops; latencies count from the intended start." : loop);
   }
 
-  private static List<Tile> tiles(List<LoadReport> reports) {
+  private static List<Tile> tiles(Findings findings) {
+    List<LoadReport> reports = findings.reports();
+    Optional<LoadReport> found = findings.search().flatMap(RateSearch::best).map(Trial::report);
     LoadReport busiest =
-        reports.stream().max(Comparator.comparingDouble(LoadReport::opsPerSecond)).orElseThrow();
+        found.orElse(
+            Collections.max(reports, Comparator.comparingDouble(LoadReport::opsPerSecond)));
     LoadReport quickest =
         reports.stream().min(Comparator.comparingLong(LoadReport::p50Micros)).orElseThrow();
     String unknown = count(sum(reports, LoadReport::unknown)) + " of unknown outcome";
@@ -84,43 +90,60 @@ public final class LoadPage {
         new Tile(
             "operations per second",
             count(Math.round(busiest.opsPerSecond())),
-            outstanding(busiest)),
-        new Tile("p99 at peak", millis(busiest.p99Micros()), "p50 " + millis(busiest.p50Micros())),
-        new Tile("CPU per operation at peak", micros(busiest.cpu().micros()), share(busiest)),
+            found.isPresent() ? "within the limit of p99" : outstanding(busiest)),
+        new Tile(
+            "p99 at that rate", millis(busiest.p99Micros()), "p50 " + millis(busiest.p50Micros())),
+        new Tile("CPU per operation", micros(busiest.cpu().micros()), share(busiest)),
         new Tile("lowest p50", millis(quickest.p50Micros()), outstanding(quickest)),
         new Tile("errors", count(sum(reports, LoadReport::errors)), unknown));
   }
 
-  private static Figure curves(List<LoadReport> reports) {
+  private static Figure curves(Findings findings) {
+    Optional<RateSearch> search = findings.search().filter(each -> !each.trials().isEmpty());
+    List<LoadReport> reports =
+        search.map(RateSearch::trials).orElse(findings.trials()).stream()
+            .map(Trial::report)
+            .toList();
     double most = reports.stream().mapToDouble(LoadReport::opsPerSecond).max().orElse(0);
-    long least = reports.stream().mapToLong(LoadReport::p50Micros).min().orElse(1);
-    long longest = reports.stream().mapToLong(LoadReport::p99Micros).max().orElse(1);
-    return new Figure(
+    DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
+    for (LoadReport report : reports) {
+      millis.accept(Math.max(1, report.p50Micros()) / MICROS_A_MILLI);
+      millis.accept(Math.max(1, report.p99Micros()) / MICROS_A_MILLI);
+    }
+    search.ifPresent(each -> millis.accept(each.limitMillis()));
+    boolean hasLabels = search.isEmpty();
+    Figure figure =
+        new Figure(
             "Latency over throughput",
-            "ms, logarithmic, over operations per second; the numbers say how many are"
-                + " outstanding",
+            "ms, logarithmic, over operations per second"
+                + (hasLabels ? "; the numbers say how many are outstanding" : ""),
             HEIGHT,
             Axis.over(most, TICKS_MAX),
-            Axis.powers(Math.max(1, least) / MICROS_A_MILLI, longest / MICROS_A_MILLI))
-        .curve("p50", points(reports, LoadReport::p50Micros))
-        .curve("p99", points(reports, LoadReport::p99Micros));
+            Axis.powers(millis.getMin(), millis.getMax()));
+    search.ifPresent(each -> figure.level(each.limitMillis(), "limit of p99"));
+    return figure
+        .curve("p50", points(reports, LoadReport::p50Micros, hasLabels))
+        .curve("p99", points(reports, LoadReport::p99Micros, hasLabels));
   }
 
   private static List<Figure.Point> points(
-      List<LoadReport> reports, ToLongFunction<LoadReport> latencyMicros) {
+      List<LoadReport> reports, ToLongFunction<LoadReport> latencyMicros, boolean hasLabels) {
     return reports.stream()
         .map(
             each ->
                 new Figure.Point(
                     each.opsPerSecond(),
                     latencyMicros.applyAsLong(each) / MICROS_A_MILLI,
-                    Integer.toString(each.concurrency())))
+                    hasLabels ? Integer.toString(each.concurrency()) : ""))
         .toList();
   }
 
-  private static List<String> row(LoadReport report) {
+  private static List<String> row(Trial trial) {
+    LoadReport report = trial.report();
     return List.of(
         Integer.toString(report.concurrency()),
+        trial.load().rate() == 0 ? "closed loop" : count(Math.round(trial.load().rate())),
+        count(Math.round(trial.warmUp().seconds() + trial.load().warmupSeconds())) + " s",
         count(Math.round(report.opsPerSecond())),
         millis(report.p50Micros()),
         millis(report.p99Micros()),

@@ -1,8 +1,8 @@
 package io.flotilla.bench.load;
 
-import com.fasterxml.jackson.databind.node.TextNode;
-import io.flotilla.base.text.ControlEscapes;
-import io.flotilla.bench.page.Origin;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -81,39 +81,27 @@ public record LoadReport(
     return ops / seconds;
   }
 
-  /** The report as one line of JSON. */
-  public String json() {
-    return String.format(
-        Locale.ROOT,
-        "{\"workload\":\"%s\",\"concurrency\":%d,\"seconds\":%s,\"ops\":%d,\"ops_s\":%.1f,"
-            + "\"p50_us\":%d,\"p99_us\":%d,\"p999_us\":%d,\"max_us\":%d,\"errors\":%d,"
-            + "\"unknown\":%d,\"client_cpu_us_op\":%.1f%s}",
-        workload,
-        concurrency,
-        shortest(seconds),
-        ops,
-        opsPerSecond(),
-        p50Micros,
-        p99Micros,
-        p999Micros,
-        maxMicros,
-        errors,
-        unknown,
-        cpu.clientMicros(),
-        cpu.serverMicros() > 0
-            ? String.format(Locale.ROOT, ",\"server_cpu_us_op\":%.1f", cpu.serverMicros())
-            : "");
+  ObjectNode json() {
+    ObjectNode json =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("workload", workload)
+            .put("concurrency", concurrency)
+            .put("seconds", new BigDecimal(shortest(seconds)))
+            .put("ops", ops)
+            .put("ops_s", tenths(opsPerSecond()))
+            .put("p50_us", p50Micros)
+            .put("p99_us", p99Micros)
+            .put("p999_us", p999Micros)
+            .put("max_us", maxMicros)
+            .put("errors", errors)
+            .put("unknown", unknown)
+            .put("client_cpu_us_op", tenths(cpu.clientMicros()));
+    return cpu.serverMicros() > 0 ? json.put("server_cpu_us_op", tenths(cpu.serverMicros())) : json;
   }
 
-  /** The same with the fields of its origin. */
-  public String json(Origin origin) {
-    StringBuilder line = new StringBuilder(json());
-    origin
-        .fields()
-        .forEach(
-            (name, value) ->
-                line.insert(line.length() - 1, ",\"" + name + "\":" + new TextNode(value)));
-    return ControlEscapes.of(line.toString());
+  static double tenths(double value) {
+    return Math.round(value * 10) / 10.0;
   }
 
   /** A text table with a row for each report, ending in a line break. */
@@ -145,7 +133,8 @@ public record LoadReport(
   private String behind() {
     return String.format(
         Locale.ROOT,
-        "the cluster was slower than --rate: %d operations that were due were never begun%n",
+        "the load fell behind at %.1f ops/s: %d operations that were due were never begun%n",
+        opsPerSecond(),
         missed);
   }
 

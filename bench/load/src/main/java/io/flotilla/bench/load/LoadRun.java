@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>The calling thread keeps time; operations run on whatever thread brings their answers.
  */
-public final class LoadRun {
+public final class LoadRun implements Trials, AutoCloseable {
   /**
    * Due operations start in batches at this interval. Waking for each one would take CPU from the
    * servers on a small machine.
@@ -29,11 +29,14 @@ public final class LoadRun {
   private final List<Target> targets;
   private final Recording recording;
   private final Progress progress;
+  private final ClientUse.Meter meter = new ClientUse.Meter();
   private long lastProgressNanos = System.nanoTime();
 
-  private LoadRun(List<Target> targets, Recording recording, Progress progress) {
+  /** Prepares loads that share the keys and the history of {@code first}; see {@link #runOn}. */
+  public LoadRun(List<Target> targets, LoadConfig first, Progress progress) throws IOException {
     this.targets = targets;
-    this.recording = recording;
+    this.recording =
+        first.history().isPresent() ? Recording.into(first.history().get()) : Recording.off();
     this.progress = progress;
   }
 
@@ -55,21 +58,20 @@ public final class LoadRun {
       List<Target> targets, List<LoadConfig> loads, boolean preloads, Progress progress)
       throws IOException, InterruptedException {
     LoadConfig first = loads.get(0);
-    try (Recording recording =
-        first.history().isPresent() ? Recording.into(first.history().get()) : Recording.off()) {
-      LoadRun run = new LoadRun(targets, recording, progress);
+    try (LoadRun run = new LoadRun(targets, first, progress)) {
       if (preloads) {
-        run.load(first);
+        run.preload(first);
       }
       List<LoadReport> reports = new ArrayList<>();
       for (LoadConfig load : loads) {
-        reports.add(run.measure(load));
+        reports.add(run.measure(load).report());
       }
       return reports;
     }
   }
 
-  private void load(LoadConfig config) throws InterruptedException {
+  /** Writes every key once. */
+  public void preload(LoadConfig config) throws InterruptedException {
     Preload preload = new Preload(targets.get(0), config, recording, System::nanoTime);
     CompletableFuture<Void> loaded = preload.start();
     while (!loaded.isDone()) {
@@ -89,7 +91,8 @@ public final class LoadRun {
     progress.loading(config.keys(), config.keys());
   }
 
-  private LoadReport measure(LoadConfig config) throws InterruptedException {
+  @Override
+  public Trial measure(LoadConfig config) throws InterruptedException {
     long startNanos = System.nanoTime();
     long fromNanos = startNanos + nanos(config.warmupSeconds());
     long endNanos = fromNanos + nanos(config.seconds());
@@ -99,11 +102,24 @@ public final class LoadRun {
     Course course = new Course(config, startNanos, pace, tally, slots);
     follow(course, fromNanos);
     ProcessorTime before = ProcessorTime.now(config.servers());
+    meter.read();
     follow(course, endNanos);
+    ClientUse client = meter.read();
     ProcessorTime after = ProcessorTime.now(config.servers());
     drain(slots, endNanos + config.timeout().toNanos() + GRACE_NANOS);
     slots.abandon();
-    return tally.report(config, pace.missed(), after.since(before, tally.answers()));
+    // The starts that fell due during the last pause of this thread are not the cluster's fault.
+    boolean isBehind = pace.missed() > Math.ceil(config.rate() * PARK_NANOS_MAX / NANOS_A_SECOND);
+    long missed = isBehind ? pace.missed() : 0;
+    tally.missed(missed, config.rate());
+    LoadReport report = tally.report(config, missed, after.since(before, tally.answers()));
+    return new Trial(config, report, tally.sliceRates(), client, WarmUp.FIXED);
+  }
+
+  /** Completes the history. */
+  @Override
+  public void close() throws IOException {
+    recording.close();
   }
 
   private void follow(Course course, long untilNanos) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.flotilla.bench.load;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
@@ -13,9 +15,15 @@ final class Tally {
   private static final long LATENCY_NANOS_MAX = TimeUnit.HOURS.toNanos(2);
   private static final int DIGITS = 3;
 
+  /** Few and long slices share little of their noise. */
+  private static final int SLICES = 6;
+
+  private static final int MISSED_BATCHES_MAX = 1_000;
+
   private final long fromNanos;
   private final long toNanos;
   private final Histogram latencies = new Histogram(LATENCY_NANOS_MAX, DIGITS);
+  private final long[] answersBySlice = new long[SLICES];
   private long errors;
   private long unknown;
   private long answersInAll;
@@ -30,6 +38,20 @@ final class Tally {
     answersInAll++;
     if (counts(begunNanos)) {
       latencies.recordValue(Math.min(Math.max(0, latencyNanos), LATENCY_NANOS_MAX));
+      double part = (double) (begunNanos - fromNanos) / (toNanos - fromNanos);
+      answersBySlice[(int) (part * SLICES)]++;
+    }
+  }
+
+  /**
+   * Adds how long the last operations of an open loop had waited for a slot when it ended. Without
+   * them, a stall at the end would show only in the few operations that had a slot.
+   */
+  synchronized void missed(long count, double rate) {
+    long batch = 1 + count / MISSED_BATCHES_MAX;
+    for (long left = count; left > 0; left -= batch) {
+      long waitedNanos = Math.min((long) (left / rate * 1e9), LATENCY_NANOS_MAX);
+      latencies.recordValueWithCount(waitedNanos, Math.min(batch, left));
     }
   }
 
@@ -50,7 +72,17 @@ final class Tally {
 
   /** Acknowledged operations in the measured interval. */
   synchronized long answers() {
-    return latencies.getTotalCount();
+    return Arrays.stream(answersBySlice).sum();
+  }
+
+  /** The same per second, in equal parts of the interval. */
+  synchronized List<Double> sliceRates() {
+    double seconds = Math.max(1, toNanos - fromNanos) / 1e9 / SLICES;
+    return Arrays.stream(answersBySlice).mapToObj(answers -> answers / seconds).toList();
+  }
+
+  synchronized LoadReport.Failures failures() {
+    return failures;
   }
 
   synchronized LoadReport report(LoadConfig config, long missed, ProcessorTime spent) {
@@ -58,7 +90,7 @@ final class Tally {
         config.workload().word(),
         config.concurrency(),
         config.seconds(),
-        latencies.getTotalCount(),
+        answers(),
         micros(latencies.getValueAtPercentile(50)),
         micros(latencies.getValueAtPercentile(99)),
         micros(latencies.getValueAtPercentile(99.9)),

@@ -15,7 +15,10 @@
  * │ └ UnaryTarget, EtcdTarget       Flotilla or etcd by plain gRPC
  * │   └ UnaryCalls                  sends those calls
  * └ Tally, ProcessorTime, Progress  outcomes, CPU time, progress reports
- * LoadReport, LoadPage              the results; the same as HTML
+ * WarmUp, RateSearch, Trials        wait for a steady speed; find a rate; what they measure with
+ * Findings, LoadPage                all results; the same as HTML
+ * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was
+ * └ Baseline, ResultJson, Host      compares with saved results; their form; where they ran
  * </pre>
  */
 package io.flotilla.bench.load;

@@ -114,6 +114,14 @@ public final class Figure {
     return this;
   }
 
+  /** Draws a dashed line across the figure, such as a limit. */
+  public Figure level(double value, String name) {
+    draw(
+        "<path class=\"level\" d=\"M%d %.1fH%d\"/><text class=\"label\" x=\"%d\" y=\"%.1f\">%s</text>%n",
+        LEFT, y(value), WIDTH - RIGHT, LEFT + 4, y(value) - 5, Page.escaped(name));
+    return this;
+  }
+
   String html() {
     StringBuilder html = new StringBuilder();
     html.append(

@@ -1,12 +1,19 @@
 package io.flotilla.bench.stats;
 
 import com.google.common.math.Stats;
+import java.util.List;
 
 /** One figure divided by another, with an interval that holds the true ratio in 95 of 100 cases. */
 public record Ratio(double value, double low, double high) {
   public static final Ratio UNKNOWN = new Ratio(Double.NaN, Double.NaN, Double.NaN);
 
   private static final int PAIRS_MIN = 3;
+
+  /**
+   * The least relative deviation between equal runs. Each start compiles other code and places
+   * other leaders, which nothing within one run shows.
+   */
+  private static final double RUN_DEVIATION_MIN = 0.02;
 
   /** An interval is narrow if its upper end is at most this multiple of its lower end. */
   private static final double NARROW = 1.1;
@@ -27,6 +34,28 @@ public record Ratio(double value, double low, double high) {
       differences[pair] = above[pair] / top - below[pair] / bottom;
     }
     return around(top / bottom, Student.margin(Stats.of(differences)));
+  }
+
+  /**
+   * The mean of a run divided by that of earlier runs. Each run is given as a few long slices,
+   * because neighbouring seconds share their noise. The interval adds the noise within the runs to
+   * that between them.
+   */
+  public static Ratio ofRuns(Stats run, List<Stats> earlier) {
+    Stats means = Stats.of(earlier.stream().map(Stats::mean).toList());
+    double runs = earlier.size();
+    double variance =
+        varianceOfMean(run)
+            + earlier.stream().mapToDouble(Ratio::varianceOfMean).sum() / (runs * runs);
+    double within = Student.quantile(2 * (run.count() - 1)) * Math.sqrt(variance);
+    double seen = runs > 1 ? means.sampleStandardDeviation() / means.mean() : 0;
+    double between = 2 * Math.max(RUN_DEVIATION_MIN, seen) * Math.sqrt(1 + 1 / runs);
+    return around(run.mean() / means.mean(), Math.hypot(within, between));
+  }
+
+  /** Relative to the mean. */
+  private static double varianceOfMean(Stats slices) {
+    return slices.sampleVariance() / slices.count() / (slices.mean() * slices.mean());
   }
 
   private static Ratio around(double value, double margin) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -46,15 +47,21 @@ class LoadPageTest {
                         new ProcessorTime(10, 80),
                         LoadReport.Failures.NONE))
             .toList();
-    List<LoadConfig> loads =
+    List<Trial> trials =
         reports.stream()
-            .map(each -> LoadConfig.of(Workload.PUT, Math.max(1, each.concurrency()), 10))
+            .map(
+                each ->
+                    new Trial(
+                        LoadConfig.of(Workload.PUT, Math.max(1, each.concurrency()), 10),
+                        each,
+                        List.of(),
+                        new ClientUse(0, 0),
+                        WarmUp.FIXED))
             .toList();
     StringWriter text = new StringWriter();
     LoadPage.write(
         new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla bench --concurrency 1,64,256"),
-        loads,
-        reports,
+        new Findings(trials, Optional.empty(), List.of()),
         text);
     return text.toString();
   }

@@ -25,13 +25,13 @@ class LoadReportTest {
 
   @Test
   void jsonIsOneLineWithTheDocumentedFields() {
-    assertThat(report(10, 7, 0).json())
+    assertThat(report(10, 7, 0).json().toString())
         .isEqualTo(
             "{\"workload\":\"put\",\"concurrency\":64,\"seconds\":10,\"ops\":123456,"
                 + "\"ops_s\":12345.6,\"p50_us\":220,\"p99_us\":900,\"p999_us\":1800,"
                 + "\"max_us\":25000,\"errors\":3,\"unknown\":1,"
                 + "\"client_cpu_us_op\":5.3}");
-    assertThat(report(0.5, 0, 20).json())
+    assertThat(report(0.5, 0, 20).json().toString())
         .contains("\"seconds\":0.5,")
         .contains("\"ops_s\":246912.0,")
         .endsWith("\"server_cpu_us_op\":20.0}");

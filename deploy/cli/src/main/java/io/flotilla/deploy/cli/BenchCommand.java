@@ -1,9 +1,13 @@
 package io.flotilla.deploy.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.load.Baseline;
 import io.flotilla.bench.load.Crowd;
+import io.flotilla.bench.load.Findings;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.LoadPage;
@@ -11,8 +15,13 @@ import io.flotilla.bench.load.LoadReport;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
+import io.flotilla.bench.load.RateSearch;
+import io.flotilla.bench.load.ResultJson;
+import io.flotilla.bench.load.Trial;
+import io.flotilla.bench.load.WarmUp;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.page.Origin;
+import io.flotilla.bench.stats.Verdict;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
@@ -27,11 +36,14 @@ import java.io.Writer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -77,7 +89,21 @@ final class BenchCommand extends EndpointsCommand {
       converter = Converters.Seconds.class,
       paramLabel = "S",
       description = "Seconds of warm-up with the same load (default 2).")
-  private double warmup = LoadConfig.WARMUP_SECONDS_DEFAULT;
+  private Optional<Double> warmup = Optional.empty();
+
+  @Option(
+      names = "--until-steady",
+      description = "Warm up until the speed is steady, at most for --warmup (then default 300).")
+  private boolean awaitsSteady;
+
+  @Option(
+      names = "--max-p99",
+      converter = Converters.Span.class,
+      paramLabel = "DURATION",
+      description =
+          "Find the highest rate that keeps this p99, in up to 13 trials of --seconds each."
+              + " Exit code 1 if none does.")
+  private Optional<Duration> p99Max = Optional.empty();
 
   @Option(
       names = "--rate",
@@ -138,13 +164,15 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private Optional<Path> page = Optional.empty();
 
-  @Option(names = "--json", description = "Print a line of JSON for each N.")
+  @Option(names = "--json", description = "Print a line of JSON for each load.")
   private boolean json;
 
   @Option(
       names = "--allow-errors",
       description = "Exit with 0 even if operations failed, as under faults or overload.")
   private boolean allowsErrors;
+
+  @Mixin private BaselineOptions baseline = new BaselineOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -155,36 +183,74 @@ final class BenchCommand extends EndpointsCommand {
   @Override
   public Integer call() {
     List<LoadConfig> loads = loads();
+    ResultJson results = new ResultJson(protocol(), connections);
+    baseline.prepare(loads.stream().map(results::load).toList());
     try (Crowd clients = new Crowd(connections, protocol(), configIn(zone));
         Writer sink = sink()) {
       clients.onWarning(this::warnOfClient);
-      List<LoadReport> reports = run(clients, loads);
-      Origin origin = origin();
-      if (json) {
-        reports.forEach(report -> shell().out().println(report.json(origin)));
-      } else {
-        shell().out().print(LoadReport.table(reports));
-      }
-      LoadPage.write(origin, loads, reports, sink);
-      if (cleans) {
-        clean();
-      }
-      judge(reports);
+      return conclude(run(clients, loads), results, sink);
     } catch (IOException refused) {
       throw unwritable("--report", refused);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw CommandFailure.of(Exit.UNKNOWN, "the load was interrupted");
     }
+  }
+
+  private int conclude(Findings measured, ResultJson format, Writer sink) throws IOException {
+    Origin origin = origin();
+    List<ObjectNode> results =
+        measured.trials().stream().map(trial -> format.of(trial, origin)).toList();
+    Findings findings =
+        new Findings(measured.trials(), measured.search(), baseline.compare(results));
+    String lines = lines(findings, results);
+    shell().out().print(json ? lines : LoadReport.table(findings.reports()));
+    shell().out().flush();
+    LoadPage.write(origin, findings, sink);
+    sink.flush();
+    if (cleans) {
+      clean();
+    }
+    judge(findings);
+    findings.answers().forEach((json ? shell().err() : shell().out())::println);
+    findings.warnings().forEach(shell()::warn);
+    baseline.save(lines);
     if (!cleans) {
       shell()
           .say("the keys that start with %s stay for --no-preload%s", KeyNames.PREFIX, removal());
     }
-    return Exit.DONE;
+    return exitCode(findings);
+  }
+
+  private static String lines(Findings findings, List<ObjectNode> results) {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < results.size(); i++) {
+      ObjectNode result = results.get(i);
+      Trial trial = findings.trials().get(i);
+      findings.search().ifPresent(search -> result.put("keeps_p99", search.keeps(trial)));
+      if (!findings.changes().isEmpty()) {
+        findings.changes().get(i).addTo(result);
+      }
+      lines.append(ControlEscapes.of(result.toString())).append('\n');
+    }
+    return lines.toString();
+  }
+
+  private static int exitCode(Findings findings) {
+    if (findings.search().isPresent()) {
+      RateSearch search = findings.search().get();
+      if (search.trials().isEmpty()) {
+        return Exit.UNDECIDED;
+      }
+      return search.best().isPresent() ? Exit.DONE : Exit.NO;
+    }
+    List<Verdict> verdicts = findings.changes().stream().map(Baseline.Change::verdict).toList();
+    return verdicts.isEmpty() ? Exit.DONE : Verdict.ofAll(verdicts).exitCode();
   }
 
   private Origin origin() throws IOException {
-    boolean asks = (json || page.isPresent()) && protocol() != Protocol.ETCD;
+    boolean isShown = json || page.isPresent() || baseline.saves() || baseline.compares();
+    boolean asks = isShown && protocol() != Protocol.ETCD;
     return Origins.of(
         spec,
         List.of(),
@@ -207,20 +273,33 @@ final class BenchCommand extends EndpointsCommand {
         : "; --clean or 'delete --prefix " + KeyNames.PREFIX + "' removes them";
   }
 
-  private void judge(List<LoadReport> reports) {
-    Optional<String> problem = LoadReport.problem(reports);
+  private void judge(Findings findings) {
+    Optional<String> problem = findings.problem();
     if (problem.isPresent() && !allowsErrors) {
       throw CommandFailure.of(Exit.NO, "the measurement is not valid: %s", problem.get());
     }
     problem.ifPresent(shell()::warn);
-    if (reports.stream().anyMatch(report -> report.ops() == 0)) {
+    if (findings.reports().stream().anyMatch(report -> report.ops() == 0)) {
       shell().warn("a load measured no operation, so its figures mean nothing");
     }
   }
 
-  private List<LoadReport> run(Crowd clients, List<LoadConfig> loads) throws InterruptedException {
-    try {
-      return LoadRun.runOn(clients.targets(), loads, !skipsPreload, new Watcher());
+  private Findings run(Crowd clients, List<LoadConfig> loads) throws InterruptedException {
+    try (Watcher watcher = new Watcher();
+        LoadRun run = new LoadRun(clients.targets(), loads.get(0), watcher)) {
+      if (!skipsPreload) {
+        run.preload(loads.get(0));
+      }
+      List<Trial> trials = new ArrayList<>();
+      for (LoadConfig load : loads) {
+        trials.add(awaitsSteady ? WarmUp.measureWhenSteady(run, load) : run.measure(load));
+      }
+      if (p99Max.isEmpty()) {
+        return new Findings(trials, Optional.empty(), List.of());
+      }
+      RateSearch search = RateSearch.run(run, trials.get(0), p99Max.get());
+      trials.addAll(search.trials());
+      return new Findings(trials, Optional.of(search), List.of());
     } catch (IOException refused) {
       throw unwritable("--history", refused);
     }
@@ -256,6 +335,16 @@ final class BenchCommand extends EndpointsCommand {
     if (rate.isPresent() && rate.get() <= 0) {
       throw CommandFailure.usage("--rate must be above 0");
     }
+    if (p99Max.isPresent() && (rate.isPresent() || concurrencies.size() > 1)) {
+      throw CommandFailure.usage("--max-p99 takes one --concurrency and no --rate");
+    }
+    if (p99Max.filter(Duration::isZero).isPresent()) {
+      throw CommandFailure.usage("--max-p99 must be above 0");
+    }
+    if (baseline.compares() && (rate.isPresent() || p99Max.isPresent())) {
+      throw CommandFailure.usage(
+          "--baseline compares closed loops: leave out --rate and --max-p99");
+    }
     if (skipsPreload && history.isPresent()) {
       throw CommandFailure.usage("--history needs the first values: leave out --no-preload");
     }
@@ -284,7 +373,8 @@ final class BenchCommand extends EndpointsCommand {
         Workload.named(workload),
         concurrency,
         seconds,
-        warmup,
+        warmup.orElse(
+            awaitsSteady ? WarmUp.SECONDS_MAX_DEFAULT : LoadConfig.WARMUP_SECONDS_DEFAULT),
         rate.orElse(0.0),
         keys,
         keyBytes,
@@ -300,7 +390,9 @@ final class BenchCommand extends EndpointsCommand {
   }
 
   /** Draws one line on a terminal. */
-  private final class Watcher implements Progress {
+  private final class Watcher implements Progress, AutoCloseable {
+    private final long startNanos = System.nanoTime();
+
     @Override
     public void loading(long done, long keys) {
       draw("loading keys: %d of %d", done, keys);
@@ -311,7 +403,15 @@ final class BenchCommand extends EndpointsCommand {
 
     @Override
     public void running(double elapsedSeconds, double totalSeconds, long answers) {
-      draw("%.0f of %.0f s, %d answers", elapsedSeconds, totalSeconds, answers);
+      long inAll = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+      draw(
+          "%d s in all; this step: %.0f of %.0f s, %.0f answers a second",
+          inAll, elapsedSeconds, totalSeconds, answers / elapsedSeconds);
+    }
+
+    @Override
+    public void close() {
+      draw("");
     }
 
     @FormatMethod

@@ -153,7 +153,7 @@ final class ExamplesTest {
   @Order(Integer.MAX_VALUE) // Its data would slow the other examples.
   void benchmarkWritesItsReport() {
     runAll(
-        List.of(Page.of("docs/understand/performance.md").section("How to measure")),
+        List.of(Page.of("docs/run/benchmarks.md").section("Throughput and latency")),
         "bench --workload.*");
     assertThat(temp.resolve("put.html")).isNotEmptyFile();
   }

@@ -1,0 +1,144 @@
+package io.flotilla.bench.load;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
+import com.google.common.math.Stats;
+import io.flotilla.bench.stats.Ratio;
+import io.flotilla.bench.stats.Verdict;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Saved results, as {@link ResultJson} writes them. Those of equal concurrency are repeated runs.
+ * Unfit results cause an {@link IllegalArgumentException} with one line that says why.
+ */
+public final class Baseline {
+  /** A difference in these may be the very thing that the user examines, so it is only flagged. */
+  private static final List<String> SURROUNDINGS =
+      List.of("release", "jvm", "machine", "cluster", "warmup");
+
+  private static final int SECONDS_MIN = 10;
+  private static final String FOREIGN = "it is not a result of 'bench --save'";
+
+  /** Tools that rewrite JSON turn 0.0 into 0. */
+  private static final Comparator<JsonNode> BY_VALUE =
+      Comparator.comparing(
+          node -> node.isNumber() ? Double.toString(node.asDouble()) : node.toString());
+
+  private final List<JsonNode> saved = new ArrayList<>();
+
+  /** How a result compares with the baseline; {@code answer} says it in one line. */
+  public record Change(Ratio ratio, Verdict verdict, String answer, List<String> warnings) {
+    public void addTo(ObjectNode result) {
+      if (Double.isFinite(ratio.high())) {
+        result.put("ratio", ratio.value());
+        result.put("ratio_low", ratio.low()).put("ratio_high", ratio.high());
+      }
+      result.put("verdict", verdict.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /** Adds the results of a file, which must have each of the {@code loads}. */
+  public void read(InputStream file, List<ObjectNode> loads) throws IOException {
+    List<JsonNode> results;
+    try {
+      results = new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(file).readAll();
+    } catch (JsonProcessingException broken) {
+      throw new IllegalArgumentException(FOREIGN, broken);
+    }
+    if (results.isEmpty() || results.stream().anyMatch(each -> slices(each).count() < 2)) {
+      throw new IllegalArgumentException(FOREIGN);
+    }
+    for (JsonNode load : loads) {
+      List<JsonNode> runs = runsOf(load, results);
+      if (runs.isEmpty()) {
+        throw new IllegalArgumentException(
+            "it has no result for --concurrency " + load.path("concurrency"));
+      }
+      runs.forEach(run -> requireFit(run, load));
+    }
+    saved.addAll(results);
+  }
+
+  private static void requireFit(JsonNode run, JsonNode load) {
+    for (var field : load.properties()) {
+      JsonNode other = run.path(field.getKey());
+      if (BY_VALUE.compare(other, field.getValue()) != 0) {
+        String option = "--" + field.getKey().replace('_', '-');
+        throw new IllegalArgumentException(
+            "its " + option + " is " + other.asText() + ", not " + field.getValue().asText());
+      }
+    }
+    Optional<String> flaw = flaw(run);
+    if (flaw.isPresent()) {
+      throw new IllegalArgumentException("it is not comparable, because " + flaw.get());
+    }
+  }
+
+  /** Compares the throughput of a result, whose load was named to {@link #read}. */
+  public Change compare(JsonNode result, double percent) {
+    List<JsonNode> runs = runsOf(result, saved);
+    Ratio ratio = Ratio.ofRuns(slices(result), runs.stream().map(Baseline::slices).toList());
+    Optional<String> flaw = flaw(result);
+    Verdict verdict = flaw.isPresent() ? Verdict.CANNOT_TELL : Verdict.of(ratio, percent);
+    String answer =
+        String.format(
+            Locale.ROOT,
+            "with %s outstanding, the rate is %s times the baseline's: %s%s",
+            result.path("concurrency"),
+            ratio,
+            verdict.words(percent),
+            flaw.map(reason -> ", because " + reason).orElse(""));
+    return new Change(
+        ratio,
+        verdict,
+        answer,
+        runs.stream().flatMap(run -> doubts(run, result).stream()).toList());
+  }
+
+  private static List<String> doubts(JsonNode run, JsonNode result) {
+    List<String> doubts = new ArrayList<>();
+    for (String name : SURROUNDINGS) {
+      if (!run.path(name).equals(result.path(name))) {
+        doubts.add(
+            "the baseline's " + name + " is " + run.path(name) + ", not " + result.path(name));
+      }
+    }
+    if (Math.min(run.path("seconds").asDouble(), result.path("seconds").asDouble()) < SECONDS_MIN) {
+      doubts.add("a run of under " + SECONDS_MIN + " s hides noise, so the interval is too short");
+    }
+    run.path("warnings").forEach(warning -> doubts.add("in the baseline " + warning.asText()));
+    return doubts;
+  }
+
+  private static Optional<String> flaw(JsonNode result) {
+    if (result.path("errors").asLong() + result.path("unknown").asLong() > 0) {
+      return Optional.of("operations failed");
+    }
+    if (result.path("ops").asLong() == 0) {
+      return Optional.of("no operation was measured");
+    }
+    boolean isUnsteady = result.path("warmup").asText().equals("unsteady");
+    return isUnsteady ? Optional.of("the speed was not steady") : Optional.empty();
+  }
+
+  private static List<JsonNode> runsOf(JsonNode load, List<JsonNode> results) {
+    JsonNode concurrency = load.path("concurrency");
+    return results.stream()
+        .filter(each -> each.path("concurrency").equals(concurrency))
+        .distinct()
+        .toList();
+  }
+
+  private static Stats slices(JsonNode result) {
+    return Stats.of(Streams.stream(result.path("slices_ops_s")).map(JsonNode::asDouble).toList());
+  }
+}

@@ -1,0 +1,23 @@
+package io.flotilla.bench.load;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One measured load, with what is needed to judge its figures. Immutable.
+ *
+ * @param sliceRates the operations per second in equal parts of the measured time
+ */
+public record Trial(
+    LoadConfig load, LoadReport report, List<Double> sliceRates, ClientUse client, WarmUp warmUp) {
+  /** Why the figures may not be those of the cluster. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    String name = "with " + load.concurrency() + " outstanding, ";
+    if (warmUp.end() == WarmUp.End.UNSTEADY) {
+      warnings.add(name + "the warm-up ended before the speed was steady");
+    }
+    client.warning().ifPresent(warning -> warnings.add(name + warning));
+    return warnings;
+  }
+}

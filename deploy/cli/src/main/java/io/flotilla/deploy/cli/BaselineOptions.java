@@ -1,0 +1,102 @@
+package io.flotilla.deploy.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.load.Baseline;
+import io.flotilla.bench.stats.Verdict;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.TextFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options of {@code flotilla bench} that save a result and compare with a saved one. */
+final class BaselineOptions {
+  @Option(
+      names = "--save",
+      paramLabel = "FILE",
+      description = "Save the result for a later --baseline.")
+  private Optional<Path> target = Optional.empty();
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "FILE",
+      description =
+          "Compare the rate with a saved result of the same load; repeat it for several runs."
+              + " Exit code 1 for a regression, and 5 if the noise allows no answer.")
+  private List<Path> files = List.of();
+
+  @Option(
+      names = "--max-regression",
+      paramLabel = "PERCENT",
+      description = "How much of the baseline's rate may be lost (default 10).")
+  private Optional<Double> percent = Optional.empty();
+
+  private final Baseline baseline = new Baseline();
+
+  boolean compares() {
+    return !files.isEmpty();
+  }
+
+  boolean saves() {
+    return target.isPresent();
+  }
+
+  /** Refuses unfit files before the loads take their time. */
+  void prepare(List<ObjectNode> loads) {
+    if (percent.isPresent() && !compares()) {
+      throw CommandFailure.usage("--max-regression needs --baseline");
+    }
+    if (!percent.map(value -> 0 < value && value < 100).orElse(true)) {
+      throw CommandFailure.usage("--max-regression must be above 0 and below 100");
+    }
+    for (Path file : files) {
+      try (InputStream saved = Files.newInputStream(file)) {
+        baseline.read(saved, loads);
+        if (target.filter(Files::exists).isPresent() && Files.isSameFile(file, target.get())) {
+          throw CommandFailure.usage("--save would overwrite the --baseline");
+        }
+      } catch (IOException unreadable) {
+        throw CommandFailure.usage("cannot read --baseline: %s", Reasons.of(unreadable));
+      } catch (IllegalArgumentException unfit) {
+        throw CommandFailure.usage("--baseline %s: %s", file, unfit.getMessage());
+      }
+    }
+    target.ifPresent(BaselineOptions::requireWritable);
+  }
+
+  private static void requireWritable(Path file) {
+    // Saving replaces the name, which must not happen to a device or to a link such as /dev/stdout.
+    if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw CommandFailure.usage("cannot write --save: %s is not a regular file", file);
+    }
+    try (TextFiles.Replacement probe = new TextFiles.Replacement(file)) {
+      probe.write("");
+    } catch (IOException refused) {
+      throw CommandFailure.usage("cannot write --save: %s", Reasons.of(refused));
+    }
+  }
+
+  List<Baseline.Change> compare(List<ObjectNode> results) {
+    double threshold = percent.orElse(Verdict.PERCENT_DEFAULT);
+    return compares()
+        ? results.stream().map(result -> baseline.compare(result, threshold)).toList()
+        : List.of();
+  }
+
+  void save(String lines) {
+    try {
+      if (target.isPresent()) {
+        TextFiles.replace(target.get(), lines);
+      }
+    } catch (IOException refused) {
+      throw CommandFailure.of(Exit.NO, "cannot write --save: %s", Reasons.of(refused));
+    }
+  }
+}

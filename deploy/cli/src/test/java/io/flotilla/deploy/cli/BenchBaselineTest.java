@@ -1,0 +1,93 @@
+package io.flotilla.deploy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code flotilla bench} against saved results, which are edited so that no noise decides. */
+@Tag("process")
+final class BenchBaselineTest {
+  @TempDir static Path temp;
+  private static SingleNode node;
+  private static Path saved;
+
+  @BeforeAll
+  static void save() throws IOException {
+    node = new SingleNode(temp);
+    saved = temp.resolve("saved.jsonl");
+    bench("--save=" + saved).succeeded();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void theExitCodeIsTheVerdict() throws IOException {
+    assertThat(bench(edited("slices_ops_s", "[0.001,0.001]")).succeeded().out())
+        .contains("times the baseline's: not more than 10 % slower");
+
+    CommandResult slower = bench(edited("slices_ops_s", "[1e9,1e9]") + " --json");
+    assertThat(slower.exit()).isOne();
+    assertThat(slower.out()).hasLineCount(1).contains("\"verdict\":\"slower\"", "ratio_high");
+
+    CommandResult unsteady = bench(edited("machine", "\"abacus\"") + " --until-steady");
+    assertThat(unsteady.exit()).isEqualTo(5);
+    assertThat(unsteady.out()).contains("cannot tell, because the speed was not steady");
+    assertThat(unsteady.err()).contains("the baseline's machine is \"abacus\"");
+  }
+
+  @Test
+  void anUnfitBaselineIsRefused() throws IOException {
+    bench("--value-bytes=9 --baseline=" + saved).refused("its --value-bytes is 128, not 9");
+    bench(edited("concurrency", "7")).refused("no result for --concurrency 1");
+    bench(edited("errors", "3")).refused("operations failed");
+    bench(edited("warmup", "\"unsteady\"")).refused("not steady");
+    bench("--baseline=" + temp.resolve("absent")).refused("cannot read --baseline");
+    for (String text : new String[] {"", "null", "{}", "[1]", "{\"ops\":", "words"}) {
+      bench("--baseline=" + Files.writeString(temp.resolve("foreign"), text))
+          .refused("not a result");
+    }
+  }
+
+  @Test
+  void optionsThatCannotWorkAreRefused() {
+    bench("--max-regression=5").refused("needs --baseline");
+    bench("--max-regression=NaN --baseline=" + saved).refused("below 100");
+    bench("--rate=5 --baseline=" + saved).refused("closed loops");
+    bench("--save=" + saved + " --baseline=" + saved).refused("overwrite");
+    bench("--save=" + temp).refused("not a regular file");
+    bench("--save=" + temp.resolve("absent/file")).refused("cannot write --save");
+    bench("--max-p99=5ms --rate=5").refused("no --rate");
+    bench("--max-p99=0s").refused("--max-p99");
+  }
+
+  @Test
+  void aFailedRunKeepsTheSavedResult() throws IOException {
+    String before = Files.readString(saved);
+
+    // The node does not speak this protocol, so every call fails.
+    assertThat(bench("--protocol=etcd --no-preload --timeout=1s --save=" + saved).exit()).isOne();
+    assertThat(saved).hasContent(before);
+  }
+
+  private static String edited(String field, String value) throws IOException {
+    // The last of two equal names counts.
+    String text = Files.readString(saved).replace("}\n", ",\"" + field + "\":" + value + "}\n");
+    return "--baseline=" + Files.writeString(temp.resolve("edited.jsonl"), text);
+  }
+
+  private static CommandResult bench(String options) {
+    String load = "bench --workload=get --concurrency=1 --seconds=1 --warmup=0 --keys=10 ";
+    return node.run((load + options).split(" "));
+  }
+}
