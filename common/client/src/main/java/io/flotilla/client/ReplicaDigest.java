@@ -10,10 +10,18 @@ import java.util.List;
  *     fields are unset
  * @param index the log index of the last step
  * @param shards the digest of each shard
+ * @param hadWrongDirectory whether its directory of keys lacked a key, so that scans could miss
+ *     that. The replica then rebuilds the directory
  */
-public record ReplicaDigest(int node, boolean isKnown, long index, List<Shard> shards) {
+public record ReplicaDigest(
+    int node, boolean isKnown, long index, List<Shard> shards, boolean hadWrongDirectory) {
   public ReplicaDigest {
     shards = List.copyOf(shards);
+  }
+
+  /** The digest of a replica whose directory of keys was not found wrong. */
+  public ReplicaDigest(int node, boolean isKnown, long index, List<Shard> shards) {
+    this(node, isKnown, index, shards, false);
   }
 
   /**

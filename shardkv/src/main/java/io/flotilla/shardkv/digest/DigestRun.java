@@ -5,10 +5,15 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.ShardState;
+import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -35,6 +40,12 @@ public final class DigestRun {
   private boolean isWhole = true;
   private long index;
   private long rows;
+
+  /** The live data rows that the last step has read. */
+  private final List<RowKey> live = new ArrayList<>();
+
+  private long uncheckedRows;
+  private boolean hasWrongDirectory;
 
   public DigestRun(long id) {
     this.id = id;
@@ -95,6 +106,28 @@ public final class DigestRun {
     return new KvResult.Digested(next, isDone(), shard, rows, index);
   }
 
+  /** Has the store compare its directory of keys with the rows of the step that has just run. */
+  void checkDirectory(KvStore store) {
+    uncheckedRows += live.size();
+    store.checkDirectory(
+        List.copyOf(live),
+        (checked, areListed) -> {
+          uncheckedRows -= checked;
+          hasWrongDirectory |= !areListed;
+        });
+    live.clear();
+  }
+
+  /** Whether all those comparisons have ended. */
+  public boolean isChecked() {
+    return uncheckedRows == 0;
+  }
+
+  /** Whether one has missed a key. That is local to this replica, and so is in no digest. */
+  public boolean hasWrongDirectory() {
+    return hasWrongDirectory;
+  }
+
   private ByteString read(ShardStates states, RowSource group, DigestCursor from)
       throws StoreDamage {
     long left = STEP_COST;
@@ -115,6 +148,9 @@ public final class DigestRun {
         }
         sum.add(place.kind(), cursor.key(), cursor.row());
         rows++;
+        if (place.kind() == RowKind.DATA && !cursor.row().isTombstone()) {
+          live.add(new RowKey(state.namespace(place.shard()), RowKind.DATA, cursor.key()));
+        }
         left -= ROW_COST + cursor.key().size() + cursor.row().value().size();
         if (left <= 0) {
           return new DigestCursor(place.shard(), place.kind(), cursor.key()).encode();

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.digest;
 
-import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,10 +21,11 @@ public final class DigestRuns {
   }
 
   public KvResult.Digested step(
-      ShardStates states, ShardRows rows, KvCommand.Digest step, long index) throws StoreDamage {
-    return find(step.run())
-        .orElseGet(() -> begin(step.run()))
-        .step(states, rows, step.from(), index);
+      ShardStates states, KvStore store, KvCommand.Digest step, long index) throws StoreDamage {
+    DigestRun run = find(step.run()).orElseGet(() -> begin(step.run()));
+    KvResult.Digested result = run.step(states, store::scan, step.from(), index);
+    run.checkDirectory(store);
+    return result;
   }
 
   /** The digests of complete runs, for comparison with other replicas. */

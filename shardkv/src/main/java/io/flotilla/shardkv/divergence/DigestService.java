@@ -82,7 +82,8 @@ public final class DigestService {
   private static DigestsResponse digests(DigestRun run) {
     DigestsResponse.Builder response =
         DigestsResponse.newBuilder()
-            .setDone(run.isDone())
+            .setDone(run.isDone() && run.isChecked())
+            .setWrongDirectory(run.hasWrongDirectory())
             .setWhole(run.isWhole())
             .setIndex(run.index());
     run.sums()

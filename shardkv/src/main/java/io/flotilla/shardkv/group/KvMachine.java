@@ -145,7 +145,7 @@ public final class KvMachine implements StateMachine<KvResult> {
       return new KvResult.Refused(KvResult.Reason.MALFORMED);
     }
     if (command.get().bare() instanceof KvCommand.Digest step) {
-      return digests.step(states, rows, step, entry.index());
+      return digests.step(states, store, step, entry.index());
     }
     if (command.get() instanceof KvCommand.Piece piece) {
       return applyPiece(piece);

@@ -62,6 +62,12 @@ final class StoreRows implements ShardRows {
   }
 
   @Override
+  public void overwrite(Namespace namespace, ByteString key, Row row) {
+    store.overwrite(namespace, key, row);
+    mix(namespace, RowKind.DATA, key, row);
+  }
+
+  @Override
   public void putBrief(Namespace namespace, ByteString key, Row row) {
     store.putBrief(namespace, key, row);
     mix(namespace, RowKind.SESSION, key, row);

@@ -92,10 +92,12 @@ public final class DataNode {
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
     StoreSeams stores = storeSeams(store, node.level()::value);
+    DiskSpace space = node.host().space();
+    stores.space().spareBytesFrom(space::spareBytes);
     stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
     this.nodeState =
         new NodeState(seams.loop(), seams.meter(), node.level()::value, node.host()::distanceNanos);
-    Shortages shortages = shortages(node.host().space(), stores);
+    Shortages shortages = shortages(space, stores);
     this.operations = new Operations(seams.loop(), seams.meter(), nodeState, clocks, shortages);
     this.usage = new UsageService(scope, seams.random(), nodeState);
     this.stored = new StoredBytes(nodeState, usage);
@@ -121,7 +123,7 @@ public final class DataNode {
     this.sessions = new SessionIssuer(node, scope, controllers);
     this.chains = new ChainWatch(node, scope, nodeState);
     Optional<DiskHistory> disk =
-        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, node.host().space()));
+        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, space));
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), nodeState, watch, historyBytes, disk, groups::isOpening);

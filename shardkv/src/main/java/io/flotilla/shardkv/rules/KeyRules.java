@@ -109,12 +109,14 @@ final class KeyRules {
             : state.tally().changed(states.era(), key, 1, key.size() + value.size());
     Row row = Row.of(value, tally.counter(), lifetime);
     Namespace namespace = state.namespace(shard);
-    rows.put(namespace, RowKind.DATA, key, row);
     if (before.isPresent()) {
+      rows.overwrite(namespace, key, row);
       unlink(namespace, before.get());
       if (isHead(key, before.get().lifetime()) && !lifetime.isCollection()) {
         listener.collectionEnded(shard, key);
       }
+    } else {
+      rows.put(namespace, RowKind.DATA, key, row);
     }
     leases.count(shard, lifetime, 1);
     commit(shard, key, state.with(index.add(namespace, tally, key, row)));

@@ -41,6 +41,11 @@ public interface ShardRows extends RowSource {
   /** Sets the row of a key. */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 
+  /** Puts a live data row whose key has a live row now. */
+  default void overwrite(Namespace namespace, ByteString key, Row row) {
+    put(namespace, RowKind.DATA, key, row);
+  }
+
   /** Puts a session row that is likely to be removed soon. Its key must have no row. */
   default void putBrief(Namespace namespace, ByteString key, Row row) {
     put(namespace, RowKind.SESSION, key, row);

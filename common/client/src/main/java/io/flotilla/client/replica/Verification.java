@@ -16,7 +16,9 @@ import io.flotilla.internal.v1.DigestsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,6 +46,10 @@ public final class Verification {
   private final ReplicaClient.Progress progress;
   private final CompletableFuture<List<ReplicaDigest>> future;
   private final TreeMap<Integer, ReplicaDigest> digests = new TreeMap<>();
+
+  /** The nodes that have reported one. A later run finds it rebuilt, and must still tell. */
+  private final Set<Integer> wrongDirectories = new TreeSet<>();
+
   private long run;
   private long lastIndex;
   private int runs;
@@ -124,6 +130,9 @@ public final class Verification {
   }
 
   private void collected(NodeAddress node, Optional<DigestsResponse> answer) {
+    if (answer.isPresent() && answer.get().getWrongDirectory()) {
+      wrongDirectories.add(node.node());
+    }
     boolean isOver = answer.isPresent() && answer.get().getDone();
     if (!isOver && seams.loop().nanoTime() - lastHeard < LAG_NANOS) {
       seams.loop().schedule(PAUSE_NANOS, () -> collect(node));
@@ -135,7 +144,8 @@ public final class Verification {
         node.node(),
         isKnown
             ? digest(node.node(), answer.get())
-            : new ReplicaDigest(node.node(), false, 0, List.of()));
+            : new ReplicaDigest(
+                node.node(), false, 0, List.of(), wrongDirectories.contains(node.node())));
     if (digests.size() == nodes.size()) {
       collectedAll();
     }
@@ -149,7 +159,7 @@ public final class Verification {
     }
   }
 
-  private static ReplicaDigest digest(int node, DigestsResponse response) {
+  private ReplicaDigest digest(int node, DigestsResponse response) {
     List<ReplicaDigest.Shard> shards = new ArrayList<>();
     for (var shard : response.getShardsList()) {
       shards.add(
@@ -161,6 +171,7 @@ public final class Verification {
               shard.getRowCount(),
               shard.getSessionCount()));
     }
-    return new ReplicaDigest(node, true, response.getIndex(), shards);
+    return new ReplicaDigest(
+        node, true, response.getIndex(), shards, wrongDirectories.contains(node));
   }
 }

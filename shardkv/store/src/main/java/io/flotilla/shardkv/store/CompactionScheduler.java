@@ -14,13 +14,16 @@ import io.flotilla.shardkv.store.compaction.Sweeper;
 import io.flotilla.shardkv.store.compaction.ValueRules;
 import io.flotilla.shardkv.store.memory.Overlay;
 import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFormat;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,10 +44,17 @@ final class CompactionScheduler {
   /** The {@link MergeRules#waste} of reads since the store last had one layer. */
   private long waste;
 
+  private Runnable onLargeDirectory = () -> {};
+
   CompactionScheduler(StoreSeams seams, CheckpointDirectory directory, OnDiskRows files) {
     this.seams = seams;
     this.directory = directory;
     this.files = files;
+  }
+
+  /** Sets who is told that the disk has no space to merge the directory of keys. */
+  void onLargeDirectory(Runnable listener) {
+    onLargeDirectory = listener;
   }
 
   /** Writes a checkpoint of the changes, merged with the smallest layers. */
@@ -163,13 +173,19 @@ final class CompactionScheduler {
   private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {
     List<Layer> all = files.newest().layers();
     boolean isOldest = all.isEmpty() || inputs.contains(all.get(all.size() - 1));
+    // A drop that is still in other memory does not count, because a crash would undo it.
+    Set<Namespace> owners = new LinkedHashSet<>(files.newest().owners());
+    owners.removeIf(changes::hidesBelow);
+    changes.namespaces().stream().filter(changes::hasRows).forEach(owners::add);
+    owners.remove(DirectoryEntries.NAMESPACE);
     return new LayerWriter.Sources(
         changes,
         inputs,
         isOldest,
         seams.sizes().fileBytes(),
         format(),
-        ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()));
+        ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()),
+        owners);
   }
 
   /**
@@ -178,6 +194,7 @@ final class CompactionScheduler {
    */
   private final class Merge extends Writing {
     private List<Layer> inputs;
+    private boolean isAtLargeDirectory;
     private Optional<Namespace> next = Optional.empty();
 
     Merge(List<Layer> inputs, Consumer<Optional<DiskException>> ended) {
@@ -193,6 +210,7 @@ final class CompactionScheduler {
       MergeRules.Step step =
           MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
       next = step.next();
+      isAtLargeDirectory = step.isLargeDirectory(tableBytes);
       CheckpointWriter.begin(
           directory,
           seams,
@@ -212,7 +230,12 @@ final class CompactionScheduler {
 
     @Override
     void end(Optional<DiskException> failure) {
-      merges.remove(this);
+      boolean isCurrent = merges.remove(this) && !files.isClosed();
+      if (isCurrent
+          && isAtLargeDirectory
+          && failure.filter(DiskException.Full.class::isInstance).isPresent()) {
+        onLargeDirectory.run();
+      }
       super.end(failure);
     }
   }

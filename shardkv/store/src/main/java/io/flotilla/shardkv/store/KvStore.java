@@ -32,6 +32,8 @@ import java.util.function.Consumer;
  * Keys are at most {@link #KEY_BYTES_MAX} bytes and values {@link #VALUE_BYTES_MAX}; callers must
  * refuse larger ones. {@link StoreDamage} means that the newest checkpoint is corrupt and this
  * store must serve nothing more.
+ *
+ * <p>A data key must have rows in only one namespace at a time, or pages may leave it out.
  */
 public interface KvStore {
   /** Longest key. */
@@ -111,6 +113,11 @@ public interface KvStore {
    * larger buffer, which it would keep in memory.
    */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
+
+  /** Puts a live data row whose key has a live row now. That costs less than a {@link #put}. */
+  default void overwrite(Namespace namespace, ByteString key, Row row) {
+    put(namespace, RowKind.DATA, key, row);
+  }
 
   /** Puts a session row that is likely to be removed soon. Its key must have no row. */
   void putBrief(Namespace namespace, ByteString key, Row row);
@@ -195,6 +202,18 @@ public interface KvStore {
   interface AheadReader {
     /** Reads from {@code files}, which is valid only during this call. */
     void read(RowSource files) throws StoreDamage;
+  }
+
+  /**
+   * Checks that pages find these data rows, which must be live now. If not, the store rebuilds its
+   * directory of keys. A damaged or closed store may never answer.
+   */
+  void checkDirectory(List<RowKey> rows, DirectoryVerdicts verdicts);
+
+  /** Receives the results of a check in parts, on the loop and possibly immediately. */
+  interface DirectoryVerdicts {
+    /** So many more rows were checked. */
+    void checked(int rows, boolean areListed);
   }
 
   /** Removes all rows of a namespace immediately. The next checkpoint frees their space. */

@@ -25,7 +25,7 @@ record OnDiskPage(List<Entry> entries, Optional<KeyRange> unread) {
   static final int KEYS_MAX = 4_096;
 
   /** Bytes of keys and small values that one read brings into memory. */
-  private static final long HELD_BYTES_MAX = 2 << 20;
+  static final long HELD_BYTES_MAX = 2 << 20;
 
   /** Read beyond the wanted rows after a marker, because memory may hide the next ones too. */
   private static final int SPARE_ROWS = 8;

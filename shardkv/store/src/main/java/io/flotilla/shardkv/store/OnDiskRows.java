@@ -13,6 +13,7 @@ import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.integrity.ParityFiles;
 import io.flotilla.shardkv.store.integrity.Scrubber;
 import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -32,9 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -300,19 +301,16 @@ final class OnDiskRows {
     return isClosed;
   }
 
-  /** The layers' namespace entries, except those that a newer layer has dropped. */
+  /** The entries of shards in the layers, except those that a newer layer has dropped. */
   List<NamespaceEntry> namespaces() {
-    List<NamespaceEntry> visible = new ArrayList<>();
-    TreeSet<Namespace> hidden = new TreeSet<>();
-    for (LayerEntry layer : newest.manifest().layers()) {
-      layer.namespaces().stream()
-          .filter(entry -> !hidden.contains(entry.namespace()))
-          .forEach(visible::add);
-      layer.namespaces().stream()
-          .filter(NamespaceEntry::hidesBelow)
-          .forEach(entry -> hidden.add(entry.namespace()));
-    }
-    return visible;
+    return LayerEntry.visible(newest.manifest().layers()).stream()
+        .filter(entry -> !DirectoryEntries.areIn(entry.namespace()))
+        .toList();
+  }
+
+  /** Sets whether the filters of new tables hold prefixes. */
+  void filterPrefixes(boolean isOn) {
+    directory.filterPrefixes(isOn);
   }
 
   /** Bytes of all current or pinned files. */
@@ -330,8 +328,9 @@ final class OnDiskRows {
     return new CheckpointSource(directory.path(), pinned, this::report, pin(pinned));
   }
 
-  PinnedRows pin(LongConsumer onMarkers) {
-    return new PinnedCheckpoint(newest, this::newest, this::report, onMarkers, pin(newest));
+  PinnedRows pin(LongConsumer onMarkers, BooleanSupplier hasDirectory) {
+    return new PinnedCheckpoint(
+        newest, this::newest, this::report, onMarkers, hasDirectory, pin(newest));
   }
 
   /** See {@link CheckpointDirectory#regained}. On the file loop. */
@@ -400,7 +399,9 @@ final class OnDiskRows {
   /** Reports damage. */
   void damaged(StoreDamage damage) {
     if (!isClosed) {
-      onDamage.accept(damage);
+      Consumer<StoreDamage> listener = onDamage;
+      onDamage = later -> {};
+      listener.accept(damage);
     }
   }
 }

@@ -14,6 +14,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,10 @@ import java.util.Optional;
  *
  * <p>If that step cannot fill the page, for example because rows were deleted since the checkpoint,
  * more keys are read. Skipped file rows stay skipped, because memory overrides them until the next
- * checkpoint, which restarts the page. Owned by the loop.
+ * checkpoint, which restarts the page.
+ *
+ * <p>A page of several shards walks the {@link KeyDirectory} in place of their rows, and replaces
+ * each entry by its row when it is chosen. Owned by the loop.
  */
 final class PageRun {
   /** The growth factor of successive file reads. */
@@ -39,11 +43,14 @@ final class PageRun {
   private final EventLoop loop;
   private final RecentRows recent;
   private final OnDiskRows files;
+  private final StoreMaintenance maintenance;
   private final KeyGaps gaps;
   private final List<Namespace> namespaces;
   private final PageQuery query;
   private final KvStore.PageReader reader;
-  private final ByteString prefix;
+
+  /** Present while the page walks the directory. */
+  private Optional<DirectoryScan> listed = Optional.empty();
 
   /** The namespaces that the filters of {@link #view} do not rule out. */
   private List<Namespace> inFiles = List.of();
@@ -58,36 +65,58 @@ final class PageRun {
       EventLoop loop,
       RecentRows recent,
       OnDiskRows files,
-      KeyGaps gaps,
+      StoreMaintenance maintenance,
       List<Namespace> namespaces,
       PageQuery query,
       KvStore.PageReader reader) {
     this.loop = loop;
     this.recent = recent;
     this.files = files;
-    this.gaps = gaps;
+    this.maintenance = maintenance;
+    this.gaps = maintenance.gaps();
     this.finder = gaps.new Finder(RowKind.DATA);
     this.namespaces = List.copyOf(namespaces);
     this.query = query;
     this.reader = reader;
-    this.prefix = KeyPrefixes.of(query.range());
   }
 
-  /** Returns the namespaces that it looks for in the files. */
-  List<Namespace> start() {
+  void start() {
+    start(maintenance.directory().isComplete() && DirectoryScan.helps(namespaces));
+  }
+
+  private void start(boolean walksDirectory) {
     view = files.newest();
     finder = gaps.new Finder(RowKind.DATA);
     filed.clear();
-    inFiles = files.having(namespaces, prefix);
+    if (walksDirectory) {
+      listed = Optional.of(new DirectoryScan(view, namespaces, query));
+      inFiles = view.layers().isEmpty() ? List.of() : DirectoryScan.WALKED;
+    } else {
+      listed = Optional.empty();
+      inFiles = files.having(namespaces, KeyPrefixes.of(query.range()));
+    }
+    maintenance.scanned(inFiles);
     unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
+    pagesToRead = 1;
     glance().ifPresentOrElse(this::take, this::readOn);
-    return inFiles;
+  }
+
+  private List<Namespace> walked() {
+    return listed.isPresent() ? DirectoryScan.WALKED : namespaces;
   }
 
   /** A few rows of a few shards cost less than the way to the read loop and back. */
   private Optional<OnDiskPage> glance() {
     if (inFiles.isEmpty() || inFiles.size() > GLANCED_SHARDS_MAX) {
       return Optional.empty();
+    }
+    if (listed.isPresent()) {
+      DirectoryScan scan = listed.get();
+      return files
+          .glance(() -> scan.entries(gaps.known(), query.range(), 1, GLANCED_KEYS_MAX))
+          .filter(page -> page.entries().size() < GLANCED_KEYS_MAX)
+          .flatMap(page -> files.glance(() -> scan.fetch(page, 1)))
+          .map(scan::keep);
     }
     return files.glance(
         () ->
@@ -106,6 +135,14 @@ final class PageRun {
     KeyRange range = unread.get();
     int pages = pagesToRead;
     pagesToRead = Math.min(OnDiskPage.KEYS_MAX, GROWTH * pages);
+    if (listed.isPresent()) {
+      DirectoryScan scan = listed.get();
+      files.look(
+          () -> scan.fetch(scan.entries(known, range, pages, OnDiskPage.KEYS_MAX), pages),
+          fetched -> take(scan.keep(fetched)),
+          reader::lost);
+      return;
+    }
     files.look(
         () -> OnDiskPage.read(from, known, wanted, query, range, pages, OnDiskPage.KEYS_MAX),
         this::take,
@@ -124,6 +161,11 @@ final class PageRun {
       // SAFETY page-of-one-checkpoint: a newer one has taken rows out of memory
     } else if (files.newest() != view) {
       start();
+      // SAFETY pages-leave-a-discarded-directory: memory hides all its entries
+    } else if (listed.isPresent() && !maintenance.directory().isComplete()) {
+      start();
+    } else if (hasGivenUp()) {
+      start(/* walksDirectory= */ false);
     } else if (!isOrdered()) {
       loop.execute(this::decide);
     } else {
@@ -138,10 +180,14 @@ final class PageRun {
     }
   }
 
+  private boolean hasGivenUp() {
+    return listed.isPresent() && listed.get().hasGivenUp();
+  }
+
   /** Sorts some in-memory keys. Returns whether all are sorted. */
   private boolean isOrdered() {
     int left = RecentRows.ORDERED_MAX;
-    for (Namespace namespace : namespaces) {
+    for (Namespace namespace : walked()) {
       left -= recent.order(namespace, RowKind.DATA, left);
     }
     return left > 0;
@@ -150,6 +196,10 @@ final class PageRun {
   private void cut() throws StoreDamage {
     PageBuilder page = new PageBuilder(query);
     boolean hasMore = !merge(page);
+    if (hasGivenUp()) {
+      start(/* walksDirectory= */ false);
+      return;
+    }
     if (!hasMore && unread.isPresent()) {
       readOn();
       return;
@@ -170,12 +220,12 @@ final class PageRun {
       known = direction.before(known, unread.get());
     }
     NamespacesWalk changed = new NamespacesWalk(known, direction);
-    for (Namespace namespace : recent.having(namespaces, prefix)) {
+    for (Namespace namespace : walked()) {
       changed.add(
           namespace, recent.walk(namespace, RowKind.DATA, direction.start(known), direction));
     }
     for (OnDiskRow row : filed) {
-      if (!takeBefore(row, changed, page) || !page.take(row.key(), row.row())) {
+      if (!takeBefore(row, changed, page) || !choose(page, row.key(), row.row())) {
         return false;
       }
     }
@@ -185,7 +235,7 @@ final class PageRun {
   private boolean takeBefore(OnDiskRow row, NamespacesWalk changed, PageBuilder page)
       throws StoreDamage {
     while (!changed.atEnd() && query.direction().compare(changed.key(), row.key()) < 0) {
-      if (!page.take(changed.key(), changed.row().orElseThrow())) {
+      if (!choose(page, changed.key(), changed.row().orElseThrow())) {
         return false;
       }
       changed.advance();
@@ -193,13 +243,30 @@ final class PageRun {
     return true;
   }
 
-  private static boolean takeAll(NamespacesWalk changed, PageBuilder page) throws StoreDamage {
+  private boolean takeAll(NamespacesWalk changed, PageBuilder page) throws StoreDamage {
     while (!changed.atEnd()) {
-      if (!page.take(changed.key(), changed.row().orElseThrow())) {
+      if (!choose(page, changed.key(), changed.row().orElseThrow())) {
         return false;
       }
       changed.advance();
     }
     return true;
+  }
+
+  /** Adds a row, or the row of an entry if it has one; false if the walk must end. */
+  private boolean choose(PageBuilder page, ByteString key, StoredRow found) {
+    if (listed.isEmpty()) {
+      return page.take(key, found);
+    }
+    Optional<Namespace> owner = listed.get().pass(found);
+    if (owner.isEmpty()) {
+      return !hasGivenUp();
+    }
+    Optional<StoredRow> row = listed.get().filedRow(key);
+    // SAFETY memory-decides-for-entries: an overwrite changes the row, but not its entry
+    if (recent.hidesFiles(owner.get(), RowKind.DATA, key)) {
+      row = recent.get(owner.get(), RowKind.DATA, key).row().map(StoredRow::inMemory);
+    }
+    return row.isEmpty() || page.take(key, row.get());
   }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -12,10 +13,13 @@ import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -26,19 +30,23 @@ final class PinnedCheckpoint implements PinnedRows {
   private final Supplier<Checkpoint> newest;
   private final Consumer<StoreDamage> onDamage;
   private final LongConsumer onMarkers;
+  private final BooleanSupplier hasDirectory;
   private final Runnable unpin;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
   /**
    * {@code onDamage} runs on the reading thread, and so does {@code onMarkers}, which learns how
-   * many a page has passed. {@code unpin} runs once on the closing one.
+   * many a page has passed. {@code unpin} runs once on the closing one. {@code hasDirectory} says
+   * whether the checkpoint is known to list all its keys.
    */
   PinnedCheckpoint(
       Checkpoint checkpoint,
       Supplier<Checkpoint> newest,
       Consumer<StoreDamage> onDamage,
       LongConsumer onMarkers,
+      BooleanSupplier hasDirectory,
       Runnable unpin) {
+    this.hasDirectory = hasDirectory;
     this.onDamage = onDamage;
     this.onMarkers = onMarkers;
     this.newest = newest;
@@ -79,7 +87,11 @@ final class PinnedCheckpoint implements PinnedRows {
 
   @Override
   public Page page(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
-    return reporting(() -> read(namespaces, query));
+    Optional<Page> listed =
+        hasDirectory.getAsBoolean() && DirectoryScan.helps(namespaces)
+            ? reporting(() -> readListed(namespaces, query))
+            : Optional.empty();
+    return listed.isPresent() ? listed.get() : reporting(() -> read(namespaces, query));
   }
 
   private <T> T reporting(FileReads.Look<T> look) throws StoreDamage {
@@ -89,6 +101,30 @@ final class PinnedCheckpoint implements PinnedRows {
       onDamage.accept(damage);
       throw damage;
     }
+  }
+
+  /** Empty if a walk of the shards is cheaper. */
+  private Optional<Page> readListed(List<Namespace> namespaces, PageQuery query)
+      throws StoreDamage {
+    DirectoryScan scan = new DirectoryScan(checkpoint, namespaces, query);
+    PageBuilder page = new PageBuilder(query);
+    Optional<KeyRange> unread = Optional.of(query.range());
+    boolean isFull = false;
+    long markers = 0;
+    while (unread.isPresent() && !isFull && !scan.hasGivenUp()) {
+      OnDiskPage entries =
+          scan.entries(ImmutableRangeSet.of(), unread.get(), 1, OnDiskPage.KEYS_MAX);
+      OnDiskPage fetched = scan.keep(scan.fetch(entries, 1));
+      for (OnDiskPage.Entry entry : fetched.entries()) {
+        Optional<StoredRow> row =
+            entry.row().flatMap(scan::pass).flatMap(owner -> scan.filedRow(entry.key()));
+        isFull = isFull || (row.isPresent() && !page.take(entry.key(), row.get()));
+        markers += entry.row().isEmpty() ? 1 + entry.shadowed() : 0;
+      }
+      unread = fetched.unread();
+    }
+    onMarkers.accept(markers);
+    return scan.hasGivenUp() ? Optional.empty() : Optional.of(new Page(page.rows(), isFull));
   }
 
   private Page read(List<Namespace> namespaces, PageQuery query) throws StoreDamage {

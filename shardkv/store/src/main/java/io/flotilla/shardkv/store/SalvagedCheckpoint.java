@@ -73,8 +73,10 @@ public final class SalvagedCheckpoint {
             layers.stream().map(Gaps::layer).toList());
     seams.mapped().pin(directory);
     Runnable unpin = () -> seams.fileLoop().execute(() -> seams.mapped().unpin(directory));
+    // A gap in the directory of keys would hide rows that can be read.
     PinnedRows rows =
-        new PinnedCheckpoint(checkpoint, () -> checkpoint, damage -> {}, markers -> {}, unpin);
+        new PinnedCheckpoint(
+            checkpoint, () -> checkpoint, damage -> {}, markers -> {}, () -> false, unpin);
     return Optional.of(new SalvagedCheckpoint(rows, layers, opener.missingFile(), promised));
   }
 

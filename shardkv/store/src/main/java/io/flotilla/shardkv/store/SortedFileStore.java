@@ -56,6 +56,9 @@ public final class SortedFileStore implements KvStore {
   private final StoreMaintenance maintenance;
   private final KeyGaps gaps;
   private final RangeHeads ranges;
+  private final KeyDirectory directory;
+  private final DirectoryBuilder builder;
+  private final DirectoryCheck check;
   private final LostMark mark;
   private final Optional<LogPosition> lost;
   private SnapshotHeader recovered;
@@ -74,6 +77,10 @@ public final class SortedFileStore implements KvStore {
     this.maintenance = new StoreMaintenance(seams, recent, files);
     this.gaps = maintenance.gaps();
     this.ranges = new RangeHeads(seams.loop(), recent, files, gaps);
+    this.directory = maintenance.directory();
+    this.builder = new DirectoryBuilder(seams, recent, files, maintenance, directory);
+    this.check = new DirectoryCheck(seams.meter(), recent, files, directory, builder);
+    files.compactions().onLargeDirectory(builder::rebuild);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
   }
@@ -135,6 +142,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void onDamage(Consumer<StoreDamage> listener) {
     files.onDamage(listener);
+    builder.wake();
   }
 
   @Override
@@ -255,6 +263,14 @@ public final class SortedFileStore implements KvStore {
     requireFit(key, row);
     brief.remove(namespace, kind, key);
     recent.put(namespace, kind, key, Slot.of(row));
+    directory.put(namespace, kind, key, row);
+    builder.wake();
+  }
+
+  @Override
+  public void overwrite(Namespace namespace, ByteString key, Row row) {
+    requireFit(key, row);
+    recent.put(namespace, RowKind.DATA, key, Slot.of(row));
   }
 
   @Override
@@ -272,6 +288,7 @@ public final class SortedFileStore implements KvStore {
   public void remove(Namespace namespace, RowKind kind, ByteString key) {
     if (!brief.remove(namespace, kind, key)) {
       recent.put(namespace, kind, key, Slot.REMOVED);
+      directory.remove(kind, key);
       maintenance.removed(kind);
     }
   }
@@ -302,7 +319,15 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean readAhead(AheadReader reader, Runnable then) {
-    return files.readAhead(gaps.known(), reader, then);
+    // Each step of a digest reads ahead, and so waits here for the checks of the earlier ones.
+    Runnable paced =
+        check.isBehind() ? () -> files.afterReads(() -> seams.loop().execute(then)) : then;
+    return files.readAhead(gaps.known(), reader, paced);
+  }
+
+  @Override
+  public void checkDirectory(List<RowKey> rows, DirectoryVerdicts verdicts) {
+    check.check(rows, verdicts);
   }
 
   @Override
@@ -310,8 +335,8 @@ public final class SortedFileStore implements KvStore {
     if (files.isFull()) {
       return false;
     }
-    maintenance.scanned(
-        new PageRun(seams.loop(), recent, files, gaps, namespaces, query, reader).start());
+    builder.wake();
+    new PageRun(seams.loop(), recent, files, maintenance, namespaces, query, reader).start();
     return true;
   }
 
@@ -375,7 +400,9 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public PinnedRows pin() {
-    return files.pin(entries -> seams.loop().execute(() -> maintenance.skipped(entries, entries)));
+    return files.pin(
+        entries -> seams.loop().execute(() -> maintenance.skipped(entries, entries)),
+        directory.isComplete() ? directory.lasts() : () -> false);
   }
 
   @Override
@@ -401,6 +428,7 @@ public final class SortedFileStore implements KvStore {
     brief.clear();
     // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
     recent.clear();
+    builder.wake();
     recovered = files.header();
     recoveredMeta = files.meta();
   }

@@ -12,6 +12,7 @@ import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.compaction.MergeRules;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.resources.StoreSeams;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ final class StoreMaintenance {
   private final RecentRows recent;
   private final OnDiskRows files;
   private final KeyGaps gaps;
+  private final KeyDirectory directory;
 
   /** The checkpoints that have begun, oldest first. Their rows are frozen. */
   private final ArrayDeque<Begun> begun = new ArrayDeque<>();
@@ -48,17 +50,22 @@ final class StoreMaintenance {
   /** Starts the sweep that waits for the end of a checkpoint or merge. */
   private Optional<Runnable> wantedSweep = Optional.empty();
 
-  private record Begun(Heading heading, long restores, CheckpointDone done) {}
+  private record Begun(Heading heading, long restores, Runnable onWritten, CheckpointDone done) {}
 
   StoreMaintenance(StoreSeams seams, RecentRows recent, OnDiskRows files) {
     this.seams = seams;
     this.recent = recent;
     this.files = files;
     this.gaps = new KeyGaps(recent, files, seams.meter(), this);
+    this.directory = new KeyDirectory(seams, recent, files);
   }
 
   KeyGaps gaps() {
     return gaps;
+  }
+
+  KeyDirectory directory() {
+    return directory;
   }
 
   /** A row was removed. */
@@ -99,6 +106,8 @@ final class StoreMaintenance {
     restores++;
     // SAFETY snapshots-end-gaps: the new files may have rows in them
     gaps.forget();
+    // SAFETY snapshots-bring-their-directory: the sender may have had none
+    directory.opened();
     goneBytes = 0;
   }
 
@@ -116,6 +125,7 @@ final class StoreMaintenance {
     long worthIt = isQuiet ? 1 : seams.sizes().fileBytes();
     return !isCheckpointing
         && (goneBytes >= worthIt
+            || directory.wantsCheckpoint()
             || (isQuiet && hasRemovals && files.compactions().isWorn())
             || seams.memory().isCheckpointDue(recent.activeBytes()));
   }
@@ -131,12 +141,23 @@ final class StoreMaintenance {
       filedBytes += layer.entry().size() - layer.overheadBytes();
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
+    filedBytes -= neededDirectoryBytes();
+    namespaces.remove(DirectoryEntries.NAMESPACE);
     long liveBytes = 0;
     for (Namespace namespace : namespaces) {
       liveBytes += LayerEntry.sizeOf(live.rows(namespace), live.bytes(namespace));
     }
-    return !namespaces.isEmpty()
-        && MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
+    return MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
+  }
+
+  /**
+   * The directory of keys has its dead entries where the rows have theirs, and loses them in the
+   * same sweep. So only its surplus counts as dead, which an interrupted merge leaves.
+   */
+  private long neededDirectoryBytes() {
+    NamespaceEntry listed = files.newest().directory();
+    double share = (double) files.newest().entries() / Math.max(1, listed.entries());
+    return (long) (Math.min(1, share) * listed.size());
   }
 
   void freeSpace(Thrift thrift, LiveRows live, CheckpointDone done) {
@@ -159,9 +180,23 @@ final class StoreMaintenance {
     Check.that(!files.isClosed(), "a checkpoint after close");
     removedSessions = 0;
     hasRemovals = false;
+    Runnable onWritten = directory.checkpointBegins();
     recent.freeze();
-    begun.add(new Begun(heading, restores, done));
+    begun.add(new Begun(heading, restores, onWritten, done));
     writeNext();
+  }
+
+  /**
+   * Writes the newest checkpoint again with the changes of the directory, because a group writes
+   * none while its log stands still. Returns false if that must be left to the group.
+   */
+  boolean writeDirectory(CheckpointDone done) {
+    // SAFETY old-positions-get-no-new-rows: a restart would apply their commands twice
+    if (!begun.isEmpty() || !recent.hasOnlyDirectoryChanges()) {
+      return false;
+    }
+    checkpoint(new Heading(files.header(), files.meta()), done);
+    return true;
   }
 
   private long muchGoneBytes() {
@@ -206,7 +241,8 @@ final class StoreMaintenance {
   }
 
   private void ended(Optional<DiskException> failure) {
-    CheckpointDone done = begun.remove().done;
+    Begun over = begun.remove();
+    CheckpointDone done = over.done;
     isCheckpointing = false;
     if (failure.isPresent()) {
       recent.notWritten();
@@ -214,6 +250,7 @@ final class StoreMaintenance {
       // SAFETY checkpoints-shorten-gaps: walks would jump over the rows that leave memory
       gaps.written();
       recent.written();
+      over.onWritten.run();
       files.compactions().maybeMerge(this::merged);
     }
     goneBytes = muchGoneBytes();

@@ -17,9 +17,13 @@
  * ├ StoreMaintenance                  orders checkpoints, merges and sweeps
  * │ └ CompactionScheduler             starts them
  * ├ KeyGaps                           runs of removed keys, which walks jump over
+ * ├ KeyDirectory                      lists the keys of all shards in one order
+ * │ ├ DirectoryBuilder                adds the keys of older rows
+ * │ └ DirectoryCheck                  compares it with the rows
  * ├ RangeHeads                        finds the first keys of a range for a rule
  * ├ SampleRun, SamplePlan             read a sample of a range
  * └ PageRun, PageBuilder, OnDiskPage  read one page of a scan
+ *   └ DirectoryScan                   finds its rows through the directory
  * SalvagedCheckpoint                  what can still be read of a damaged checkpoint
  * </pre>
  */

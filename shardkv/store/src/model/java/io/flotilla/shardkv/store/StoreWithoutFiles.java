@@ -11,6 +11,7 @@ import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
@@ -95,5 +96,10 @@ public abstract class StoreWithoutFiles implements KvStore {
   @Override
   public Optional<SnapshotParts> snapshotParts() {
     return Optional.empty();
+  }
+
+  @Override
+  public void checkDirectory(List<RowKey> rows, DirectoryVerdicts verdicts) {
+    verdicts.checked(rows.size(), true);
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
 import io.flotilla.shardkv.store.row.Direction;
@@ -17,7 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Compares pages with a sorted map. Each page must match the map at one moment between request and
@@ -91,11 +92,12 @@ final class PageModelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @CsvSource({"1, 6", "2, 6", "3, 6", "4, 6", "5, 6", "6, 6", "1, 7", "2, 7", "3, 7", "4, 7"})
   @Tag("slow")
-  void everyPageReflectsOneMoment(long seed) throws Exception {
+  void everyPageReflectsOneMoment(long seed, int level) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     StoreWorld world = new StoreWorld(seed);
+    world.level = level;
     SortedFileStore store = StoreScript.open(world, "s");
     for (int step = 1; step <= STEPS; step++) {
       int dice = random.nextInt(1_000);
@@ -120,8 +122,12 @@ final class PageModelTest {
     assertThat(rows).isGreaterThan(5 * answers);
     assertThat(later).as("answered after a change").isGreaterThan(300);
     assertThat(omitted).isGreaterThan(1_000);
-    assertThat(world.simulation.meter().counted("flotilla_store_filtered_shards_total"))
-        .isGreaterThan(50);
+    long filtered = world.simulation.meter().counted("flotilla_store_filtered_shards_total");
+    if (level < FeatureLevel.SEVENTH) {
+      assertThat(filtered).isGreaterThan(50);
+    } else {
+      assertThat(filtered).isZero();
+    }
     store.close();
   }
 
@@ -152,7 +158,11 @@ final class PageModelTest {
       byte[] value = new byte[random.nextInt(10) == 0 ? 8_000 : random.nextInt(200)];
       random.nextBytes(value);
       Row row = Row.of(ByteString.copyFrom(value), ++counter);
-      store.put(namespace(number), RowKind.DATA, key(number), row);
+      if (model.containsKey(key(number))) {
+        store.overwrite(namespace(number), key(number), row);
+      } else {
+        store.put(namespace(number), RowKind.DATA, key(number), row);
+      }
       model.put(key(number), row);
       changed();
     }

@@ -4,6 +4,7 @@ import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.checkpoint.ManifestFile;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.resources.StoreSizes;
@@ -15,11 +16,15 @@ import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A scan of a prefix reads the blocks of the shards that have rows of it, and few others. */
+/**
+ * In a store without a directory of keys, a scan of a prefix reads the blocks of the shards that
+ * have rows of it, and few others.
+ */
 final class PrefixScanTest {
   private static final List<Namespace> SHARDS =
       IntStream.range(0, 64).mapToObj(shard -> new Namespace(shard, 1)).toList();
@@ -36,6 +41,11 @@ final class PrefixScanTest {
 
   /** Its cache turns warm when {@link #BLOCKS_MAX} blocks were read. */
   private final StoreSeams seams = world.seams(StoreSizes.DEFAULT.warmAfter(BLOCKS_MAX));
+
+  @BeforeEach
+  void stayWithoutADirectory() {
+    world.level = FeatureLevel.SIXTH;
+  }
 
   @ParameterizedTest
   @CsvSource({

@@ -59,6 +59,7 @@ final class Coverage implements Judge, Truth.Listener {
     MERGE_FOR_READS,
     PUT_WITH_A_HINT,
     SHARD_RULED_OUT_BY_FILTERS,
+    DIRECTORY_OF_KEYS_BUILT,
     READ_ON_A_FOLLOWER,
     READ_PASSED_ON_BY_A_FOLLOWER;
 
@@ -101,6 +102,8 @@ final class Coverage implements Judge, Truth.Listener {
     counts.put(Place.PAGE_MENDED, meter.counted("flotilla_shard_checkpoints_mended_total"));
     counts.put(
         Place.SHARD_RULED_OUT_BY_FILTERS, meter.counted("flotilla_store_filtered_shards_total"));
+    counts.put(
+        Place.DIRECTORY_OF_KEYS_BUILT, meter.counted("flotilla_store_directories_built_total"));
     counts.put(Place.READ_ON_A_FOLLOWER, meter.counted("flotilla_shard_follower_reads_total"));
     counts.put(
         Place.READ_PASSED_ON_BY_A_FOLLOWER,

@@ -370,6 +370,10 @@ public final class SeedRun {
   }
 
   private static void compare(GroupMembers group, List<ReplicaDigest> verified) {
+    Check.that(
+        verified.stream().noneMatch(ReplicaDigest::hadWrongDirectory),
+        "equal replicas: a directory of group %d lacks a key",
+        group.gid());
     List<ReplicaDigest> known = verified.stream().filter(ReplicaDigest::isKnown).toList();
     Check.that(known.size() > 1, "liveness: group %d could not be compared", group.gid());
     Check.that(

@@ -30,7 +30,8 @@ import java.util.stream.IntStream;
 
 /**
  * One store with tiny limits, which must answer like a sorted map. Its checkpoints queue up, lack
- * space and fail, it is swept and sent as a snapshot, and its process dies.
+ * space and fail, it is swept and sent as a snapshot, and its process dies. Every second one begins
+ * without a directory of keys.
  */
 public final class SmallStore {
   private static final int STEPS = 3_000;
@@ -43,7 +44,8 @@ public final class SmallStore {
   private final SimNode node;
   private final StoreSizes sizes;
   private final int keys;
-  private final int level;
+  private final int lastLevel;
+  private int level;
 
   /** The rows of each checkpoint that has begun. */
   private final TreeMap<Long, Map<RowKey, Row>> begun = new TreeMap<>();
@@ -62,8 +64,9 @@ public final class SmallStore {
         new StoreSizes(1 << 30, 16 << (10 + 2 * random.nextInt(4)), random.nextInt(3) * 4_096L)
             .warmAfter(random.nextBoolean() ? 4 : 1 << 14);
     this.keys = 64 << random.nextInt(4);
-    this.level = random.nextInt(5) == 0 ? 3 : FeatureLevel.LATEST;
-    this.store = SortedFileStore.open(seams(node, sizes, level, simulation), "store");
+    this.lastLevel = random.nextInt(5) == 0 ? 3 : FeatureLevel.LATEST;
+    this.level = seed % 2 == 0 ? Math.min(lastLevel, FeatureLevel.SIXTH) : lastLevel;
+    this.store = SortedFileStore.open(seams(node), "store");
     this.rows = new StoreRows(store, new TreeMap<>(), keys, random);
     begun.put(0L, rows.copy());
   }
@@ -73,6 +76,9 @@ public final class SmallStore {
     try {
       SmallStore scene = new SmallStore(seed);
       for (int step = 0; step < STEPS; step++) {
+        if (step == STEPS / 4) {
+          scene.level = scene.lastLevel;
+        }
         scene.step();
       }
       scene.end();
@@ -81,15 +87,15 @@ public final class SmallStore {
     }
   }
 
-  private static StoreSeams seams(SimNode node, StoreSizes sizes, int level, Simulation world) {
+  private StoreSeams seams(SimNode host) {
     return new StoreSeams(
-        node.disk(),
-        node.loop("group"),
-        node.loop("files"),
-        node.loop("reads"),
+        host.disk(),
+        host.loop("group"),
+        host.loop("files"),
+        host.loop("reads"),
         sizes,
         () -> level,
-        world.meter());
+        simulation.meter());
   }
 
   private void step() throws DiskException, StoreDamage {
@@ -106,6 +112,7 @@ public final class SmallStore {
       rows.heads();
     } else if (dice < 790) {
       rows.scan();
+      rows.checkDirectory();
     } else if (dice < 795) {
       rows.removeMany();
     } else if (dice < 797) {
@@ -186,7 +193,7 @@ public final class SmallStore {
       simulation.runFor(CALM_NANOS);
     }
     isSweeping = false;
-    store = SortedFileStore.open(seams(node, sizes, level, simulation), "store");
+    store = SortedFileStore.open(seams(node), "store");
     rows = recovered(store);
     long found = store.recovered().position().index();
     Check.that(found >= durable, "store model: checkpoint %d is lost", durable);
@@ -199,7 +206,7 @@ public final class SmallStore {
       return;
     }
     SimNode other = simulation.node("follower " + ++index);
-    KvStore follower = SortedFileStore.open(seams(other, sizes, level, simulation), "store");
+    KvStore follower = SortedFileStore.open(seams(other), "store");
     StoreRows old = new StoreRows(follower, new TreeMap<>(), keys, random);
     IntStream.range(0, 20).forEach(any -> old.change());
     try (SnapshotSource source = store.openSnapshot()) {

@@ -77,6 +77,10 @@ final class StoreRows implements KvStore.LiveRows {
             : Row.of(ByteString.copyFrom(value), version);
     if (key.kind() == RowKind.SESSION && !model.containsKey(key) && random.nextBoolean()) {
       store.putBrief(key.namespace(), key.key(), row);
+    } else if (key.kind() == RowKind.DATA
+        && !row.isTombstone()
+        && RowHead.of(Optional.ofNullable(model.get(key))).isPresent()) {
+      store.overwrite(key.namespace(), key.key(), row);
     } else {
       store.put(key.namespace(), key.kind(), key.key(), row);
     }
@@ -161,7 +165,8 @@ final class StoreRows implements KvStore.LiveRows {
             random.nextBoolean() ? 30_000 : 2_000,
             random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(3) * 5_000L);
     waiting++;
-    if (!store.page(NAMESPACES, query, new AskedPage(query))) {
+    List<Namespace> asked = query.rowsMax() % 3 == 0 ? NAMESPACES.subList(0, 2) : NAMESPACES;
+    if (!store.page(asked, query, new AskedPage(asked, query))) {
       waiting--;
     }
   }
@@ -183,6 +188,13 @@ final class StoreRows implements KvStore.LiveRows {
 
   void compareAll() throws StoreDamage {
     require(rowsOf(store::scan, store.namespaces()).equals(model), "all rows");
+  }
+
+  /** Has the store compare its directory of keys with all rows. */
+  void checkDirectory() {
+    store.checkDirectory(
+        NAMESPACES.stream().flatMap(this::data).map(Map.Entry::getKey).toList(),
+        (count, areListed) -> require(areListed, "the keys of the directory"));
   }
 
   /** Requires that a checkpoint has exactly the rows of the moment at which it began. */
@@ -305,17 +317,19 @@ final class StoreRows implements KvStore.LiveRows {
   }
 
   private final class AskedPage implements KvStore.PageReader {
+    private final List<Namespace> asked;
     private final PageQuery query;
     private List<Map.Entry<ByteString, Row>> expected = List.of();
 
-    AskedPage(PageQuery query) {
+    AskedPage(List<Namespace> asked, PageQuery query) {
+      this.asked = asked;
       this.query = query;
     }
 
     @Override
     public void chosen() {
       expected =
-          NAMESPACES.stream()
+          asked.stream()
               .flatMap(StoreRows.this::data)
               .map(row -> Map.entry(row.getKey().key(), row.getValue()))
               .filter(row -> query.range().contains(row.getKey()))

@@ -21,6 +21,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
     description =
         "Have every replica read all it holds, and compare rows, sessions and counters of every"
             + " shard. Then check that each collection has its pages. The cluster serves meanwhile. Exit"
-            + " code 1 if replicas differ or a collection is broken, and otherwise 3 if something could"
+            + " code 1 if replicas differ, a directory of keys was wrong or a collection is broken, and otherwise 3 if something could"
             + " not be checked. The column shards includes those that a group has given away.")
 public final class VerifyCommand extends ListingCommand {
   private static final long RETRY_MILLIS = 1_000;
@@ -41,6 +42,8 @@ public final class VerifyCommand extends ListingCommand {
       names = "--wait",
       description = "Retry until every replica could be compared; there is no time limit.")
   private boolean wait;
+
+  private boolean hasFoundWrongDirectory;
 
   public VerifyCommand(Shell shell) {
     super(shell);
@@ -78,11 +81,11 @@ public final class VerifyCommand extends ListingCommand {
     progress.end("compared", rows);
     print(table);
     boolean hasChecked = checkCollections(client, wait && isEqual);
-    if (isEqual && !isComplete) {
+    if (isEqual && !hasFoundWrongDirectory && !isComplete) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
     }
-    if (!isEqual) {
+    if (!isEqual || hasFoundWrongDirectory) {
       return Exit.NO;
     }
     return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
@@ -132,10 +135,25 @@ public final class VerifyCommand extends ListingCommand {
       FlotillaClient client, GroupMembers group, ReplicaClient.Progress progress) {
     while (true) {
       List<ReplicaDigest> digests = Await.end(client.replicas().verify(group, progress));
+      digests.stream()
+          .filter(ReplicaDigest::hadWrongDirectory)
+          .forEach(replica -> warnOfDirectory(group, replica));
       DigestComparison comparison = new DigestComparison(group.gid(), digests);
       if (comparison.isComplete() || !wait) {
         return comparison;
       }
     }
+  }
+
+  private void warnOfDirectory(GroupMembers group, ReplicaDigest replica) {
+    hasFoundWrongDirectory = true;
+    shell()
+        .warn(
+            String.format(
+                Locale.ROOT,
+                "the directory of keys of group %d on node %d lacked a key, so scans may have missed"
+                    + " rows; the node no longer uses it, and builds a new one",
+                group.gid(),
+                replica.node()));
   }
 }

@@ -6,7 +6,9 @@ import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -26,8 +28,10 @@ import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.WalkCursor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -49,6 +53,8 @@ public final class Checkpoint {
   private final long wastedValueBytes;
   private final long size;
   private final long entries;
+  private final NamespaceEntry directory;
+  private final NavigableSet<Namespace> owners;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final Set<Namespace> namespaces = new LinkedHashSet<>();
@@ -60,7 +66,15 @@ public final class Checkpoint {
     this.files = manifest.files();
     this.wastedValueBytes = DeadSpace.wastedBytes(manifest.tables());
     this.size = manifest.layers().stream().mapToLong(LayerEntry::size).sum();
-    this.entries = manifest.layers().stream().mapToLong(LayerEntry::entries).sum();
+    this.directory =
+        LayerEntry.visible(manifest.layers()).stream()
+            .filter(entry -> DirectoryEntries.areIn(entry.namespace()))
+            .reduce(
+                new NamespaceEntry(DirectoryEntries.NAMESPACE, false, 0, 0, 0),
+                (sum, entry) -> sum.plus(entry.rows(), entry.removed(), entry.bytes()));
+    this.entries =
+        manifest.layers().stream().mapToLong(LayerEntry::entries).sum() - directory.entries();
+    this.owners = Collections.unmodifiableNavigableSet(LayerEntry.owners(manifest.layers()));
     for (Layer layer : layers) {
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
@@ -90,9 +104,24 @@ public final class Checkpoint {
     return size;
   }
 
-  /** The mean {@link #size} of an entry. */
+  /** The sum of what the layers have of the directory of keys. */
+  public NamespaceEntry directory() {
+    return directory;
+  }
+
+  /** See {@link LayerEntry#owners}. */
+  public NavigableSet<Namespace> owners() {
+    return owners;
+  }
+
+  /** The rows and markers of all layers, without the {@link #directory}. */
+  public long entries() {
+    return entries;
+  }
+
+  /** The mean {@link #size} of those. */
   public long entryBytes() {
-    return size / Math.max(1, entries);
+    return (size - directory.size()) / Math.max(1, entries);
   }
 
   /** How many walks of a namespace a checkpoint of one layer would spare. */
@@ -176,7 +205,8 @@ public final class Checkpoint {
    */
   private List<Layer> layersFor(Namespace namespace, KeyRange range) throws StoreDamage {
     ByteString prefix = KeyPrefixes.of(range);
-    if (prefix.isEmpty()) {
+    // SAFETY filters-know-no-prefixes-of-entries: they would rule out every one
+    if (prefix.isEmpty() || DirectoryEntries.areIn(namespace)) {
       return layers;
     }
     byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);

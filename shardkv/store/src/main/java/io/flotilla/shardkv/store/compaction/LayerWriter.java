@@ -9,6 +9,7 @@ import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.Overlay;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -58,6 +60,7 @@ public final class LayerWriter {
    * @param isOldest whether no layer remains below, so that removal markers can be dropped
    * @param tableBytesMax the size at which a new table is started
    * @param staying the files whose large values are not written again
+   * @param owners the namespaces that may have rows in the checkpoint with the new layer
    */
   public record Sources(
       Overlay overlay,
@@ -65,7 +68,8 @@ public final class LayerWriter {
       boolean isOldest,
       long tableBytesMax,
       TableFormat format,
-      Predicate<FileEntry> staying) {
+      Predicate<FileEntry> staying,
+      Set<Namespace> owners) {
     public Sources {
       layers = List.copyOf(layers);
     }
@@ -78,7 +82,8 @@ public final class LayerWriter {
           isOldest && count == layers.size(),
           tableBytesMax,
           format,
-          staying);
+          staying,
+          owners);
     }
 
     /** The namespaces of all inputs. */
@@ -174,6 +179,11 @@ public final class LayerWriter {
   private long write(Part part, ByteString key, Optional<StoredRow> row)
       throws DiskException, StoreDamage {
     if (row.isEmpty() && sources.isOldest()) {
+      return 0;
+    }
+    if (DirectoryEntries.areIn(part.namespace())
+        && row.isPresent()
+        && DirectoryEntries.isStale(part.kind(), row.get().row(), sources.owners())) {
       return 0;
     }
     if (writer.isPresent() && writer.get().isFull(tableBytesMax)) {

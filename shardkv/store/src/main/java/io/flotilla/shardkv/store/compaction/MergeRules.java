@@ -8,6 +8,7 @@ import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.checkpoint.ManifestCodec;
 import io.flotilla.shardkv.store.resources.StoreSizes;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.TableFile;
 import java.util.ArrayList;
@@ -56,10 +57,13 @@ public final class MergeRules {
    * @param bytes their size in all inputs
    */
   public record Step(
-      Optional<Namespace> first,
-      List<Namespace> namespaces,
-      Optional<Namespace> next,
-      long bytes) {}
+      Optional<Namespace> first, List<Namespace> namespaces, Optional<Namespace> next, long bytes) {
+    /** Whether it is the directory of keys, and needs more space than a step should. */
+    public boolean isLargeDirectory(long tableBytes) {
+      return namespaces.equals(List.of(DirectoryEntries.NAMESPACE))
+          && bytes / STEP_TABLES > tableBytes;
+    }
+  }
 
   private MergeRules() {}
 
@@ -179,18 +183,17 @@ public final class MergeRules {
    */
   public static Step step(List<LayerEntry> inputs, Optional<Namespace> first, long tableBytes) {
     TreeMap<Namespace, Long> sizes = new TreeMap<>();
-    for (LayerEntry layer : inputs) {
-      for (NamespaceEntry entry : layer.namespaces()) {
-        sizes.merge(
-            entry.namespace(),
-            LayerEntry.sizeOf(entry.rows() + entry.removed(), entry.bytes()),
-            Long::sum);
-      }
+    for (NamespaceEntry entry : LayerEntry.visible(inputs)) {
+      sizes.merge(entry.namespace(), entry.size(), Long::sum);
     }
     List<Namespace> taken = new ArrayList<>();
     long bytes = 0;
     for (var each : first.map(sizes::tailMap).orElse(sizes).entrySet()) {
-      if (!taken.isEmpty() && (bytes + each.getValue()) / STEP_TABLES > tableBytes) {
+      // A dropped namespace or a small directory of keys is not worth a step of its own.
+      boolean isSlight =
+          each.getValue() == 0
+              || (DirectoryEntries.areIn(each.getKey()) && each.getValue() < tableBytes);
+      if (!taken.isEmpty() && !isSlight && (bytes + each.getValue()) / STEP_TABLES > tableBytes) {
         return new Step(first, taken, Optional.of(each.getKey()), bytes);
       }
       taken.add(each.getKey());
@@ -211,6 +214,10 @@ public final class MergeRules {
     for (int i = 0; i < layers.size(); i++) {
       boolean isOldest = i == layers.size() - 1;
       for (NamespaceEntry entry : layers.get(i).namespaces()) {
+        // Overwrites make no entries in the directory, which would make them seem fewer.
+        if (DirectoryEntries.areIn(entry.namespace())) {
+          continue;
+        }
         if (isOldest && !isHidden(layers.subList(0, i), entry)) {
           rows += entry.rows();
           bytes += entry.bytes();

@@ -4,6 +4,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Layer;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -17,13 +18,15 @@ import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
  * Takes the dead entries out of one table, in two walks: one counts them, and one copies the
  * others. A row is dead if a newer layer overrides it, and so is the marker of a removed key that
- * no older layer has. Works in slices, on the file loop.
+ * no older layer has. An entry of the directory of keys also dies with its shard. Works in slices,
+ * on the file loop.
  */
 final class TableSweep {
   private static final long SLICE_BYTES = 1 << 20;
@@ -34,6 +37,7 @@ final class TableSweep {
   private final List<Layer> newer;
   private final Layer layer;
   private final List<Layer> older;
+  private final Set<Namespace> owners;
   private final TableFile table;
   private final Predicate<FileEntry> staying;
   private final TreeMap<Namespace, NamespaceEntry> dead = new TreeMap<>();
@@ -60,6 +64,7 @@ final class TableSweep {
     this.newer = List.copyOf(layers.subList(0, at));
     this.layer = layers.get(at);
     this.older = List.copyOf(layers.subList(at + 1, layers.size()));
+    this.owners = LayerEntry.owners(layers.stream().map(Layer::entry).toList());
     this.table = table;
     this.staying = staying;
   }
@@ -163,7 +168,8 @@ final class TableSweep {
       }
     }
     if (row.isPresent()) {
-      return false;
+      return DirectoryEntries.areIn(namespace)
+          && DirectoryEntries.isStale(TableKey.kindOf(key), row.get().row(), owners);
     }
     for (Layer below : older) {
       // SAFETY needed-markers-stay: the removed key would come back from an older layer

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
@@ -54,6 +55,9 @@ public final class Overlay {
 
   private long tableBytes;
   private long liveBytes;
+
+  /** The part of {@link #liveBytes} that belongs to the directory of keys. */
+  private long directoryBytes;
 
   /** The tables of a namespace, by the ordinal of their kind. */
   private static final class Tables {
@@ -151,6 +155,7 @@ public final class Overlay {
 
   /** Sets the entry of a key. Replacing a row by one that fits its record touches no table. */
   void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
+    long bytesBefore = liveBytes;
     int old = index.find(namespace, kind, key);
     boolean hadRow = old != RowPages.NONE && pages.hasRow(old);
     int record;
@@ -166,6 +171,7 @@ public final class Overlay {
       }
     }
     liveBytes += pages.valueBytes(record);
+    directoryBytes += DirectoryEntries.areIn(namespace) ? liveBytes - bytesBefore : 0;
     if (record != old || pages.hasRow(record) != hadRow) {
       list(tables(namespace).of(kind), record, record != old, pages.hasRow(record) != hadRow);
     }
@@ -191,6 +197,9 @@ public final class Overlay {
     namespaces.put(namespace, newTables(namespace));
     byShard[slotOf(namespace)] = null;
     dropped.add(namespace);
+    if (DirectoryEntries.areIn(namespace)) {
+      directoryBytes = 0;
+    }
   }
 
   private void kill(int record) {
@@ -258,7 +267,7 @@ public final class Overlay {
   }
 
   /** Whether it has rows of the namespace. */
-  boolean hasRows(Namespace namespace) {
+  public boolean hasRows(Namespace namespace) {
     Tables tables = namespaces.get(namespace);
     return tables != null && tables.rows() > 0;
   }
@@ -313,8 +322,12 @@ public final class Overlay {
     index.free();
   }
 
+  /** The rows of shards. */
   long rows() {
-    return namespaces.values().stream().mapToLong(Tables::rows).sum();
+    return namespaces.values().stream()
+        .filter(tables -> tables.shard != DirectoryEntries.NAMESPACE.shard())
+        .mapToLong(Tables::rows)
+        .sum();
   }
 
   /** Estimated bytes on the heap. */
@@ -325,5 +338,10 @@ public final class Overlay {
   /** Bytes of keys and values, removed keys included. */
   public long liveBytes() {
     return liveBytes;
+  }
+
+  /** The same without the directory of keys. */
+  long shardBytes() {
+    return liveBytes - directoryBytes;
   }
 }

@@ -3,7 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
-import io.flotilla.shardkv.store.row.KeyPrefixes;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -250,26 +250,9 @@ public final class RecentRows implements TableMemory.Holder {
     return new MergedWalk(walks, direction);
   }
 
-  /**
-   * Those of {@code namespaces} in which a {@link #walk} may find data rows with one of the {@link
-   * KeyPrefixes}, or with an empty prefix. It rules out only namespaces that are in {@link #order}.
-   */
-  public List<Namespace> having(List<Namespace> namespaces, ByteString prefix) {
-    if (prefix.isEmpty()) {
-      return namespaces;
-    }
-    int hash = PrefixSet.hash(prefix.toByteArray(), prefix.size());
-    List<Namespace> having = new ArrayList<>();
-    for (Namespace namespace : namespaces) {
-      boolean mayHave = active.table(namespace, RowKind.DATA).mayHavePrefix(hash);
-      for (Overlay changes : frozen) {
-        mayHave |= changes.table(namespace, RowKind.DATA).mayHavePrefix(hash);
-      }
-      if (mayHave) {
-        having.add(namespace);
-      }
-    }
-    return having;
+  /** Whether the changes since the last checkpoint began are all to the directory of keys. */
+  public boolean hasOnlyDirectoryChanges() {
+    return active.namespaces().stream().allMatch(DirectoryEntries::areIn);
   }
 
   /** Sorts at most {@code max} keys for {@link #walk}. Returns the number processed. */
@@ -281,24 +264,25 @@ public final class RecentRows implements TableMemory.Holder {
     return looked;
   }
 
-  /** Namespaces with rows that files do not have. */
+  /** The namespaces of shards with rows that files do not have. */
   public SortedSet<Namespace> namespaces() {
     TreeSet<Namespace> found = new TreeSet<>();
     for (Overlay changes : Lists.reverse(unwritten())) {
       found.removeIf(changes::hidesBelow);
       changes.namespaces().stream().filter(changes::hasRows).forEach(found::add);
     }
+    found.remove(DirectoryEntries.NAMESPACE);
     return found;
   }
 
-  /** Rows that files do not have. */
+  /** Rows of shards that files do not have. */
   public long rows() {
     return unwritten().stream().mapToLong(Overlay::rows).sum();
   }
 
   /** Bytes of their keys and values. */
   public long liveBytes() {
-    return unwritten().stream().mapToLong(Overlay::liveBytes).sum();
+    return unwritten().stream().mapToLong(Overlay::shardBytes).sum();
   }
 
   @Override

@@ -33,9 +33,6 @@ final class RowTable {
   private final KeyIndex index;
   private final TreeSet<ByteString> ordered = new TreeSet<>(KeyOrder.UNSIGNED);
 
-  /** The prefixes of the data keys that have been in {@link #ordered}. */
-  private final PrefixSet prefixes = new PrefixSet();
-
   /** The first {@link #count} are the records in write order, with the dead ones. */
   private int[] records = NO_RECORDS;
 
@@ -75,22 +72,10 @@ final class RowTable {
   void changed(int record) {
     rows += pages.hasRow(record) ? 1 : -1;
     if (isWalked && pages.hasRow(record)) {
-      addOrdered(record);
+      ordered.add(pages.key(record));
     } else if (isWalked) {
       ordered.remove(pages.key(record));
     }
-  }
-
-  private void addOrdered(int record) {
-    ByteString key = pages.key(record);
-    if (ordered.add(key) && kind == RowKind.DATA) {
-      prefixes.addPrefixesOf(key.toByteArray());
-    }
-  }
-
-  /** Whether it may have a row whose prefix has this {@link PrefixSet#hash}. */
-  boolean mayHavePrefix(int hash) {
-    return !isOrdered || prefixes.contains(hash);
   }
 
   /** One record for each key, removed keys included. */
@@ -113,9 +98,7 @@ final class RowTable {
 
   /** Estimated bytes on the heap, without the records themselves. */
   long bytes() {
-    return (long) count * Integer.BYTES
-        + (isWalked ? (long) ordered.size() * ORDERED_BYTES : 0)
-        + prefixes.bytes();
+    return (long) count * Integer.BYTES + (isWalked ? (long) ordered.size() * ORDERED_BYTES : 0);
   }
 
   long rows() {
@@ -158,7 +141,7 @@ final class RowTable {
         int next = records[orderedTo++];
         looked++;
         if (!pages.isDead(next) && pages.hasRow(next)) {
-          addOrdered(next);
+          ordered.add(pages.key(next));
         }
       }
     }

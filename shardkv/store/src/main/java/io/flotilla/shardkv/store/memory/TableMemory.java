@@ -45,6 +45,11 @@ public final class TableMemory {
     holders.add(holder);
   }
 
+  /** How many stores share this memory. */
+  public int holderCount() {
+    return holders.size();
+  }
+
   /** Unregisters a holder. Its bytes are released through {@link #changed}. */
   public void remove(Holder holder) {
     holders.remove(holder);

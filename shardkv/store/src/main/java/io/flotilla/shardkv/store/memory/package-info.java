@@ -7,7 +7,6 @@
  * ├ UnwrittenRows           visits them for a sample
  * └ Overlay                 one layer in memory
  *   ├ KeyIndex, RowPages    a hash table over pages of bytes
- *   ├ PrefixSet             the prefixes that the sorted rows of one table have
  *   └ RowTable, RecordSort  list and order the rows of one table
  * TableMemory, PagePool     the node's memory budget; reused pages
  * </pre>

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.resources;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import java.util.function.LongSupplier;
 
 /**
  * Shares a disk's free space among the checkpoints and merges of a node. Each needs room for a
@@ -11,6 +12,7 @@ import io.flotilla.base.runtime.DiskException;
 public final class MergeSpace {
   private final Disk disk;
   private long promised;
+  private LongSupplier spare = () -> Long.MAX_VALUE;
 
   MergeSpace(Disk disk) {
     this.disk = disk;
@@ -24,5 +26,15 @@ public final class MergeSpace {
   /** Accounts for a writer that starts, or with a negative amount for one that has ended. */
   public void promise(long bytes) {
     promised += bytes;
+  }
+
+  /** Sets who knows the {@link #spareBytes}. On the groups' loop. */
+  public void spareBytesFrom(LongSupplier source) {
+    spare = source;
+  }
+
+  /** What optional files may take without making the node refuse writes. On the groups' loop. */
+  public long spareBytes() {
+    return spare.getAsLong();
   }
 }

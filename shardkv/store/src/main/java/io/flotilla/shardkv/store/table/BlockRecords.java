@@ -215,7 +215,8 @@ final class BlockRecords implements Records {
 
   /**
    * A scan begins a walk in every layer of every shard, and takes no row from most of them. So a
-   * walk borrows a block for its first pair, and gets its own only when it goes on.
+   * walk borrows a block for its first pair, and gets its own only when it goes on. A walk of the
+   * directory of keys nearly always does, and so borrows none.
    */
   private final class Walk implements Pairs {
     private final boolean isForward;
@@ -230,6 +231,7 @@ final class BlockRecords implements Records {
       this.from = from;
       this.to = to;
       this.isForward = direction == Direction.FORWARD;
+      this.hasBegun = TableKey.isOfDirectory(from);
     }
 
     @Override

@@ -28,6 +28,7 @@ final class ColdReads {
   private volatile Consumer<String> onOff = line -> {};
   private int untilSample;
   private long coldLeft;
+  private long lookups;
 
   /** What a lookup does before it reads a range. */
   enum Care {
@@ -55,8 +56,13 @@ final class ColdReads {
     return coldLeft <= 0 && !isOff.get();
   }
 
+  long lookups() {
+    return lookups;
+  }
+
   /** Begins a lookup. */
   Care next() {
+    lookups++;
     if (coldLeft > 0) {
       coldLeft--;
     }

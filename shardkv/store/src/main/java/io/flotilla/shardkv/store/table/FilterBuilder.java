@@ -50,7 +50,7 @@ final class FilterBuilder {
 
   void add(byte[] tableKey) {
     keys.add(KeyFilter.fingerprint(tableKey));
-    if (!TableKey.isOfData(tableKey)) {
+    if (!TableKey.isOfData(tableKey) || TableKey.isOfDirectory(tableKey)) {
       return;
     }
     int shared = Arrays.mismatch(last, tableKey);

@@ -31,6 +31,11 @@ public final class TableCache {
     return cold.isWarm();
   }
 
+  /** How many blocks and filters were read. It leaves out long walks, and races may lose some. */
+  public long lookups() {
+    return cold.lookups();
+  }
+
   /** The bytes of the filters in memory. */
   public long filterBytes() {
     return filterBytes.get();

@@ -135,7 +135,10 @@ public final class TableFile {
 
   /** Brings the filter into memory, if the {@link TableCache} has room for it. */
   public void loadFilter(boolean isOldest) throws StoreDamage {
-    records.loadFilter(isOldest);
+    // Scans walk the directory of keys, so its tables leave the room to those of rows.
+    if (!TableKey.isOfDirectory(firstKey)) {
+      records.loadFilter(isOldest);
+    }
   }
 
   /** Frees the filter's memory for good. The table can still be read. */

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.nio.ByteBuffer;
@@ -58,6 +60,11 @@ public final class TableKey {
 
   public static RowKind kindOf(byte[] tableKey) {
     return RowKind.ofCode(tableKey[PREFIX_BYTES - 1]);
+  }
+
+  static boolean isOfDirectory(byte[] tableKey) {
+    return tableKey.length >= PREFIX_BYTES
+        && Ints.fromByteArray(tableKey) == DirectoryEntries.NAMESPACE.shard();
   }
 
   static boolean isOfData(byte[] tableKey) {

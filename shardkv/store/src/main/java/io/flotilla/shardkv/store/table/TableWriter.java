@@ -44,14 +44,20 @@ public final class TableWriter implements AutoCloseable {
   private final FilterBuilder keys;
   private long size;
 
-  public TableWriter(Disk disk, String directory, long number, TableFormat format, TableCache cache)
+  public TableWriter(
+      Disk disk,
+      String directory,
+      long number,
+      TableFormat format,
+      boolean filtersPrefixes,
+      TableCache cache)
       throws DiskException {
     this.directory = directory;
     this.number = number;
     this.values = new ValuesSink(disk, directory, number, format);
     this.cache = cache;
     boolean hasBlocks = format != TableFormat.PAIRS;
-    this.keys = new FilterBuilder(hasBlocks && cache.hasRoomForPrefixes());
+    this.keys = new FilterBuilder(hasBlocks && filtersPrefixes && cache.hasRoomForPrefixes());
     this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
     this.volume = new TableVolume(table, hasBlocks);
     this.sink =

@@ -50,9 +50,13 @@ final class CheckpointSpaceTest {
   }
 
   private void put(Namespace namespace, int row) {
-    byte[] value = new byte[row % 100 == 0 ? 10_000 : 1_000];
+    store.put(namespace, DATA, bytes("key" + row), row(row));
+  }
+
+  private Row row(int number) {
+    byte[] value = new byte[number % 100 == 0 ? 10_000 : 1_000];
     random.nextBytes(value);
-    store.put(namespace, DATA, bytes("key" + row), Row.of(ByteString.copyFrom(value), row));
+    return Row.of(ByteString.copyFrom(value), number);
   }
 
   private List<String> files() throws DiskException {
@@ -72,7 +76,7 @@ final class CheckpointSpaceTest {
     long live = store.stats().liveBytes();
     for (int round = 0; round < 10 * parts; round++) {
       for (int i = round % parts; i < MANY_ROWS; i += parts) {
-        put(ONE, i);
+        store.overwrite(ONE, bytes("key" + i), row(i));
       }
       Answer answer = StoreWorld.begin(store, round + 2, "");
       for (int step = 0; step < 1_000; step++) {

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,7 @@ final class WriteAmplificationTest {
 
   private final StoreWorld world = new StoreWorld(1);
   private final List<SortedFileStore> stores = new ArrayList<>();
+  private final BitSet written = new BitSet();
   private long index;
 
   /** A run must be so long that one merge more or less does not decide it. */
@@ -92,9 +94,14 @@ final class WriteAmplificationTest {
   }
 
   private void put(int key, ByteString value) {
-    stores
-        .get(key % STORES)
-        .put(ONE, RowKind.DATA, StoreWorld.bytes("key" + key), Row.of(value, ++index));
+    SortedFileStore owner = stores.get(key % STORES);
+    Row row = Row.of(value, ++index);
+    if (written.get(key)) {
+      owner.overwrite(ONE, StoreWorld.bytes("key" + key), row);
+    } else {
+      owner.put(ONE, RowKind.DATA, StoreWorld.bytes("key" + key), row);
+    }
+    written.set(key);
     for (SortedFileStore store : stores) {
       if (store.wantsCheckpoint(false)) {
         StoreWorld.begin(store, index, "");

@@ -177,7 +177,7 @@ final class TableFileTest {
     SimDisk disk = new Simulation(1).node("n1").disk();
     disk.createDirectories("s");
     int keys = 0;
-    try (TableWriter writer = new TableWriter(disk, "s", 1, TableFormat.BLOCKS, cache)) {
+    try (TableWriter writer = new TableWriter(disk, "s", 1, TableFormat.BLOCKS, true, cache)) {
       while (!writer.isFull(64 << 20)) {
         writer.put(Ints.toByteArray(keys++), Optional.empty(), file -> false);
       }
@@ -260,7 +260,7 @@ final class TableFileTest {
   private TableFile write(TableFormat format) throws Exception {
     SimDisk disk = new Simulation(1).node("n1").disk();
     disk.createDirectories("s");
-    try (TableWriter writer = new TableWriter(disk, "s", 1, format, cache)) {
+    try (TableWriter writer = new TableWriter(disk, "s", 1, format, true, cache)) {
       for (Map.Entry<byte[], Row> row : rows.entrySet()) {
         writer.put(row.getKey(), Optional.of(StoredRow.inMemory(row.getValue())), file -> false);
       }

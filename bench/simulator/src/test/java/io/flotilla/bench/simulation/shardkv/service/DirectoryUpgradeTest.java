@@ -1,0 +1,119 @@
+package io.flotilla.bench.simulation.shardkv.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.ScanPage;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.DirectoryEntries;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.sim.Simulation;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The replicas of a cluster build their directories of keys, and a verification checks them. */
+@Tag("slow")
+final class DirectoryUpgradeTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final Scene scene = new Scene(new Simulation(1), 4);
+  private final List<ByteString> keys = new ArrayList<>();
+
+  @Test
+  void idleReplicasBuildAfterTheUpgradeAndListAShardThatReturns() {
+    restartAt(FeatureLevel.SIXTH);
+    fill();
+    scene.pass(20 * SECOND);
+    assertThat(counted("built")).isZero();
+    assertThat(scanned()).isEqualTo(keys);
+
+    restartAt(FeatureLevel.LATEST);
+    scene.cluster().finishUpgrade();
+    scene.until("all replicas have built", () -> counted("built") == 3L * groups().size());
+    assertThat(scanned()).isEqualTo(keys);
+    for (int gid : List.of(1, 2, 1)) {
+      scene.moveTo(0, gid);
+      assertThat(scanned()).isEqualTo(keys);
+    }
+    assertThat(wrongNodes()).isEmpty();
+  }
+
+  @Test
+  void aVerificationNamesTheReplicaThatLacksAnEntryWhichThenRebuilds() throws Exception {
+    fill();
+    scene.pass(20 * SECOND);
+    long built = counted("built");
+    // No call can cause this fault, which stands for a bug.
+    Field field = KvMachine.class.getDeclaredField("store");
+    field.setAccessible(true);
+    KvStore store =
+        (KvStore)
+            field.get(
+                scene
+                    .cluster()
+                    .nodes()
+                    .get(1)
+                    .state()
+                    .orElseThrow()
+                    .group(1)
+                    .orElseThrow()
+                    .machine());
+    keys.forEach(key -> store.remove(DirectoryEntries.NAMESPACE, RowKind.DATA, key));
+
+    assertThat(wrongNodes()).containsExactly(2);
+    scene.until("the replica has rebuilt", () -> counted("built") == built + 1);
+    assertThat(wrongNodes()).isEmpty();
+    assertThat(counted("wrong")).isOne();
+  }
+
+  private void fill() {
+    scene.begin();
+    IntStream.range(100, 300).forEach(key -> keys.add(ByteString.copyFromUtf8("k" + key)));
+    keys.stream().map(key -> scene.operator().put(key, key)).toList().forEach(scene::await);
+  }
+
+  private List<ByteString> scanned() {
+    List<ByteString> found = new ArrayList<>();
+    Optional<ByteString> next = Optional.empty();
+    do {
+      ScanPage page = scene.await(scene.operator().scan(ByteString.copyFromUtf8("k"), 10, next));
+      page.rows().forEach(row -> found.add(row.key()));
+      next = page.next();
+    } while (next.isPresent());
+    return found;
+  }
+
+  private Collection<GroupMembers> groups() {
+    return scene.truth().controller().orElseThrow().map().groups().values();
+  }
+
+  private List<Integer> wrongNodes() {
+    List<ReplicaDigest> all = new ArrayList<>();
+    for (GroupMembers group : groups()) {
+      all.addAll(scene.await(scene.operator().replicas().verify(group, (rows, shard) -> {})));
+    }
+    assertThat(all).allMatch(ReplicaDigest::isKnown);
+    return all.stream().filter(ReplicaDigest::hadWrongDirectory).map(ReplicaDigest::node).toList();
+  }
+
+  private long counted(String what) {
+    return scene.simulation().meter().counted("flotilla_store_directories_" + what + "_total");
+  }
+
+  private void restartAt(int level) {
+    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
+    scene.node(3).crash(true);
+    scene.restart(3);
+  }
+}
