@@ -10,7 +10,8 @@ import java.util.List;
  * @param rows in the order of the scan
  * @param more whether there may be rows after the last of these
  * @param covered the requested shards that are served here; all rows come from these
- * @param tallies the tally of each covered shard when the rows were chosen
+ * @param tallies the tally of each covered shard when the rows were chosen, if a watch may need
+ *     them
  */
 public record ScanPage(
     List<PageRow> rows, boolean more, List<Integer> covered, List<Tally> tallies) {

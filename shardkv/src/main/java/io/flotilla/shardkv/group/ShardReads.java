@@ -138,6 +138,11 @@ public final class ShardReads {
     /** The store is damaged or closed, or the request was cancelled. */
     void lost();
 
+    /** Whether a watch may start from the page. */
+    default boolean needsTallies() {
+      return true;
+    }
+
     /** Whether the page is no longer needed. */
     default boolean isGone() {
       return false;
@@ -156,6 +161,8 @@ public final class ShardReads {
       return true;
     }
     List<Namespace> served = served(shards);
+    ShardStates asked = states.get();
+    long stands = asked.stands();
     return store.page(
         served,
         query,
@@ -164,13 +171,21 @@ public final class ShardReads {
 
           @Override
           public void chosen() {
-            tallies = served.stream().map(each -> states.get().get(each.shard()).tally()).toList();
+            if (listener.needsTallies()) {
+              tallies =
+                  served.stream().map(each -> states.get().get(each.shard()).tally()).toList();
+            }
+          }
+
+          private boolean areStillServed() {
+            return (states.get() == asked && asked.stands() == stands)
+                || served(shards).equals(served);
           }
 
           @Override
           public void found(List<PageRow> rows, boolean hasMore) {
             // SAFETY page-of-owned-shards: a shard that has left may have changed elsewhere
-            if (served(shards).equals(served)) {
+            if (areStillServed()) {
               List<Integer> covered = served.stream().map(Namespace::shard).toList();
               listener.found(new ScanPage(rows, hasMore, covered, tallies));
             } else if (!page(shards, query, listener)) {
@@ -219,7 +234,7 @@ public final class ShardReads {
   }
 
   private List<Namespace> served(List<Integer> shards) {
-    // A scan without a tag asks twice for all shards of a group, so a stream would be dear.
+    // A scan without a tag asks for all shards of a group, so a stream would be dear.
     ShardStates now = states.get();
     BitSet seen = new BitSet();
     List<Namespace> served = new ArrayList<>(shards.size());

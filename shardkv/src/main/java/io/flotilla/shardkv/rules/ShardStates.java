@@ -24,6 +24,7 @@ public final class ShardStates {
   private long sessionRows;
   private int withDeadlines;
   private int era;
+  private long stands;
 
   /** Starts empty. {@code listener} is called within {@link #set}. */
   public ShardStates(GroupId group, ShardListener listener) {
@@ -92,6 +93,11 @@ public final class ShardStates {
     return keys > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) keys);
   }
 
+  /** Grows whenever the phase or an epoch of a shard changes. */
+  public long stands() {
+    return stands;
+  }
+
   /** The state of {@code shard}. */
   public ShardState get(int shard) {
     return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
@@ -118,6 +124,7 @@ public final class ShardStates {
     withDeadlines +=
         Boolean.compare(state.tally().time().hasDeadlines(), before.tally().time().hasDeadlines());
     if (!before.standsLike(state)) {
+      stands++;
       listener.changed(shard, before, state);
     }
   }

@@ -130,6 +130,11 @@ public final class Scans {
     }
 
     @Override
+    public boolean needsTallies() {
+      return !operation.request().getScan().getWithoutToken();
+    }
+
+    @Override
     public void found(ScanPage page) {
       answer.accept(Answers.scanned(operation.request().getScan(), page));
     }

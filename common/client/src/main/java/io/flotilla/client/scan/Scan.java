@@ -103,7 +103,10 @@ public final class Scan extends RangeCall {
   }
 
   private ScanRequest.Builder scan() {
-    ScanRequest.Builder scan = request.toBuilder().clearValueBytes();
+    ScanRequest.Builder scan =
+        request.toBuilder()
+            .clearValueBytes()
+            .setWithoutToken(!needsToken || request.getWithoutToken());
     // A page of one row gains little by a narrower range. With the whole range, each group waits
     // for all its transactions in there, so that a cache can catch up to the page's token.
     return rows.end()

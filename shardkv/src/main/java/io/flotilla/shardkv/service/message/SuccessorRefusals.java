@@ -23,7 +23,10 @@ public final class SuccessorRefusals {
     }
     // A successor is promoted after all shards are demoted, so any one of them can tell.
     return read.hasScan()
-        ? refusal(machine, read.getScan().getShardsList())
+        ? read.getScan().getShardsList().stream()
+            .filter(shard -> hasRows(machine, shard))
+            .findFirst()
+            .flatMap(shard -> refusal(machine, shard))
         : refusal(machine, read.getShard());
   }
 
@@ -55,9 +58,7 @@ public final class SuccessorRefusals {
   }
 
   private static Optional<Outcome> refusal(KvMachine machine, int shard) {
-    Phase phase = machine.shard(shard).phase();
-    // The shard may have frozen since the call was evaluated, and then still has its rows.
-    if (!phase.serves() && phase != Phase.FROZEN) {
+    if (!hasRows(machine, shard)) {
       return Optional.empty();
     }
     if (!machine.isOpen()) {
@@ -71,5 +72,11 @@ public final class SuccessorRefusals {
     } catch (StoreDamage damage) {
       return Optional.of(Refusals.notLeader(0));
     }
+  }
+
+  /** The shard may have frozen since the call was evaluated, and then still has its rows. */
+  private static boolean hasRows(KvMachine machine, int shard) {
+    Phase phase = machine.shard(shard).phase();
+    return phase.serves() || phase == Phase.FROZEN;
   }
 }
