@@ -91,7 +91,8 @@ final class ApplyCostTest {
 
     apply(machine, puts(2));
 
-    assertThat(calls).isEqualTo(Map.of("fetch", 1, "get", PUTS, "head", PUTS, "put", 2 * PUTS));
+    assertThat(calls)
+        .isEqualTo(Map.of("fetch", 1, "get", PUTS, "head", PUTS, "overwrite", PUTS, "put", PUTS));
   }
 
   /** Only a hint that is wrong can show that no replica has looked for the row in its files. */

@@ -6,6 +6,10 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +66,25 @@ public final class SingleNode implements AutoCloseable {
     return map.groups().values().stream()
         .flatMap(group -> group.nodes().stream())
         .allMatch(node -> node.client().equals(endpoint()));
+  }
+
+  /** Waits until the metrics say that each replica has its directory of keys. */
+  public void awaitDirectoriesOfKeys() {
+    new StartWait(playground.servers(), List.of(1), line -> {})
+        .until(
+            "no directory of keys is missing",
+            () -> metric("flotilla_store_directories_missing") == 0);
+  }
+
+  /** The value of a metric that has one line. */
+  public double metric(String name) {
+    try (InputStream in = URI.create("http://" + admin() + "/metrics").toURL().openStream()) {
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      String line = text.lines().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
+      return Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   public String endpoint() {

@@ -65,7 +65,7 @@ final class DirectoryBuilder {
   /** Starts the work if there is some. */
   void wake() {
     if (!isAwake && hasWork()) {
-      isAwake = true;
+      setAwake(true);
       seams.loop().execute(this::step);
     }
   }
@@ -76,6 +76,17 @@ final class DirectoryBuilder {
     wake();
   }
 
+  /** The store is closed, so the step that is under way may never end. */
+  void close() {
+    setAwake(false);
+  }
+
+  private void setAwake(boolean isNow) {
+    int stores = seams.memory().countBuilders((isNow ? 1 : 0) - (isAwake ? 1 : 0));
+    seams.meter().gauge("flotilla_store_directories_missing", stores);
+    isAwake = isNow;
+  }
+
   private boolean hasWork() {
     return !directory.isComplete() && directory.stage() != Stage.EMPTY && !files.isClosed();
   }
@@ -83,7 +94,7 @@ final class DirectoryBuilder {
   private void step() {
     Checkpoint view = files.newest();
     if (!hasWork()) {
-      isAwake = false;
+      setAwake(false);
     } else if (directory.stage() == Stage.UNREAD) {
       RowKey mark = KeyDirectory.MARK;
       read(() -> view.get(mark.namespace(), mark.kind(), mark.key()), this::resume);

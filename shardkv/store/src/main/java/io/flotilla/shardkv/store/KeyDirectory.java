@@ -60,6 +60,9 @@ final class KeyDirectory {
   private RowKey next = FIRST_ROW;
   private boolean isMarkDue;
 
+  /** When this process began or resumed the building. */
+  private long beganNanos;
+
   /** Counts the changes of the stage. Views read it on other loops. */
   private final AtomicLong changes = new AtomicLong();
 
@@ -138,6 +141,7 @@ final class KeyDirectory {
       enter(Stage.COMPLETE);
     } else {
       byte[] key = mark.get().value().toByteArray();
+      beganNanos = seams.loop().nanoTime();
       enter(Stage.LISTING);
       next = new RowKey(TableKey.namespaceOf(key), RowKind.DATA, TableKey.keyOf(key));
     }
@@ -145,6 +149,7 @@ final class KeyDirectory {
 
   /** Lets writes make entries from now on. */
   void begin() {
+    beganNanos = seams.loop().nanoTime();
     enter(Stage.BEGUN);
     isMarkDue = true;
   }
@@ -201,7 +206,8 @@ final class KeyDirectory {
       enter(Stage.LISTING);
     } else if (stage == Stage.LISTED) {
       enter(Stage.COMPLETE);
-      seams.meter().count("flotilla_store_directories_built_total", 1);
+      long nanos = seams.loop().nanoTime() - beganNanos;
+      seams.meter().observe("flotilla_store_directory_build_seconds", nanos / 1e9);
     }
   }
 

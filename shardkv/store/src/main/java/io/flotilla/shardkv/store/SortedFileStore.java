@@ -457,5 +457,6 @@ public final class SortedFileStore implements KvStore {
     recent.clear();
     seams.memory().remove(recent);
     files.close();
+    builder.close();
   }
 }

@@ -14,11 +14,13 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the blocks that a directory of keys spares a scan, and the space that it takes. */
 @Tag("slow")
@@ -61,6 +63,38 @@ final class DirectoryCostTest {
     PageQuery query = new PageQuery(ScannedStore.ALL, 1_000, 1 << 20, 0);
     assertThat(scene.page(scene.shards, query, () -> {}).rows()).hasSize(1_000);
     assertThat(scene.seams.cache().lookups() - before).isLessThan(60);
+  }
+
+  /** Only the entries since the last checkpoint are in memory, and no filter of the others. */
+  @ParameterizedTest
+  @ValueSource(ints = {8_000, 80_000})
+  void theHeapDoesNotGrowWithTheKeys(int keys) throws Exception {
+    StoreSizes sizes = new StoreSizes(256 << 10, 64 << 10, 0);
+    ScannedStore scene = new ScannedStore(1, SIXTH, 8, sizes);
+    scene.fill(keys);
+    scene.compare(scene.shards, 0, Direction.FORWARD);
+    long filterBytes = scene.seams.cache().filterBytes();
+
+    scene.world.level = SEVENTH;
+    LongSummaryStatistics held = new LongSummaryStatistics();
+    scene.await(
+        () -> {
+          held.accept(scene.store.stats().overlayBytes());
+          return scene.built() == 1;
+        });
+    scene.compare(scene.shards, 0, Direction.FORWARD);
+    long moreFilters = scene.seams.cache().filterBytes() - filterBytes;
+    System.out.println(
+        keys
+            + " keys: "
+            + held.getMax()
+            + " bytes, and filters "
+            + moreFilters
+            + " "
+            + filterBytes);
+    assertThat(held.getMax()).isLessThan(sizes.memoryBytes());
+    assertThat(scene.store.stats().overlayBytes()).isZero();
+    assertThat(moreFilters).as("the table that has rows and entries").isLessThan(8 << 10);
   }
 
   /** Keys and values are random, apart from the start that all keys share. */

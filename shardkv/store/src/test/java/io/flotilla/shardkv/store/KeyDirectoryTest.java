@@ -91,6 +91,7 @@ final class KeyDirectoryTest {
     scene.world.level = SEVENTH;
     scene.world.simulation.runFor(30 * SECOND);
     assertThat(scene.filedEntries()).isZero();
+    assertThat(scene.missing()).isOne();
 
     scene.seams.space().spareBytesFrom(() -> 5_000_000);
     scene.await(
@@ -99,6 +100,16 @@ final class KeyDirectoryTest {
           return scene.built() == 1;
         });
     assertThat(scene.areListed()).isTrue();
+    assertThat(scene.missing()).isZero();
+  }
+
+  @Test
+  void aClosedStoreMissesNoDirectory() throws Exception {
+    ScannedStore scene = filled(SIXTH, 10);
+    scene.store.close();
+    assertThat(scene.missing()).isZero();
+    scene.world.simulation.runFor(30 * SECOND);
+    assertThat(scene.missing()).isZero();
   }
 
   @Test

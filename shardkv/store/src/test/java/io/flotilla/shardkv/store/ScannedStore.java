@@ -115,7 +115,11 @@ final class ScannedStore {
   }
 
   long built() {
-    return world.simulation.meter().counted("flotilla_store_directories_built_total");
+    return world.simulation.meter().counted("flotilla_store_directory_build_seconds");
+  }
+
+  double missing() {
+    return world.simulation.meter().gauged("flotilla_store_directories_missing");
   }
 
   Manifest manifest() throws Exception {

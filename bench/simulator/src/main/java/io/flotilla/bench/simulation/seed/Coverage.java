@@ -103,7 +103,7 @@ final class Coverage implements Judge, Truth.Listener {
     counts.put(
         Place.SHARD_RULED_OUT_BY_FILTERS, meter.counted("flotilla_store_filtered_shards_total"));
     counts.put(
-        Place.DIRECTORY_OF_KEYS_BUILT, meter.counted("flotilla_store_directories_built_total"));
+        Place.DIRECTORY_OF_KEYS_BUILT, meter.counted("flotilla_store_directory_build_seconds"));
     counts.put(Place.READ_ON_A_FOLLOWER, meter.counted("flotilla_shard_follower_reads_total"));
     counts.put(
         Place.READ_PASSED_ON_BY_A_FOLLOWER,

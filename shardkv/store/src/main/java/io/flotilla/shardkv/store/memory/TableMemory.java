@@ -23,6 +23,7 @@ public final class TableMemory {
   private final long bytesMax;
   private final List<Holder> holders = new ArrayList<>();
   private final PagePool pages = new PagePool();
+  private int builders;
   private long held;
   private long frozen;
   private long spare;
@@ -48,6 +49,12 @@ public final class TableMemory {
   /** How many stores share this memory. */
   public int holderCount() {
     return holders.size();
+  }
+
+  /** Changes and returns the number of those that still have to build a directory of keys. */
+  public int countBuilders(int change) {
+    builders += change;
+    return builders;
   }
 
   /** Unregisters a holder. Its bytes are released through {@link #changed}. */

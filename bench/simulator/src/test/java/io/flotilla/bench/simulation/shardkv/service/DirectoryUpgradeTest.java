@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class DirectoryUpgradeTest {
   private static final long SECOND = 1_000_000_000L;
+  private static final String BUILT = "flotilla_store_directory_build_seconds";
 
   private final Scene scene = new Scene(new Simulation(1), 4);
   private final List<ByteString> keys = new ArrayList<>();
@@ -35,12 +36,12 @@ final class DirectoryUpgradeTest {
     restartAt(FeatureLevel.SIXTH);
     fill();
     scene.pass(20 * SECOND);
-    assertThat(counted("built")).isZero();
+    assertThat(counted(BUILT)).isZero();
     assertThat(scanned()).isEqualTo(keys);
 
     restartAt(FeatureLevel.LATEST);
     scene.cluster().finishUpgrade();
-    scene.until("all replicas have built", () -> counted("built") == 3L * groups().size());
+    scene.until("all replicas have built", () -> counted(BUILT) == 3L * groups().size());
     assertThat(scanned()).isEqualTo(keys);
     for (int gid : List.of(1, 2, 1)) {
       scene.moveTo(0, gid);
@@ -53,7 +54,7 @@ final class DirectoryUpgradeTest {
   void aVerificationNamesTheReplicaThatLacksAnEntryWhichThenRebuilds() throws Exception {
     fill();
     scene.pass(20 * SECOND);
-    long built = counted("built");
+    long built = counted(BUILT);
     // No call can cause this fault, which stands for a bug.
     Field field = KvMachine.class.getDeclaredField("store");
     field.setAccessible(true);
@@ -72,9 +73,9 @@ final class DirectoryUpgradeTest {
     keys.forEach(key -> store.remove(DirectoryEntries.NAMESPACE, RowKind.DATA, key));
 
     assertThat(wrongNodes()).containsExactly(2);
-    scene.until("the replica has rebuilt", () -> counted("built") == built + 1);
+    scene.until("the replica has rebuilt", () -> counted(BUILT) == built + 1);
     assertThat(wrongNodes()).isEmpty();
-    assertThat(counted("wrong")).isOne();
+    assertThat(counted("flotilla_store_directories_wrong_total")).isOne();
   }
 
   private void fill() {
@@ -107,8 +108,8 @@ final class DirectoryUpgradeTest {
     return all.stream().filter(ReplicaDigest::hadWrongDirectory).map(ReplicaDigest::node).toList();
   }
 
-  private long counted(String what) {
-    return scene.simulation().meter().counted("flotilla_store_directories_" + what + "_total");
+  private long counted(String metric) {
+    return scene.simulation().meter().counted(metric);
   }
 
   private void restartAt(int level) {
