@@ -74,7 +74,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
   }
 
   /** The command's header. A command whose description is short enough needs none. */
-  public static String summary(CommandSpec command) {
+  private static String summary(CommandSpec command) {
     String[] header = command.usageMessage().header();
     return header.length > 0 ? header[0] : command.usageMessage().description()[0];
   }

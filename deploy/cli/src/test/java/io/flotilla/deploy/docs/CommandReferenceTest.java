@@ -87,7 +87,7 @@ final class CommandReferenceTest {
   private String part(String name) {
     return switch (name) {
       case "exceptions" -> exceptions();
-      case "index" -> eachGroup(CommandReferenceTest::index);
+      case "index" -> eachGroup(CommandReferenceTest::indexLine);
       case "commands" -> eachGroup(CommandReferenceTest::chapter);
       default -> options(root.subcommands().get("get").getCommandSpec(), Optional.of(name));
     };
@@ -118,12 +118,10 @@ final class CommandReferenceTest {
         .collect(joining());
   }
 
-  private static String index(String heading, List<CommandSpec> commands) {
-    List<List<String>> rows =
-        commands.stream()
-            .map(each -> List.of(link(each), markdown(CommandGroups.summary(each))))
-            .toList();
-    return GeneratedParts.table(List.of(heading, "what it does"), rows) + "\n";
+  private static String indexLine(String heading, List<CommandSpec> commands) {
+    return commands.stream()
+        .map(CommandReferenceTest::link)
+        .collect(joining(", ", "- **" + heading + ":** ", "\n"));
   }
 
   private static String chapter(String heading, List<CommandSpec> commands) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "locate",
     header = "Show the shard, group and nodes of a key.",
     description =
-        "KEY need not exist, and may be just a {tag}. The leader is 0 if none answers. The target differs from the group while the shard moves.")
+        "Show the shard, group and nodes of KEY. It need not exist, and may be just a {tag}. The leader is 0 if none answers. The target differs from the group while the shard moves.")
 public final class LocateCommand extends ListingCommand {
   @Parameters(paramLabel = "KEY", arity = "1..*")
   private List<String> keys = List.of();
