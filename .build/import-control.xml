@@ -245,6 +245,10 @@
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
+    <!-- The benchmarks start the embedded cluster, and log in as the commands do. -->
+    <subpackage name="jmh">
+      <allow pkg="io\.flotilla\.deploy\.(command|playground)" regex="true"/>
+    </subpackage>
     <!-- No cycles: each of cluster, fault, workload, sites, mix and seed uses only those before it. -->
     <subpackage name="simulation">
       <subpackage name="cluster">

@@ -18,7 +18,22 @@
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-simulator</artifactId>
+      <artifactId>flotilla-cli</artifactId>
+      <!-- No benchmark makes a backup or a certificate, or reads from a terminal. -->
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.jline</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
@@ -56,7 +71,7 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>org.openjdk.jmh.Main</mainClass>
+                  <mainClass>io.flotilla.bench.jmh.Benchmarks</mainClass>
                 </transformer>
                 <!-- gRPC finds its resolvers, balancers and transports by these files. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -1,19 +1,29 @@
 package io.flotilla.bench.jmh;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.client.FlotillaClient;
-import java.util.ArrayList;
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.io.Closer;
+import io.flotilla.bench.load.Crowd;
+import io.flotilla.bench.load.EndlessLoad;
+import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.Protocol;
+import io.flotilla.bench.load.Workload;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.deploy.command.Origins;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.TlsCommand;
+import io.flotilla.deploy.playground.EmbeddedCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
@@ -21,77 +31,152 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.BenchmarkParams;
 
 /**
- * Puts and gets from call to answer, 256 at once and then the next 256: client, gRPC, three nodes
- * and their disks, all in one process.
+ * The throughput of a whole cluster under the workloads of {@code flotilla bench}. The cluster runs
+ * in this JVM on real ports and files, unless {@code endpoints} names another.
+ *
+ * <p>JMH copies all parameters and JVM options into its output and its result files. So TLS and the
+ * login come only from the environment, as for the commands.
  */
-@State(Scope.Thread)
+@State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 4, time = 1)
-@Measurement(iterations = 4, time = 1)
-@Fork(1)
+@Warmup(iterations = 12, time = 5)
+@Measurement(iterations = 10, time = 2)
+// The limits of inlining are those of `flotilla playground`, and shorten the warm-up.
+@Fork(
+    value = 1,
+    jvmArgsPrepend = {
+      "--enable-native-access=ALL-UNNAMED",
+      "-XX:FreqInlineSize=60",
+      "-XX:MaxInlineLevel=5",
+      "-XX:InlineSmallCode=600"
+    })
 public class ClusterBenchmark {
-  private static final int OUTSTANDING = 256;
+  private static final String EMBEDDED = "embedded";
 
-  @Param({"1", "4", "8", "64"})
+  /** The client port of any one node, as HOST:PORT. The client finds the other nodes. */
+  @Param(EMBEDDED)
+  public String endpoints = EMBEDDED;
+
+  /** Those of the embedded cluster. Like {@code groups}, it is 0 for any other. */
+  @Param("3")
+  public int nodes;
+
+  @Param("3")
   public int groups;
 
-  private final List<ByteString> keys = Payloads.keys();
-  private final ByteString value = Payloads.value(1);
-  private final SplittableRandom random = new SplittableRandom(7);
-  private final List<CompletableFuture<?>> calls = new ArrayList<>(OUTSTANDING);
-  private Optional<RealCluster> cluster = Optional.empty();
+  @Param("" + LoadConfig.KEYS_DEFAULT)
+  public int keys;
 
-  /** Starts the cluster and puts every key once. */
+  @Param("" + LoadConfig.VALUE_BYTES_DEFAULT)
+  public int valueBytes;
+
+  /** The number of outstanding operations. */
+  @Param("64")
+  public int concurrency;
+
+  private final Closer opened = Closer.create();
+  private Optional<EndlessLoad> load = Optional.empty();
+
+  /** Reaches the cluster, writes every key once, and starts the load. */
   @Setup
-  public void start() throws Exception {
-    RealCluster started = new RealCluster(groups);
-    cluster = Optional.of(started);
-    for (ByteString key : keys) {
-      call(started.client().put(key, value));
-    }
-    answer();
+  public void start(BenchmarkParams run) throws IOException {
+    checkArgument(run.getThreads() == 1, "give -p concurrency=N instead of several threads");
+    checkArgument(
+        run.getMode() == Mode.Throughput,
+        "this benchmark measures only throughput; 'flotilla bench' measures latency");
+    LoadConfig config = loadOf(run.getBenchmark());
+    // JMH leaves out the teardown after a failure or a signal.
+    Runtime.getRuntime().addShutdownHook(new Thread(this::release));
+    ClientConfig cluster = endpoints.equals(EMBEDDED) ? embedded() : existing();
+    System.out.println("flotilla " + Origins.release() + "; cluster " + Origins.cluster(cluster));
+    Crowd client = new Crowd(1, Protocol.LIBRARY, cluster.withDeadline(config.timeout()));
+    opened.register(client::close);
+    load = Optional.of(new EndlessLoad(client.targets().get(0), config));
   }
 
-  /** Stops the cluster and deletes its files. */
+  /** The load goes on between two iterations, while JMH's clock does not. */
+  @Setup(Level.Iteration)
+  public void skipAnswers() {
+    load.orElseThrow().skipAnswers();
+  }
+
+  /** Ends the load, and deletes an embedded cluster. */
   @TearDown
   public void stop() {
-    cluster.ifPresent(RealCluster::close);
+    load.ifPresent(EndlessLoad::close);
+    release();
   }
 
   @Benchmark
-  @OperationsPerInvocation(OUTSTANDING)
-  public void put() {
-    FlotillaClient client = cluster.orElseThrow().client();
-    for (int i = 0; i < OUTSTANDING; i++) {
-      call(client.put(key(), value));
-    }
+  public void put() throws InterruptedException {
+    load.orElseThrow().awaitAnswer();
   }
 
   @Benchmark
-  @OperationsPerInvocation(OUTSTANDING)
-  public void get() {
-    FlotillaClient client = cluster.orElseThrow().client();
-    for (int i = 0; i < OUTSTANDING; i++) {
-      call(client.get(key()));
+  public void get() throws InterruptedException {
+    load.orElseThrow().awaitAnswer();
+  }
+
+  /** Half of the operations are gets, and the others are puts. */
+  @Benchmark
+  public void mixed() throws InterruptedException {
+    load.orElseThrow().awaitAnswer();
+  }
+
+  /** YCSB's workload E, in which 95 % scan 1 to 100 rows and the others put a new key. */
+  @Benchmark
+  public void scan() throws InterruptedException {
+    load.orElseThrow().awaitAnswer();
+  }
+
+  /** A transaction reads two accounts and writes both. */
+  @Benchmark
+  public void transfer() throws InterruptedException {
+    load.orElseThrow().awaitAnswer();
+  }
+
+  /** The name of the benchmark's method chooses the workload. */
+  private LoadConfig loadOf(String benchmark) {
+    String method = benchmark.substring(benchmark.lastIndexOf('.') + 1);
+    return new LoadConfig(
+        method.equals("scan") ? Workload.E : Workload.named(method),
+        concurrency,
+        /* seconds= */ 1,
+        /* warmupSeconds= */ 0,
+        /* rate= */ 0,
+        keys,
+        LoadConfig.KEY_BYTES_DEFAULT,
+        valueBytes,
+        Optional.empty(),
+        LoadConfig.TIMEOUT_DEFAULT,
+        List.of());
+  }
+
+  private ClientConfig embedded() throws IOException {
+    EmbeddedCluster cluster = EmbeddedCluster.open(nodes, groups);
+    opened.register(cluster::close);
+    cluster.bootstrap();
+    return ClientConfig.of(cluster.endpoints());
+  }
+
+  private ClientConfig existing() {
+    checkArgument(
+        nodes == 0 && groups == 0,
+        "nodes and groups set the size of the embedded cluster; leave them out with endpoints");
+    return ClientConfig.of(List.of(endpoints))
+        .withTls(TlsCommand.tlsOfVariables(Shell.real()))
+        .withoutFollowing();
+  }
+
+  private synchronized void release() {
+    try {
+      opened.close();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
-  }
-
-  private ByteString key() {
-    return keys.get(random.nextInt(Payloads.KEYS));
-  }
-
-  private void call(CompletableFuture<?> call) {
-    calls.add(call);
-    if (calls.size() == OUTSTANDING) {
-      answer();
-    }
-  }
-
-  private void answer() {
-    calls.forEach(CompletableFuture::join);
-    calls.clear();
   }
 }

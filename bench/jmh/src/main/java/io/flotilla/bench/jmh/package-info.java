@@ -1,8 +1,10 @@
 /**
- * JMH microbenchmarks of the components of the write path. {@code bench/run jmh} builds and runs
+ * JMH benchmarks of whole clusters and of their components. {@code bench/run jmh} builds and runs
  * them, so each class needs a row in its {@code JmhPart}.
  *
  * <pre>
+ * Benchmarks                                    the main class of the jar
+ * ClusterBenchmark                              workloads on an embedded cluster, or on any other
  * (consensus)
  * ├ CoreBenchmark, MemoryGroup                  proposal to commit in three cores
  * ├ CodecBenchmark, FrameBenchmark              encoding of commands and frames
@@ -15,9 +17,6 @@
  * ├ StoreBenchmark, BuildBenchmark              reading rows; writing a sorted file
  * └ FiledStore                                  a store on the real disk
  * RebalanceBenchmark                            the controller's plan
- * ClusterBenchmark                              puts and gets from call to answer
- * ├ RealCluster, RealNode                       three nodes in this process
- * └ RpcHandlers, FirstVoters                    their handlers and their bootstrap
  * (shared)
  * ├ NanosPerOperation                           the settings of most benchmarks
  * ├ InlineLoop                                  a loop on the benchmark's thread

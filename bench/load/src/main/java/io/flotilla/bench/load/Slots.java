@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.handoff.Futures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,7 @@ final class Slots {
   private final List<Slot> all = new ArrayList<>();
   private final ConcurrentLinkedQueue<Slot> idle = new ConcurrentLinkedQueue<>();
   private final AtomicInteger busy = new AtomicInteger();
+  private volatile Optional<String> lastFailure = Optional.empty();
 
   Slots(
       LoadConfig config,
@@ -75,6 +77,11 @@ final class Slots {
   /** Whether nothing is under way. */
   boolean isIdle() {
     return busy.get() == 0;
+  }
+
+  /** The reason of the last operation that did not succeed. */
+  Optional<String> lastFailure() {
+    return lastFailure;
   }
 
   /** Counts and records all pending operations as unknown. */
@@ -164,7 +171,10 @@ final class Slots {
           inserts.acknowledged(inserting);
           inserting = NO_INSERT;
         }
-      } else if (caller.isUnknown(failure)) {
+        return;
+      }
+      lastFailure = Optional.of(reason(failure));
+      if (caller.isUnknown(failure)) {
         tally.unknown(begunNanos, reason(failure));
       } else {
         tally.failed(begunNanos, reason(failure));

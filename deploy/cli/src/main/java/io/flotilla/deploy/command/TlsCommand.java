@@ -47,6 +47,16 @@ public abstract class TlsCommand extends FlotillaCommand {
     super(shell);
   }
 
+  /** TLS and the login as the environment alone sets them, for a program without these options. */
+  public static Tls tlsOfVariables(Shell shell) {
+    return new TlsCommand(shell) {
+      @Override
+      public Integer call() {
+        return Exit.DONE;
+      }
+    }.tls();
+  }
+
   /** TLS as the options and the environment set it. */
   protected final Tls tls() {
     boolean hasCertificate = isGiven(certFile, CERT) || isGiven(keyFile, KEY);

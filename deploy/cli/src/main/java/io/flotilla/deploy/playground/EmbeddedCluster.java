@@ -24,9 +24,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * so its methods use only types of the JDK. Thread-safe.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-  private static final int NODES = 3;
-  private static final int GROUPS = 2;
-  private static final int SHARDS = 16;
+  private static final int TEST_NODES = 3;
+  private static final int TEST_GROUPS = 2;
+  private static final int TEST_SHARDS = 16;
+  private static final int SHARDS = 256;
+  private static final int REPLICAS_MAX = 3;
   private static final int ATTEMPTS_MAX = 20;
 
   /** Below the ephemeral ports, so that no outgoing connection takes the port of a killed node. */
@@ -34,22 +36,38 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static final int BASE_PORT_MIN = 10_000;
 
-  private static final String SETTINGS = "raft: {profile: fast}\n";
+  private static final String TEST_SETTINGS = "raft: {profile: fast}\n";
 
   private final Layout layout;
   private final Servers servers;
 
-  private EmbeddedCluster(Path dir) {
-    int basePort = ThreadLocalRandom.current().nextInt(BASE_PORT_MIN, BASE_PORT_MAX);
+  private EmbeddedCluster(Layout layout) {
     Shell shell = new Shell(InputStream.nullInputStream(), System.out, System.err, Map.of(), false);
-    this.layout = new Layout(NODES, GROUPS, NODES, SHARDS, dir.toAbsolutePath(), basePort);
+    this.layout = layout;
     this.servers = new InProcessServers(layout, shell);
   }
 
-  /** Starts the servers. A port that is in use leads to another attempt. */
+  /** Starts the servers of a small cluster with quick elections, for tests. */
   public static EmbeddedCluster open() throws IOException {
+    return open(TEST_NODES, TEST_GROUPS, TEST_SHARDS, TEST_SETTINGS);
+  }
+
+  /** Starts servers with the default settings, for benchmarks. */
+  public static EmbeddedCluster open(int nodes, int groups) throws IOException {
+    return open(nodes, groups, SHARDS, "");
+  }
+
+  /** A port that is in use leads to another attempt. */
+  private static EmbeddedCluster open(int nodes, int groups, int shards, String settings)
+      throws IOException {
+    int replicas = Math.min(nodes, REPLICAS_MAX);
     for (int attempt = 1; ; attempt++) {
-      EmbeddedCluster cluster = new EmbeddedCluster(Files.createTempDirectory("flotilla-cluster-"));
+      int basePort = ThreadLocalRandom.current().nextInt(BASE_PORT_MIN, BASE_PORT_MAX);
+      // The layout refuses a wrong size before there is a directory to delete.
+      Layout layout =
+          new Layout(nodes, groups, replicas, shards, Path.of(""), basePort, false, settings);
+      Path dir = Files.createTempDirectory("flotilla-cluster-").toAbsolutePath();
+      EmbeddedCluster cluster = new EmbeddedCluster(layout.in(dir));
       try {
         cluster.startServers();
         return cluster;
@@ -92,7 +110,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     MoreFiles.deleteRecursively(layout.dir(), RecursiveDeleteOption.ALLOW_INSECURE);
   }
 
-  /** Only the test moves replicas. */
+  /** Only the caller moves replicas. */
   private static boolean disablePlacement(AdminClient admin) {
     admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()).join();
     return true;
@@ -106,7 +124,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       }
     }
     for (int node : layout.nodeIds()) {
-      Files.writeString(layout.configFile(node), SETTINGS + layout.config(node), UTF_8);
+      Files.writeString(layout.configFile(node), layout.config(node), UTF_8);
       servers.start(node);
     }
   }
