@@ -1,20 +1,36 @@
 package io.flotilla.bench.measure;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
+import io.flotilla.bench.stats.Ratio;
+import io.flotilla.bench.stats.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
-/** Runs the JMH benchmarks briefly, each in a JVM of its own. */
+/** Runs the JMH benchmarks of this build, alone or in turns with those of a previous one. */
 final class JmhPart {
   /** A benchmark with JMH's options for its parameters, and what one operation of it is. */
-  record Row(String benchmark, String options, String operation) {}
+  record Row(String benchmark, String options, String operation) {
+    Effort effort() {
+      return benchmark.startsWith("Cluster") ? CLUSTER : COMPONENT;
+    }
+
+    String name() {
+      return "`" + benchmark + "`";
+    }
+  }
+
+  /** The times of one fork, and the pairs of forks after which a comparison gives up. */
+  record Effort(double warmupSeconds, double seconds, int pairsMax) {}
 
   static final List<Row> ROWS =
       List.of(
-          new Row("ClusterBenchmark.put", "-p groups=4", "a put on three nodes in one JVM"),
-          new Row("ClusterBenchmark.get", "-p groups=4", "a get on three nodes in one JVM"),
+          new Row("ClusterBenchmark.put", "", "a put"),
+          new Row("ClusterBenchmark.get", "", "a get"),
+          new Row("ClusterBenchmark.mixed", "", "a put or a get"),
+          new Row("ClusterBenchmark.scan", "", "a scan of 1 to 100 rows (YCSB E)"),
+          new Row("ClusterBenchmark.transfer", "", "a transfer between two accounts"),
           new Row("CoreBenchmark.proposeToCommit", "", "commit an entry in three Raft cores"),
           new Row("CodecBenchmark.parseClientFrame", "", "parse a put from a client"),
           new Row("CodecBenchmark.encodeCommand", "", "encode a put for the log"),
@@ -40,52 +56,116 @@ final class JmhPart {
   /** It reports bytes, not a time. */
   static final String FOOTPRINT = "FootprintBenchmark.quiescentReplica";
 
-  private static final int WARMUP_ITERATIONS = 5;
-  private static final int ITERATIONS = 3;
+  private static final Effort COMPONENT = new Effort(1, 1, 30);
 
-  /** A whole cluster has far more code to compile. */
-  private static final int CLUSTER_WARMUP_ITERATIONS = 40;
+  /** A whole cluster has far more code to compile, and writes checkpoints now and then. */
+  private static final Effort CLUSTER = new Effort(40, 10, 12);
+
+  /** The table has only one fork of a benchmark, so it can give a short one more time. */
+  private static final double TABLE_SECONDS_MIN = 2.5;
 
   private JmhPart() {}
 
   static void measure(Testbed testbed, Section section) throws Exception {
     testbed.discardClusters();
-    Table table = new Table("benchmark", "one operation", "ns", "operations a second");
-    for (Row row : ROWS) {
-      boolean isCluster = row.benchmark().startsWith("Cluster");
-      int warmup =
-          testbed.options.isSmoke ? 0 : isCluster ? CLUSTER_WARMUP_ITERATIONS : WARMUP_ITERATIONS;
-      String options =
-          Text.line(
-              "-bm avgt -tu ns -wi %d -w 500ms -i %d -r %dms %s",
-              warmup,
-              testbed.options.isSmoke
-                  ? 1
-                  : (isCluster ? 2 : 1) * ITERATIONS * testbed.options.longer,
-              testbed.options.isSmoke ? 20 : 500,
-              row.options());
-      JsonNode score =
-          run(testbed, row.benchmark(), options).requiredAt("/primaryMetric/scorePercentiles/50.0");
-      table.row(
-          "`" + row.benchmark() + "`", row.operation(), score.asDouble(), 1e9 / score.asDouble());
+    JmhJar jar = JmhJar.at(testbed.root);
+    if (testbed.options.previous.isPresent()) {
+      testbed.verdict = compare(testbed, jar, JmhJar.at(testbed.options.previous.get()), section);
+    } else {
+      tabulate(testbed, jar, section);
     }
-    JsonNode bytes =
-        run(testbed, FOOTPRINT, "").requiredAt("/secondaryMetrics/bytesOfReplica/score");
-    section.add(table);
-    section.add(
-        "In `FootprintBenchmark`, an idle replica takes {} bytes of heap.", bytes.asDouble());
+    if (chosen(testbed.options).stream().anyMatch(row -> row.effort().equals(CLUSTER))) {
+      section.add(
+          "`ClusterBenchmark` ran with `{}`.",
+          jar.parameters(testbed.scope()).getOrDefault(ROWS.get(0).benchmark(), ""));
+    }
   }
 
-  private static JsonNode run(Testbed testbed, String benchmark, String options) throws Exception {
-    Text.say("%s", benchmark);
-    Path directory = testbed.scope().directory("jmh");
-    Path result = directory.resolve("result.json");
-    Path jar = testbed.root.resolve("bench/jmh/target/benchmarks.jar");
-    List<String> command =
-        new ArrayList<>(List.of(ProcessScope.JAVA, "-Djava.io.tmpdir=" + directory));
-    command.addAll(List.of("-jar", jar.toString(), benchmark + "$", "-rff", result.toString()));
-    command.addAll(List.of(("-rf json -foe true " + options).strip().split(" ")));
-    testbed.scope().run("jmh", command.toArray(String[]::new));
-    return new ObjectMapper().readTree(result.toFile()).required(0);
+  static List<Row> chosen(Options options) {
+    return ROWS.stream()
+        .filter(
+            row ->
+                options.benchmarks.map(names -> names.matcher(row.benchmark()).find()).orElse(true))
+        .toList();
+  }
+
+  private static void tabulate(Testbed testbed, JmhJar jar, Section section) throws Exception {
+    Table table = new Table("benchmark", "one operation", "operations a second", "error (±)");
+    List<String> cold = new ArrayList<>();
+    for (Row row : chosen(testbed.options)) {
+      double scale = testbed.seconds(testbed.options.longer);
+      JmhJar.Score score =
+          jar.fork(
+              testbed.scope(),
+              row,
+              scale * Math.max(TABLE_SECONDS_MIN, row.effort().warmupSeconds()),
+              scale * Math.max(TABLE_SECONDS_MIN, row.effort().seconds()));
+      Text.say("%s: %s", row.benchmark(), score);
+      table.row(row.name(), row.operation(), score.rate(), score.error());
+      if (!score.isWarm()) {
+        cold.add(row.name());
+      }
+    }
+    section.add(table);
+    if (!cold.isEmpty()) {
+      section.add("The compilers were still busy in {}.", String.join(", ", cold));
+    }
+    if (testbed.options.benchmarks.isEmpty()) {
+      JsonNode bytes =
+          jar.run(testbed.scope(), FOOTPRINT, "")
+              .requiredAt("/secondaryMetrics/bytesOfReplica/score");
+      section.add(
+          "In `FootprintBenchmark`, an idle replica takes {} bytes of heap.", bytes.asDouble());
+    }
+  }
+
+  private static Verdict compare(Testbed testbed, JmhJar jar, JmhJar previous, Section section)
+      throws Exception {
+    Options options = testbed.options;
+    section.add("This build is {}.\nThe previous one is {}.", jar.origin(), previous.origin());
+    Map<String, String> ours = jar.parameters(testbed.scope());
+    Map<String, String> theirs = previous.parameters(testbed.scope());
+    Table table =
+        new Table("benchmark", "one operation", "pairs", "speed, times the previous", "verdict");
+    List<Verdict> verdicts = new ArrayList<>();
+    for (Row row : chosen(options)) {
+      if (!Objects.equals(ours.get(row.benchmark()), theirs.get(row.benchmark()))) {
+        String why = theirs.containsKey(row.benchmark()) ? "its parameters differ" : "it is new";
+        table.row(row.name(), row.operation(), 0, Ratio.UNKNOWN, "not compared: " + why);
+        // A benchmark that the user has asked for must not pass without a measurement.
+        options.benchmarks.ifPresent(asked -> verdicts.add(Verdict.CANNOT_TELL));
+        continue;
+      }
+      ForkPairs pairs =
+          ForkPairs.take(
+              build(testbed, jar, row, "this build"),
+              build(testbed, previous, row, "previous"),
+              options.percent(),
+              options.isSmoke ? 1 : options.longer * row.effort().pairsMax());
+      Verdict verdict = Verdict.of(pairs.ratio(), options.percent());
+      verdicts.add(verdict);
+      table.row(
+          row.name(),
+          row.operation(),
+          pairs.current().size(),
+          pairs.ratio(),
+          verdict.words(options.percent()));
+    }
+    section.add(table);
+    section.add("Verdict: {}.", Verdict.ofAll(verdicts).words(options.percent()));
+    return Verdict.ofAll(verdicts);
+  }
+
+  private static ForkPairs.Build build(Testbed testbed, JmhJar jar, Row row, String name) {
+    return warmups -> {
+      JmhJar.Score score =
+          jar.fork(
+              testbed.scope(),
+              row,
+              testbed.seconds(warmups * row.effort().warmupSeconds()),
+              testbed.seconds(row.effort().seconds()));
+      Text.say("%s, %s: %s", row.benchmark(), name, score);
+      return score;
+    };
   }
 }

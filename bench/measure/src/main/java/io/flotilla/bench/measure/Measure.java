@@ -19,7 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "bench/run",
     description = "Measure Flotilla on this Linux machine, and write the tables of the manual.",
     sortOptions = false,
-    footer = "%nExit code: 0 everything was measured, 1 something failed, 2 the usage is wrong.")
+    footer =
+        "%nExit code: 0 everything was measured, 1 something failed, 2 the usage is wrong."
+            + " With jmh --previous also: 1 a benchmark got slower, 5 it cannot tell.")
 public final class Measure implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
@@ -87,7 +89,7 @@ public final class Measure implements Callable<Integer> {
       } else if (testbed.driver.hasGaps() && !testbed.isClosed()) {
         Text.say("bench/run: some figures are missing; the servers' logs are in %s", testbed.logs);
       }
-      return failed.isEmpty() && !testbed.driver.hasGaps() ? 0 : FAILED;
+      return failed.isEmpty() && !testbed.driver.hasGaps() ? testbed.verdict.exitCode() : FAILED;
     }
   }
 
@@ -99,6 +101,7 @@ public final class Measure implements Callable<Integer> {
     if (out.isPresent() && !out.get().toFile().mkdirs() && !Files.isDirectory(out.get())) {
       throw new IllegalArgumentException("--out: cannot create the directory " + out.get());
     }
+    options.checkJmh(parts.contains(Part.JMH));
     parts.forEach(part -> part.programs().forEach(Peers::requireInstalled));
   }
 
@@ -111,7 +114,7 @@ public final class Measure implements Callable<Integer> {
         return false;
       }
       // A comparison with another release is for its reader, and not for the manual.
-      if (part != Part.RELEASE) {
+      if (part != Part.RELEASE && (part != Part.JMH || testbed.options.isWholeJmhTable())) {
         manual.write(section);
       }
       Text.say("== %s took %d s", part, (System.nanoTime() - start) / 1_000_000_000);

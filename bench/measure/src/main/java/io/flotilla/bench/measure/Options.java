@@ -1,8 +1,11 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.fleet.FleetReport;
+import io.flotilla.bench.stats.Verdict;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** The options of the command that the parts depend on. */
@@ -31,6 +34,18 @@ final class Options {
   int keys = 2_000_000;
 
   @Option(
+      names = "--benchmarks",
+      paramLabel = "REGEX",
+      description = "Only these benchmarks of the part jmh, such as 'Store|Cluster.*put'.")
+  Optional<Pattern> benchmarks = Optional.empty();
+
+  @Option(
+      names = "--max-regression",
+      paramLabel = "PERCENT",
+      description = "How much speed a benchmark of jmh --previous may lose (default 10).")
+  Optional<Double> maxRegression = Optional.empty();
+
+  @Option(
       names = "--nodes",
       paramLabel = "N",
       description = "Nodes of the part fleet (default ${DEFAULT-VALUE}).")
@@ -53,7 +68,30 @@ final class Options {
         "--gigabytes must be above 0, at most " + GIGABYTES_MAX);
     require(KEYS_MIN <= keys && keys <= KEYS_MAX, "--keys must be " + KEYS_MIN + " to " + KEYS_MAX);
     FleetReport.checkSize(nodes);
-    previous.ifPresent(Release::in);
+    previous.filter(place -> !Files.isRegularFile(place)).ifPresent(Release::in);
+  }
+
+  /** The same for the options of the part jmh. */
+  void checkJmh(boolean isChosen) {
+    require(isChosen || benchmarks.isEmpty(), "--benchmarks needs the part jmh");
+    require(
+        (isChosen && previous.isPresent()) || maxRegression.isEmpty(),
+        "--max-regression needs the part jmh and --previous");
+    require(0 < percent() && percent() < 100, "--max-regression must be above 0 and below 100");
+    require(
+        !JmhPart.chosen(this).isEmpty(),
+        "--benchmarks matches none of "
+            + JmhPart.ROWS.stream().map(JmhPart.Row::benchmark).toList());
+    previous.ifPresent(isChosen ? JmhJar::at : Release::in);
+  }
+
+  double percent() {
+    return maxRegression.orElse(Verdict.PERCENT_DEFAULT);
+  }
+
+  /** Neither a comparison nor a selection may replace the manual's table. */
+  boolean isWholeJmhTable() {
+    return previous.isEmpty() && benchmarks.isEmpty();
   }
 
   /** Those that differ from their defaults, as the line below a table names them. */
@@ -63,6 +101,8 @@ final class Options {
         + (keys == usual.keys ? "" : " --keys " + keys)
         + (nodes == usual.nodes ? "" : " --nodes " + nodes)
         + (gigabytes == usual.gigabytes ? "" : " --gigabytes " + gigabytes)
+        + benchmarks.map(names -> " --benchmarks '" + names + "'").orElse("")
+        + maxRegression.map(percent -> " --max-regression " + percent).orElse("")
         + (isSmoke ? " --smoke" : "");
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import io.flotilla.bench.stats.Verdict;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,9 @@ final class Testbed implements AutoCloseable {
   private static final int GET_WARM_SECONDS_MAX = 9;
 
   final Path root;
+
+  /** What a comparison of two builds has found. It decides the exit code. */
+  Verdict verdict = Verdict.NOT_SLOWER;
 
   /** Holds the servers' data too, because a temporary directory may be in memory. */
   final Path work;

@@ -20,6 +20,10 @@ final class MeasureTest {
     for (String words :
         List.of(
             "nonsense",
+            "jmh --benchmarks Nonsense",
+            "jmh --benchmarks (",
+            "jmh --max-regression 5",
+            "jmh --previous " + root,
             "tls --longer 0",
             "release",
             "fleet --nodes 31",
