@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.text.ControlEscapes;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.TransactionOutcome;
@@ -18,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
@@ -108,6 +113,38 @@ final class ReleaseSamplesTest {
     if (hasFormatAtLeast(3)) {
       assertUsersLogIn();
     }
+  }
+
+  /** An older sample builds its directories of keys, and a newer one has them in its files. */
+  @Test
+  void shortScansAreEqualBeforeAndAfterTheUpgrade() throws IOException {
+    try (SingleNode node = SingleNode.withRedis(temp)) {
+      assertShortScansFindAllKeys(node);
+      node.run("ctl", "upgrade", "finish").succeeded();
+      assertShortScansFindAllKeys(node);
+      node.awaitDirectoriesOfKeys();
+      assertShortScansFindAllKeys(node);
+      node.run("ctl", "verify").succeeded();
+    }
+  }
+
+  /** Only short pages use a directory, and the long one walks the shards. */
+  private static void assertShortScansFindAllKeys(SingleNode node) {
+    try (FlotillaClient client =
+        FlotillaClient.connect(ClientConfig.of(List.of(node.endpoint())))) {
+      assertThat(scanned(client, 3)).hasSizeGreaterThan(80).isEqualTo(scanned(client, 1_000));
+    }
+  }
+
+  private static List<ByteString> scanned(FlotillaClient client, int pageRows) {
+    List<ByteString> keys = new ArrayList<>();
+    Optional<ByteString> next = Optional.empty();
+    do {
+      ScanPage page = client.scan(ByteString.EMPTY, pageRows, next).join();
+      page.rows().forEach(row -> keys.add(row.key()));
+      next = page.next();
+    } while (next.isPresent());
+    return keys;
   }
 
   @Test

@@ -84,14 +84,7 @@ final class DirectoryCostTest {
         });
     scene.compare(scene.shards, 0, Direction.FORWARD);
     long moreFilters = scene.seams.cache().filterBytes() - filterBytes;
-    System.out.println(
-        keys
-            + " keys: "
-            + held.getMax()
-            + " bytes, and filters "
-            + moreFilters
-            + " "
-            + filterBytes);
+    System.out.println(keys + " keys: at most " + held.getMax() + " bytes in memory");
     assertThat(held.getMax()).isLessThan(sizes.memoryBytes());
     assertThat(scene.store.stats().overlayBytes()).isZero();
     assertThat(moreFilters).as("the table that has rows and entries").isLessThan(8 << 10);
