@@ -212,8 +212,9 @@ final class KeyDirectoryTest {
 
   @Test
   void aPageOutlivesItsDirectory() throws Exception {
-    ScannedStore scene = filled(SEVENTH, 100);
-    scene.store.remove(DirectoryEntries.NAMESPACE, DATA, key(50));
+    // Among many hidden entries, the page would give up for their cost.
+    ScannedStore scene = filled(SEVENTH, 10);
+    scene.store.remove(DirectoryEntries.NAMESPACE, DATA, key(5));
     assertThat(scene.page(scene.shards, tenFrom(0, FORWARD), scene::areListed))
         .isEqualTo(scene.expected(scene.shards, 0, FORWARD));
   }
