@@ -16,6 +16,12 @@ public record Findings(
     return trials.stream().map(Trial::report).toList();
   }
 
+  /** The trials as text, ending in a line break. */
+  public String table() {
+    String note = "the first row is a closed loop, which hides stalls and so does not count\n";
+    return LoadReport.table(reports()) + (search.isPresent() ? note : "");
+  }
+
   /** The lines that answer what the user has asked. */
   public List<String> answers() {
     return Stream.concat(

@@ -42,7 +42,6 @@ public final class LoadPage {
         List.of(
             "outstanding",
             "offered",
-            "warm-up",
             "per second",
             "p50",
             "p99",
@@ -52,7 +51,10 @@ public final class LoadPage {
             "unknown",
             "CPU per operation"),
         findings.trials().stream().map(LoadPage::row).toList());
-    page.foot(String.format(Locale.ROOT, "%.3g s each", load.seconds()), origin.command());
+    double warmUp = findings.trials().get(0).warmUpSeconds();
+    page.foot(
+        String.format(Locale.ROOT, "%.3g s each, the first after %.3g s", load.seconds(), warmUp),
+        origin.command());
     page.write(sink);
   }
 
@@ -142,8 +144,7 @@ public final class LoadPage {
     LoadReport report = trial.report();
     return List.of(
         Integer.toString(report.concurrency()),
-        trial.load().rate() == 0 ? "closed loop" : count(Math.round(trial.load().rate())),
-        count(Math.round(trial.warmUp().seconds() + trial.load().warmupSeconds())) + " s",
+        trial.load().rate() == 0 ? "closed" : count(Math.round(trial.load().rate())),
         count(Math.round(report.opsPerSecond())),
         millis(report.p50Micros()),
         millis(report.p99Micros()),

@@ -10,9 +10,10 @@ public record ResultJson(Protocol protocol, int connections) {
   public ObjectNode of(Trial trial, Origin origin) {
     ObjectNode result = trial.report().json();
     result.setAll(load(trial.load()));
+    result.put("client_busy_percent", Math.round(100 * trial.client().thread()));
     result.put("missed", trial.report().missed());
     result.put("warmup", trial.warmUp().end().name().toLowerCase(Locale.ROOT));
-    result.put("warmup_s", trial.warmUp().seconds() + trial.load().warmupSeconds());
+    result.put("warmup_s", trial.warmUpSeconds());
     trial.sliceRates().stream()
         .map(LoadReport::tenths)
         .forEach(result.putArray("slices_ops_s")::add);

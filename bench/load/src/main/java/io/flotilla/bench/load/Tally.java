@@ -81,10 +81,6 @@ final class Tally {
     return Arrays.stream(answersBySlice).mapToObj(answers -> answers / seconds).toList();
   }
 
-  synchronized LoadReport.Failures failures() {
-    return failures;
-  }
-
   synchronized LoadReport report(LoadConfig config, long missed, ProcessorTime spent) {
     return new LoadReport(
         config.workload().word(),

@@ -10,6 +10,10 @@ import java.util.List;
  */
 public record Trial(
     LoadConfig load, LoadReport report, List<Double> sliceRates, ClientUse client, WarmUp warmUp) {
+  double warmUpSeconds() {
+    return warmUp.seconds() + load.warmupSeconds();
+  }
+
   /** Why the figures may not be those of the cluster. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();

@@ -11,7 +11,6 @@ import io.flotilla.bench.load.Findings;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.LoadPage;
-import io.flotilla.bench.load.LoadReport;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
@@ -204,7 +203,7 @@ final class BenchCommand extends EndpointsCommand {
     Findings findings =
         new Findings(measured.trials(), measured.search(), baseline.compare(results));
     String lines = lines(findings, results);
-    shell().out().print(json ? lines : LoadReport.table(findings.reports()));
+    shell().out().print(json ? lines : findings.table());
     shell().out().flush();
     LoadPage.write(origin, findings, sink);
     sink.flush();
