@@ -50,6 +50,17 @@ final class FeedHistoryTest extends WatchScene {
   }
 
   @Test
+  void aHistoryAndItsFeedHardlyDelayWrites() {
+    long without = nanosOfWrites();
+    Cut start = begin(AMPLE);
+    FeedReader reader = new FeedReader(scene.await(client.feed(OFTEN.from(start.token()))));
+
+    assertThat(nanosOfWrites()).isLessThan(without * 5 / 4);
+    reader.awaitFreshCut(scene);
+    assertThat(reader.values()).hasSize(101);
+  }
+
+  @Test
   void aCheckpointCommitsOnlyAfterItsChangesAreDurable() {
     Cut start = begin(AMPLE);
     write(3);
@@ -222,6 +233,14 @@ final class FeedHistoryTest extends WatchScene {
     scene.nodes(1, 6).forEach(node -> node.crash(true));
     IntStream.rangeClosed(1, 6).forEach(scene::restart);
     scene.settle();
+  }
+
+  /** The first write finds the leader, and does not count. */
+  private long nanosOfWrites() {
+    write(1);
+    long start = scene.simulation().now();
+    write(100);
+    return scene.simulation().now() - start;
   }
 
   private void write(int count) {

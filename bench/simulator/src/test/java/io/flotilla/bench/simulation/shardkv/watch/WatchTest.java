@@ -196,6 +196,25 @@ final class WatchTest extends WatchScene {
   }
 
   @Test
+  void aChangeReachesItsWatchersAboutAsSoonAsItsWriterHasTheAnswer() {
+    put(KEY, "first");
+    List<WatchReader> readers = List.of(read(OF_KEY), read(OF_PREFIX));
+    long answered = 0;
+    long seen = 0;
+    for (int i = 1; i <= 50; i++) {
+      int count = i;
+      long start = scene.simulation().now();
+      scene.await(client.put(KEY, "v" + i));
+      answered += scene.simulation().now() - start;
+      scene.until(
+          "all have the change",
+          () -> readers.stream().allMatch(reader -> reader.changes.size() == count));
+      seen += scene.simulation().now() - start;
+    }
+    assertThat(seen).isLessThan(answered * 3 / 2);
+  }
+
+  @Test
   void aWatchedGroupStaysQuiescent() {
     WatchReader reader = read(OF_ALL);
     scene.pass(5 * SECOND);
