@@ -15,8 +15,7 @@
   <name>Flotilla measurements</name>
   <description>The program behind bench/run, which writes the manual's figures. No package ships it.</description>
 
-  <!-- bench/run takes these from deploy/target/lib, so name only what the command depends on too.
-       The exception is JMH, whose statistics it takes from the jar of bench/jmh. -->
+  <!-- bench/run takes these from deploy/target/lib, so name only what the command depends on too. -->
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
@@ -25,10 +24,6 @@
     <dependency>
       <groupId>io.flotilla</groupId>
       <artifactId>flotilla-simulator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -9,9 +9,8 @@ import io.flotilla.v1.TransactRequest;
 
 /**
  * Estimates the processor time of a call, in microseconds. A clock would cost more than these sums,
- * and would not be deterministic. Only the ratios matter, and they follow those in
- * docs/reference/measurements.md: on three replicas, a put costs about five gets, and a transaction
- * of two keys 1.4 puts. Pure.
+ * and would not be deterministic. Only the ratios matter, and they follow measured ones: on three
+ * replicas, a put costs about five gets, and a transaction of two keys 1.4 puts. Pure.
  */
 final class CallCosts {
   /** A node parses a call, looks up a row or proposes an entry, and answers. */

@@ -5,12 +5,14 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.flotilla.bench.stats.Ratio;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * The one way to compare. The sides take short turns, forwards and then backwards, so that a steady
@@ -20,6 +22,9 @@ import java.util.function.BiPredicate;
  * <p>Merges and compactions outlast a turn. So the next turn waits until all servers rest, and what
  * they did meanwhile lengthens their own last turn. If they work during a rival's turn, that is
  * charged to them too, and the rival's turn is taken again.
+ *
+ * <p>The first passes do not count while any side's compilers are busy in them. A side whose
+ * compilers stay busy gets no figures.
  */
 final class Comparison {
   /** Fewer passes would say too little about their own noise. */
@@ -38,7 +43,7 @@ final class Comparison {
   private static final int OUTER_REST_TURNS_MAX = 15;
 
   /** A side that has failed so often gets no more turns, which would each wait for a deadline. */
-  private static final int FAILURES_MAX = 3;
+  static final int FAILURES_MAX = 3;
 
   /** The clock and the processors, which tests replace. */
   interface Machine {
@@ -47,18 +52,23 @@ final class Comparison {
     void sleep(double seconds) throws InterruptedException;
 
     double cpuSeconds(List<Long> pids);
+
+    /** What these servers and the client have used so far. */
+    Work work(List<Long> pids) throws IOException;
   }
 
   /** A turn, and the processor time of its servers in it and after it. */
   private static final class Account {
     final Turn turn;
     final double cpuSeconds;
+    final Work work;
 
     double lateCpuSeconds;
 
-    Account(Turn turn, double cpuSeconds) {
+    Account(Turn turn, double cpuSeconds, Work work) {
       this.turn = turn;
       this.cpuSeconds = cpuSeconds;
+      this.work = work;
     }
 
     /** The late work counts as if it had been done at the pace of the turn. */
@@ -70,12 +80,14 @@ final class Comparison {
   private final Machine machine;
   private final List<Side> sides;
   private final TurnSchedule schedule;
+  private final double compilerShareMax;
   private final BiPredicate<String, Driver.Event> attempt;
   private final Map<Side, List<Account>> accounts = new HashMap<>();
   private final Multiset<Side> failures = HashMultiset.create();
   private final Map<List<Long>, Account> lastOfServers = new HashMap<>();
   private final Map<List<Long>, Double> cpuAtLook = new HashMap<>();
   private double timeOfLook;
+  private int passes;
   private int turns;
   private int retaken;
 
@@ -86,10 +98,12 @@ final class Comparison {
       Machine machine,
       List<Side> sides,
       TurnSchedule schedule,
+      double compilerShareMax,
       BiPredicate<String, Driver.Event> attempt) {
     this.machine = machine;
     this.sides = sides;
     this.schedule = schedule;
+    this.compilerShareMax = compilerShareMax;
     this.attempt = attempt;
   }
 
@@ -98,18 +112,29 @@ final class Comparison {
     double start = machine.seconds();
     look();
     rest(OUTER_REST_TURNS_MAX);
-    int passes = 0;
-    double elapsed;
     do {
       for (Side side : Iterables.concat(sides, Lists.reverse(sides))) {
         take(side);
       }
       passes += 2;
-      elapsed = machine.seconds() - start;
-    } while (passes < PASSES_MIN
-        || (!isNarrow() && elapsed / passes * (passes + 2) <= schedule.limit()));
+    } while (passes < PASSES_MIN || goesOn((machine.seconds() - start) / passes * (passes + 2)));
     rest(OUTER_REST_TURNS_MAX);
-    return sides.stream().map(this::turnsOf).toList();
+    for (Side side : coldFrom(firstCounted())) {
+      var unused =
+          attempt.test(
+              "The warm-up of " + side.name(),
+              () -> {
+                throw new IOException("its compilers stayed busy; give it more time with --longer");
+              });
+    }
+    return counted();
+  }
+
+  /** Whether to add two passes, after which the comparison will have taken so long. */
+  private boolean goesOn(double seconds) {
+    return coldFrom(firstCounted()).isEmpty()
+        ? !isNarrow() && seconds <= schedule.limit()
+        : seconds <= schedule.limit() + schedule.warm();
   }
 
   private void take(Side side) throws InterruptedException {
@@ -126,9 +151,14 @@ final class Comparison {
   /** Empty if a rival has disturbed it. At most a third of the turns are taken again. */
   private Optional<Account> turn(Side side) throws Exception {
     double before = machine.cpuSeconds(side.pids());
+    Work workBefore = machine.work(side.pids());
     cpuAtLook.remove(side.pids());
     Turn turn = side.step().run(schedule.turn());
-    Account account = new Account(turn, machine.cpuSeconds(side.pids()) - before);
+    Account account =
+        new Account(
+            turn,
+            machine.cpuSeconds(side.pids()) - before,
+            machine.work(side.pids()).since(workBefore));
     lastOfServers.put(side.pids(), account);
     turns++;
     if (look() && 3 * retaken < turns) {
@@ -163,14 +193,46 @@ final class Comparison {
   }
 
   private boolean isNarrow() {
-    List<Turns> sound =
-        sides.stream().map(this::turnsOf).filter(turns -> !turns.all().isEmpty()).toList();
-    return sound.stream().allMatch(each -> each.over(sound.get(0), schedule.figure()).isNarrow());
+    List<Turns> sound = counted().stream().filter(turns -> !turns.all().isEmpty()).toList();
+    return sound.stream().allMatch(each -> each.over(sound.get(0)).isNarrow());
   }
 
-  private Turns turnsOf(Side side) {
-    List<Account> taken =
-        failures.count(side) < FAILURES_MAX ? accounts.getOrDefault(side, List.of()) : List.of();
-    return new Turns(taken.stream().map(Account::settled).toList());
+  private List<Turns> counted() {
+    int first = firstCounted();
+    return sides.stream()
+        .map(side -> takenFrom(first, side))
+        .map(
+            taken ->
+                new Turns(
+                    isCold(taken) ? List.of() : taken.stream().map(Account::settled).toList()))
+        .toList();
+  }
+
+  /** The earliest pass from which on the fewest sides are cold. It is one that goes forwards. */
+  private int firstCounted() {
+    int best = 0;
+    for (int pass = 2; pass <= passes - PASSES_MIN; pass += 2) {
+      if (coldFrom(pass).size() < coldFrom(best).size()) {
+        best = pass;
+      }
+    }
+    return best;
+  }
+
+  private List<Side> coldFrom(int pass) {
+    return sides.stream().filter(side -> isCold(takenFrom(pass, side))).toList();
+  }
+
+  /** The first two turns are judged apart, because many warm ones would hide them in the sum. */
+  private boolean isCold(List<Account> taken) {
+    return Stream.of(taken.stream().limit(2), taken.stream())
+        .map(some -> some.map(account -> account.work).reduce(Work.NONE, Work::plus))
+        .anyMatch(work -> work.compilerShare() > compilerShareMax);
+  }
+
+  private List<Account> takenFrom(int pass, Side side) {
+    return failures.count(side) < FAILURES_MAX
+        ? accounts.getOrDefault(side, List.of()).subList(pass, passes)
+        : List.of();
   }
 }

@@ -34,10 +34,6 @@ final class CountingRelay implements Closeable {
     void serve(Socket caller) throws IOException, InterruptedException;
   }
 
-  CountingRelay() {
-    this(target -> Duration.ZERO);
-  }
-
   /** A relay that adds a round trip to each target. */
   CountingRelay(Function<String, Duration> roundTrips) {
     this.roundTrips = roundTrips;
@@ -53,11 +49,6 @@ final class CountingRelay implements Closeable {
   /** An address that leads to {@code target}, for a caller that cannot use a proxy. */
   String entranceTo(String target) {
     return entrances.computeIfAbsent(target, to -> listen(caller -> connect(caller, to, "")));
-  }
-
-  /** The bytes that have gone to the nodes of a cluster or come from them. */
-  long bytesOf(Servers cluster) {
-    return bytesOf(cluster.config.endpoints()::contains);
   }
 
   long bytesOf(Predicate<String> targets) {

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleFunction;
 import java.util.function.IntFunction;
 
 /**
@@ -36,13 +35,10 @@ final class Driver {
   /** Even a shortened turn must start its calls on a busy machine. */
   private static final double TURN_SECONDS_MIN = 0.1;
 
-  /** The last turn outlasts its event, so these turns are short. */
-  private static final double EVENT_TURN_SECONDS = 0.25;
+  /** Each turn waits for its last answers, so a paced load needs long ones to keep its pace. */
+  private static final double EVENT_TURN_SECONDS = 2;
 
-  private static final double WARM_STEP_SECONDS = 1.5;
-
-  /** Code counts as warm when all compilers together use less than this share of one core. */
-  private static final double QUIET_CORES = 0.15;
+  private static final double WARM_STEP_SECONDS = 2;
 
   private static final int FILL_OUTSTANDING = 256;
   private static final int SHORTENED_KEYS_MAX = 1_000;
@@ -50,7 +46,6 @@ final class Driver {
   private final double scale;
   private final double patience;
   private final Set<String> remarks = new LinkedHashSet<>();
-  private final Set<String> cold = new LinkedHashSet<>();
   private boolean hasGaps;
 
   /** Something that happens beside a load. */
@@ -59,7 +54,8 @@ final class Driver {
   }
 
   /**
-   * @param scale multiplies all durations; below 1, loads also have fewer keys
+   * @param scale multiplies all durations; below 1, loads also have fewer keys, and compilers may
+   *     be busy
    * @param patience multiplies the time limits of warm-ups and comparisons
    */
   Driver(double scale, double patience) {
@@ -77,43 +73,50 @@ final class Driver {
     return compare(stores.stream().map(store -> side(store, load)).toList(), schedule);
   }
 
-  /** Warms the sides up, and then lets them take turns for the rest of the plan's time. */
+  /** Warms the sides up, and then lets them take turns. */
   List<Turns> compare(List<Side> sides, TurnSchedule schedule) throws InterruptedException {
-    long start = System.nanoTime();
     for (Side side : schedule.warm() > 0 ? sides : List.<Side>of()) {
       attempt("The warm-up of " + side.name(), () -> warm(side, schedule.warm()));
     }
-    double left = schedule.limit() * scale * patience - secondsSince(start);
-    TurnSchedule scaled = new TurnSchedule(0, schedule.turn() * scale, left, schedule.figure());
-    List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, this::attempt).run();
+    TurnSchedule scaled =
+        new TurnSchedule(
+            schedule.warm() * scale * patience,
+            schedule.turn() * scale,
+            schedule.limit() * scale * patience);
+    double shareMax = scale < 1 ? Double.POSITIVE_INFINITY : Work.BUSY_SHARE;
+    Text.say("The turns take up to about %.0f s", scaled.limit());
+    List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
-      List<String> figures =
-          all.get(i).all().stream()
-              .map(turn -> Text.of(schedule.figure().applyAsDouble(turn)))
-              .toList();
-      Text.say("%s: %s", sides.get(i).name(), String.join("  ", figures));
+      List<String> rates = all.get(i).all().stream().map(turn -> Text.of(turn.rate())).toList();
+      Text.say("%s: %s", sides.get(i).name(), String.join("  ", rates));
     }
     return all;
   }
 
-  /** Repeats a side's load until the compilers of its servers and of the client are quiet. */
+  /**
+   * Repeats a side's load until the compilers of its servers and of the client are far from busy.
+   * They work in bursts, so a step just below the limit would say little about the next.
+   */
   void warm(Side side, double secondsMax) throws Exception {
-    List<Long> pids = new ArrayList<>(side.pids());
-    pids.add(ProcessHandle.current().pid());
     long start = System.nanoTime();
-    double cores;
+    double share = 1;
+    int failures = 0;
     do {
-      long stepStart = System.nanoTime();
-      double before = Linux.compilerSeconds(pids);
-      side.step().run(WARM_STEP_SECONDS * scale);
-      cores = (Linux.compilerSeconds(pids) - before) / secondsSince(stepStart);
-    } while (cores > QUIET_CORES && secondsSince(start) < secondsMax * scale * patience);
+      Work before = Linux.MACHINE.work(side.pids());
+      try {
+        side.step().run(WARM_STEP_SECONDS * scale);
+        share = Linux.MACHINE.work(side.pids()).since(before).compilerShare();
+      } catch (IOException failed) {
+        if (++failures == Comparison.FAILURES_MAX) {
+          throw failed;
+        }
+        // One failed call must not leave a store cold, which would cost all its figures.
+        fail("A step of the warm-up of " + side.name(), failed);
+      }
+    } while (share > Work.BUSY_SHARE / 2 && secondsSince(start) < secondsMax * scale * patience);
     Text.say(
-        "%s: warm after %.0f s; compilers use %.2f of a core",
-        side.name(), secondsSince(start), cores);
-    if (cores > 2 * QUIET_CORES) {
-      cold.add(side.name());
-    }
+        "%s: after %.0f s of warm-up, compilers take %.0f %% of the processor time",
+        side.name(), secondsSince(start), 100 * share);
   }
 
   /** Runs a step without which a part can go on. Its failure is reported, and fails the command. */
@@ -122,13 +125,13 @@ final class Driver {
       step.run();
       return true;
     } catch (Exception | LinkageError failure) {
-      Text.say("bench/run: %s failed: %s", what, Text.reason(failure));
-      fail(what);
+      fail(what, failure);
       return false;
     }
   }
 
-  private synchronized void fail(String what) {
+  private synchronized void fail(String what, Throwable failure) {
+    Text.say("bench/run: %s failed: %s", what, Text.reason(failure));
     remarks.add(what + " failed.");
     hasGaps = true;
   }
@@ -140,11 +143,6 @@ final class Driver {
 
   /** What a reader of the figures since the last call should know. */
   List<String> takeRemarks() {
-    if (!cold.isEmpty()) {
-      remarks.add(
-          "Compilers were still busy after these warm-ups: " + String.join("; ", cold) + ".");
-      cold.clear();
-    }
     List<String> taken = List.copyOf(remarks);
     remarks.clear();
     return taken;
@@ -167,30 +165,17 @@ final class Driver {
 
   /** Runs a load in turns without a ramp, for as long as an event takes in another thread. */
   Turns during(Event event, Store store, Load load) throws Exception {
-    // Each turn waits for its last answers, so a paced load needs longer ones to keep its pace.
-    double seconds = load.rate() > 0 ? 2 * scale : EVENT_TURN_SECONDS;
     Future<?> task = start("event", event);
     try {
       List<Turn> turns = new ArrayList<>();
       do {
-        turns.add(run(store, load, 0, seconds));
+        turns.add(run(store, load, 0, EVENT_TURN_SECONDS * scale));
       } while (!task.isDone());
       task.get();
       return new Turns(turns);
     } finally {
       task.cancel(true);
     }
-  }
-
-  /** A load beside an event, which is told the length of the turn but may take its own time. */
-  Side beside(String name, Store store, Load load, DoubleFunction<Event> event) {
-    return new Side(
-        name, store.pids(), seconds -> during(event.apply(seconds), store, load).asOne());
-  }
-
-  /** The counterpart of {@link #beside}, with turns of the same kind. */
-  Side alone(Store store, Load load) {
-    return beside("alone", store, load, seconds -> () -> Linux.MACHINE.sleep(seconds));
   }
 
   /** Runs an event in a new thread. */
@@ -260,7 +245,7 @@ final class Driver {
             LoadConfig.TIMEOUT_DEFAULT,
             Linux.processes(store.pids()));
     List<LoadReport> reports =
-        LoadRun.runOn(store.clients(), List.of(config), false, Progress.NONE);
+        LoadRun.runOn(List.of(store.client()), List.of(config), false, Progress.NONE);
     Optional<String> problem = LoadReport.problem(reports);
     if (problem.isPresent() && load.rate() == 0) {
       throw new IOException(store.name() + ", " + load + ": " + problem.get());

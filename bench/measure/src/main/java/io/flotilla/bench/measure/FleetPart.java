@@ -13,7 +13,6 @@ final class FleetPart {
   private FleetPart() {}
 
   static void measure(Testbed testbed, Section section) throws IOException {
-    testbed.discardClusters();
     int nodes = testbed.options.isSmoke ? SMOKE_NODES : testbed.options.nodes;
     Table leader = new Table("event", "lasts, s", "calls", "MB", "CPU, s", "longest task, ms");
     Table others =

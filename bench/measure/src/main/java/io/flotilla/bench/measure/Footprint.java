@@ -28,7 +28,7 @@ record Footprint(double heap, double process, double files, double cached) {
   private static final Pattern CACHED_FILE = Pattern.compile("(?m)^(\\d+) (\\d+)$");
 
   /**
-   * Collects the garbage of the servers, so nothing should be timed after it.
+   * Collects the garbage of the servers, so a later load needs a warm-up.
    *
    * @param scope holds only this store
    */

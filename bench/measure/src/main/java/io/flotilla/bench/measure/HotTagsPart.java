@@ -27,10 +27,10 @@ final class HotTagsPart {
   private static final int TAGS = 12;
   private static final double CORES_A_NODE = 0.15;
   private static final Load LOAD = Load.of(Workload.MIXED, 1_020);
-  private static final int WARM_SECONDS_MAX = 75;
+  private static final int WARM_SECONDS_MAX = 180;
 
   /** It ends well before placement takes the load of its turns for a lasting one. */
-  private static final TurnSchedule TURNS = TurnSchedule.ofRates(0, 1.5, 0);
+  private static final TurnSchedule TURNS = new TurnSchedule(0, 1.5, 30);
 
   private static final int BUSY_SECONDS = 210;
   private static final int REPORT_SECONDS = 10;
@@ -55,14 +55,14 @@ final class HotTagsPart {
   }
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    ScaleOutPart.prepare(testbed);
+    ScaleOutPart.requireLimits();
     Servers servers = testbed.start(ScaleOutPart.SETUP.withNodes(NODES));
     ShardMap map = servers.map();
     Store spread =
         tagged(
             testbed, servers, "spread keys", IntStream.range(0, map.shardCount()).boxed().toList());
-    testbed.driver.warm(testbed.driver.side(spread, LOAD), WARM_SECONDS_MAX);
-    List<Integer> shards = shardsOfOneLeader(servers);
+    testbed.driver.warm(allLoads(testbed, servers, spread), WARM_SECONDS_MAX);
+    List<Integer> shards = shardsLedBy(NODES, servers);
     Store hot = tagged(testbed, servers, "twelve tags", shards);
     ScaleOutPart.limit(testbed, hot, CORES_A_NODE);
 
@@ -97,6 +97,23 @@ final class HotTagsPart {
         spreadRates.get(1) / spreadRates.get(0));
   }
 
+  /** The busy tags of each node, and then spread keys. In sum, placement sees an even load. */
+  private static Side allLoads(Testbed testbed, Servers servers, Store spread) {
+    List<Store> busy =
+        servers.ids().stream()
+            .map(node -> tagged(testbed, servers, "tags of " + node, shardsLedBy(node, servers)))
+            .toList();
+    return new Side(
+        "tags and spread keys",
+        spread.pids(),
+        seconds -> {
+          for (Store store : busy) {
+            testbed.driver.run(store, LOAD, seconds / NODES);
+          }
+          return testbed.driver.run(spread, LOAD, seconds);
+        });
+  }
+
   /** The filled store, with one tag in each of these shards. */
   private static Store tagged(Testbed testbed, Servers servers, String name, List<Integer> shards) {
     ShardMap map = servers.map();
@@ -114,12 +131,12 @@ final class HotTagsPart {
     return store;
   }
 
-  /** They are chosen at random among the shards that the last node leads. */
-  private static List<Integer> shardsOfOneLeader(Servers servers) {
+  /** They are chosen at random among the shards that this node leads. */
+  private static List<Integer> shardsLedBy(int node, Servers servers) {
     List<Integer> shards =
         new ArrayList<>(IntStream.range(0, servers.map().shardCount()).boxed().toList());
     List<Integer> leaders = leaders(servers, shards);
-    shards.removeIf(shard -> leaders.get(shard) != NODES);
+    shards.removeIf(shard -> leaders.get(shard) != node);
     Collections.shuffle(shards, new Random(1));
     return shards.subList(0, TAGS);
   }

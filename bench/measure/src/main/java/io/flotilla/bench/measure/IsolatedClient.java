@@ -24,12 +24,14 @@ final class IsolatedClient implements Target, AutoCloseable {
   private final Closeable calls;
   private final Method get;
   private final Method put;
+  private final Method scan;
 
   IsolatedClient(List<Path> classPath, String className, String addresses)
       throws IOException, ReflectiveOperationException {
     Class<?> type = load(classPath, className);
     get = type.getMethod("get", byte[].class);
     put = type.getMethod("put", byte[].class, byte[].class);
+    scan = type.getMethod("scan", byte[].class);
     ClassLoader ours = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(type.getClassLoader());
     try {
@@ -73,13 +75,8 @@ final class IsolatedClient implements Target, AutoCloseable {
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
-    try {
-      Method scan = calls.getClass().getMethod("scan", byte[].class);
-      return call(scan, (Object) prefix.toByteArray())
-          .thenApply(rows -> Math.min(limit, (Integer) rows));
-    } catch (NoSuchMethodException none) {
-      return Target.super.scan(prefix, limit);
-    }
+    return call(scan, (Object) prefix.toByteArray())
+        .thenApply(rows -> Math.min(limit, (Integer) rows));
   }
 
   @Override

@@ -67,7 +67,6 @@ final class JmhPart {
   private JmhPart() {}
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    testbed.discardClusters();
     JmhJar jar = JmhJar.at(testbed.root);
     if (testbed.options.previous.isPresent()) {
       testbed.verdict = compare(testbed, jar, JmhJar.at(testbed.options.previous.get()), section);

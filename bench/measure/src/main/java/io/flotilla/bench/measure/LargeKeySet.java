@@ -1,12 +1,12 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.base.Verify;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.client.Transaction;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
@@ -21,6 +21,8 @@ final class LargeKeySet {
   private static final KeyNames NAMES = new KeyNames(LoadConfig.KEY_BYTES_DEFAULT);
   private static final int OUTSTANDING = 4_096;
   private static final int CHECKED_KEYS = 1_000;
+  private static final int CHECKS_OUTSTANDING = 64;
+  private static final int REPORTED_KEYS = 500_000;
   private static final int RETRIES = 3;
 
   /**
@@ -38,20 +40,25 @@ final class LargeKeySet {
   }
 
   /** Writes all keys, and reads some of them back. Any thread. */
-  void into(Store store) throws IOException {
+  void into(Store store) {
     long start = System.nanoTime();
     Target client = store.client();
     int step = store.name().equals(Peers.ETCD) ? TRANSACTION_PUTS : 1;
     Driver.fill(
         (order.length + step - 1) / step,
         OUTSTANDING / step,
-        call -> retried(() -> put(client, call * step, step), RETRIES));
-    for (int at = 0; at < order.length; at += order.length / CHECKED_KEYS) {
-      ByteString key = key(order[at]);
-      if (!retried(() -> client.get(key), RETRIES).join().equals(Optional.of(value(order[at])))) {
-        throw new IOException(store.name() + " lacks the key " + key.toStringUtf8());
-      }
-    }
+        call -> {
+          if (call > 0 && call * step % REPORTED_KEYS < step) {
+            Text.say(
+                "%s has %,d keys after %.0f s",
+                store.name(), call * step, Driver.secondsSince(start));
+          }
+          return retried(() -> put(client, call * step, step), RETRIES);
+        });
+    Driver.fill(
+        CHECKED_KEYS,
+        CHECKS_OUTSTANDING,
+        at -> check(client, order[order.length / CHECKED_KEYS * at]));
     Text.say("%s took %,d keys in %.0f s", store.name(), order.length, Driver.secondsSince(start));
   }
 
@@ -61,6 +68,16 @@ final class LargeKeySet {
 
   private ByteString value(int number) {
     return Driver.value(valueBytes, number);
+  }
+
+  private CompletableFuture<Void> check(Target client, int number) {
+    return retried(() -> client.get(key(number)), RETRIES)
+        .thenAccept(
+            found ->
+                Verify.verify(
+                    found.equals(Optional.of(value(number))),
+                    "key %s is missing or wrong",
+                    number));
   }
 
   private CompletableFuture<Void> put(Target client, int from, int count) {

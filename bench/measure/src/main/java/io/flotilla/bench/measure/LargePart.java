@@ -37,7 +37,6 @@ final class LargePart {
   }
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    testbed.discardClusters();
     int all =
         Math.max(10_000, testbed.sized((int) (testbed.options.gigabytes * GB / Documents.BYTES)));
     Table table =

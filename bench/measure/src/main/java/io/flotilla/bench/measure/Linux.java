@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -41,6 +42,13 @@ final class Linux {
               .mapToDouble(
                   each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
               .sum();
+        }
+
+        @Override
+        public Work work(List<Long> pids) throws IOException {
+          List<Long> all = new ArrayList<>(pids);
+          all.add(ProcessHandle.current().pid());
+          return new Work(cpuSeconds(all), compilerSeconds(all));
         }
       };
 

@@ -16,8 +16,7 @@ record Load(Workload workload, int outstanding, int keys, int valueBytes, double
   static final Load PUT_MANY = of(Workload.PUT, 256);
   static final Load GET_MANY = of(Workload.GET, 256);
 
-  /** A small writer beside other work. */
-  static final Load PUT_FEW = of(Workload.PUT, 8);
+  static final Load TRANSFERS = of(Workload.TRANSFER, 64).over(1_000, 0);
 
   /** A writer that does not slow down when the cluster does. */
   static final Load PUT_PACED =
@@ -33,10 +32,6 @@ record Load(Workload workload, int outstanding, int keys, int valueBytes, double
 
   Load over(int otherKeys, int otherValueBytes) {
     return new Load(workload, outstanding, otherKeys, otherValueBytes, rate);
-  }
-
-  Load at(double otherRate) {
-    return new Load(workload, outstanding, keys, valueBytes, otherRate);
   }
 
   @Override

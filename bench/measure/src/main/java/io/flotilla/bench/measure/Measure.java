@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command: it runs the parts in their order, and writes each part's tables when it ends. */
+/** The command: it runs the parts in their order, and prints each part's tables when it ends. */
 @Command(
     name = "bench/run",
-    description = "Measure Flotilla on this Linux machine, and write the tables of the manual.",
+    description = "Measure Flotilla on this Linux machine, and print the tables.",
     sortOptions = false,
     footer =
         "%nExit code: 0 everything was measured, 1 something failed, 2 the usage is wrong."
@@ -29,13 +29,18 @@ public final class Measure implements Callable<Integer> {
   @Parameters(
       paramLabel = "PART",
       description =
-          "${COMPLETION-CANDIDATES}. Default: all but release, large and jmh. The part scale-out includes hot-tags.")
+          "${COMPLETION-CANDIDATES}. Default: all but large and jmh. The part scale-out includes hot-tags.")
   private List<Part> chosen = List.of();
 
   @Option(names = "--except", paramLabel = "PART", split = ",", description = "Leave these out.")
   private List<Part> omitted = List.of();
 
   @Mixin private Options options = new Options();
+
+  @Option(
+      names = "--write-manual",
+      description = "Write the tables into the manual of this checkout.")
+  boolean writesManual;
 
   @Option(names = "--out", paramLabel = "DIR", description = "Write copies of the pages there.")
   private Optional<Path> out = Optional.empty();
@@ -55,7 +60,7 @@ public final class Measure implements Callable<Integer> {
 
   int run(String... arguments) {
     return new CommandLine(this)
-        .setCaseInsensitiveEnumValuesAllowed(true)
+        .registerConverter(Part.class, Part::named)
         .setParameterExceptionHandler((wrong, given) -> fail(USAGE, wrong))
         .setExecutionExceptionHandler((failure, command, parsed) -> fail(FAILED, failure))
         .execute(arguments);
@@ -75,12 +80,9 @@ public final class Measure implements Callable<Integer> {
     }
     List<Part> failed = new ArrayList<>();
     try (Testbed testbed = new Testbed(root, options)) {
-      ManualWriter manual =
-          new ManualWriter(
-              root, out.orElse(options.isSmoke ? testbed.work.resolve("smoke") : root));
       Runtime.getRuntime().addShutdownHook(new Thread(testbed::close));
       for (Part part : parts) {
-        if (!testbed.isClosed() && !measure(part, testbed, manual)) {
+        if (!testbed.isClosed() && !measure(part, testbed)) {
           failed.add(part);
         }
       }
@@ -95,8 +97,8 @@ public final class Measure implements Callable<Integer> {
 
   private void check(Set<Part> parts) {
     options.check();
-    if (parts.contains(Part.RELEASE) && options.previous.isEmpty()) {
-      throw new IllegalArgumentException("the part release needs --previous DIR");
+    if (writesManual && (options.isSmoke || out.isPresent())) {
+      throw new IllegalArgumentException("--write-manual goes with neither --smoke nor --out");
     }
     if (out.isPresent() && !out.get().toFile().mkdirs() && !Files.isDirectory(out.get())) {
       throw new IllegalArgumentException("--out: cannot create the directory " + out.get());
@@ -105,7 +107,15 @@ public final class Measure implements Callable<Integer> {
     parts.forEach(part -> part.programs().forEach(Peers::requireInstalled));
   }
 
-  private static boolean measure(Part part, Testbed testbed, ManualWriter manual) {
+  /** The checkout or directory whose pages get a part's tables, if any. */
+  Optional<Path> pagesFor(Part part) {
+    if (part == Part.JMH && !options.isWholeJmhTable()) {
+      return Optional.empty();
+    }
+    return writesManual ? Optional.of(root) : out;
+  }
+
+  private boolean measure(Part part, Testbed testbed) {
     long start = System.nanoTime();
     Text.say("== %s", part);
     try {
@@ -113,9 +123,9 @@ public final class Measure implements Callable<Integer> {
       if (testbed.isClosed()) {
         return false;
       }
-      // A comparison with another release is for its reader, and not for the manual.
-      if (part != Part.RELEASE && (part != Part.JMH || testbed.options.isWholeJmhTable())) {
-        manual.write(section);
+      Optional<Path> pages = pagesFor(part);
+      if (pages.isPresent()) {
+        new ManualWriter(root, pages.get()).write(section);
       }
       Text.say("== %s took %d s", part, (System.nanoTime() - start) / 1_000_000_000);
       return true;

@@ -3,7 +3,7 @@ package io.flotilla.bench.measure;
 import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
-import io.flotilla.bench.load.Protocol;
+import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,11 +12,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** The headline: Flotilla, RheaKV and etcd with a store that is far larger than a heap keeps. */
+/**
+ * The headline: Flotilla, RheaKV, etcd and any previous release, with far more rows than a heap
+ * keeps. Each store is filled once for all kinds of calls, and one that fails loses only its own
+ * figures.
+ */
 final class MillionsPart {
   private static final int HEAP_MIB = 512;
 
@@ -36,24 +43,48 @@ final class MillionsPart {
   private static final double UNCACHED_SHARE = 0.05;
 
   private static final int SCANS_OUTSTANDING = 16;
-  private static final double SCAN_LAYOUT_SECONDS = 10;
+  private static final double SCAN_LAYOUT_SECONDS = 6;
 
   private final Testbed testbed;
   private final long start = System.nanoTime();
-
-  /** Whole hundreds, so that every scanned prefix is full. */
   private final int keys;
 
   private final Map<Store, ProcessScope> scopes = new LinkedHashMap<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
   private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
+  private final List<String> uncached = new ArrayList<>();
   private final Table ratios =
       new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
-  private final Table rates = new Table("call", "store", "a second", "p99, ms", "server CPU, µs");
+  private final Table rates =
+      new Table(
+          "call",
+          "store",
+          "a second",
+          "p50, ms",
+          "p99, ms",
+          "server CPU, µs",
+          "Flotilla, times that rate");
+
+  /** A client that never puts a key twice. Its keys lie among those that are there. */
+  private record NewKeys(Target client, AtomicLong puts) implements Target {
+    static Store of(Store store) {
+      return store.through(store.name(), new NewKeys(store.client(), new AtomicLong()));
+    }
+
+    @Override
+    public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+      return client.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Void> put(ByteString key, ByteString value) {
+      return client.put(key.concat(ByteString.copyFromUtf8("" + puts.incrementAndGet())), value);
+    }
+  }
 
   private MillionsPart(Testbed testbed) {
     this.testbed = testbed;
-    this.keys = Math.max(1_000, testbed.sized(testbed.options.keys) / 100 * 100);
+    this.keys = testbed.keys();
   }
 
   static void measure(Testbed testbed, Section section) throws Exception {
@@ -70,21 +101,43 @@ final class MillionsPart {
     if (!scopes.containsKey(ours)) {
       throw new IOException("Flotilla has not taken its keys");
     }
-    Store unary = servers.connect(testbed.scope(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
-    compareWithUnary("put", unary, Load.PUT_MANY, TurnSchedule.ofRates(21, 1, 250));
+    Store unary = servers.unary();
+    compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 1, 140));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    compareWithUnary("get", unary, Load.GET_MANY, TurnSchedule.ofRates(12, 0.5, 90));
+    compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 0.5, 50));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
-    // The first scans make Flotilla merge its files, which takes longer than compiling them.
-    testbed.driver.attempt(
-        "The first scans",
-        () -> testbed.driver.run(scanning(ours, 2), scans(), testbed.seconds(SCAN_LAYOUT_SECONDS)));
-    compareScans("short scan of 100 rows", 2);
-    compareScans("prefix of 10 rows", 1);
-    write(section, memory);
+    compareScans();
+    TurnSchedule single = new TurnSchedule(30, 0.25, 20);
+    compare("get, one at a time", stores(), overAll(Load.GET_ONE), single);
+    compare("put, one at a time", stores(), overAll(Load.PUT_ONE), single);
+    Table held = footprints();
+    // The last two loads change the rows that the others read.
+    prepareReads();
+    List<Store> transactional =
+        stores().stream().filter(store -> !store.name().equals(Peers.RHEA_KV)).toList();
+    compare(
+        "transfer between 1,000 accounts",
+        transactional,
+        Load.TRANSFERS,
+        new TurnSchedule(90, 1, 50));
+    compare(
+        "put of a new key",
+        stores().stream().map(NewKeys::of).toList(),
+        overAll(Load.PUT_MANY),
+        new TurnSchedule(30, 1, 90));
+    write(section, memory, held);
+  }
+
+  /** Those that have started and taken their keys. This release is the first. */
+  private List<Store> stores() {
+    return List.copyOf(scopes.keySet());
+  }
+
+  private Load overAll(Load load) {
+    return load.over(keys, VALUE_BYTES);
   }
 
   private void startPeers() {
@@ -92,8 +145,15 @@ final class MillionsPart {
     ProcessScope etcd = testbed.scope().child();
     testbed.driver.attempt(
         "The start of RheaKV", () -> scopes.put(Peers.rheaKv(testbed, rheaKv, HEAP_MIB), rheaKv));
-    testbed.driver.attempt(
-        "The start of etcd", () -> scopes.put(Peers.etcd(testbed, etcd, 1), etcd));
+    testbed.driver.attempt("The start of etcd", () -> scopes.put(Peers.etcd(testbed, etcd), etcd));
+    if (testbed.options.previous.isPresent()) {
+      testbed.driver.attempt(
+          "The start of the previous release",
+          () -> {
+            Servers previous = testbed.startPrevious(Setup.PLAIN.withHeap(HEAP_MIB));
+            scopes.put(previous.store(), previous.scope);
+          });
+    }
   }
 
   /** Returns the sentence that says how the memory is limited. */
@@ -160,14 +220,28 @@ final class MillionsPart {
       throws Exception {
     List<Store> stores = new ArrayList<>(scopes.keySet());
     stores.add(unary);
-    Map<String, Turns> turns = compare(call, stores, load.over(keys, VALUE_BYTES), schedule);
-    Turns ours = of(turns, unary.name());
-    ratios.row(call + ", one gRPC request each", ours.rate(), "", ours.over(of(turns, Peers.ETCD)));
+    Map<String, Turns> turns = compare(call, stores, overAll(load), schedule);
+    Turns ours = Objects.requireNonNull(turns.get(unary.name()));
+    ratios.row(call + ", one gRPC request each", ours.rate(), "", cell(ours, turns, Peers.ETCD));
   }
 
-  private void compareScans(String call, int digits) throws Exception {
-    List<Store> stores = scopes.keySet().stream().map(store -> scanning(store, digits)).toList();
-    compare(call, stores, scans(), TurnSchedule.ofRates(6, 0.4, 45));
+  private void compareScans() throws InterruptedException {
+    // The first scans can make a store merge its files, which takes longer than compiling them.
+    for (Store store : stores()) {
+      testbed.driver.attempt(
+          "The first scans of " + store.name(),
+          () ->
+              testbed.driver.run(
+                  scanning(store, 2), scans(), testbed.seconds(SCAN_LAYOUT_SECONDS)));
+    }
+    for (int digits : List.of(2, 1)) {
+      List<Store> readers = stores().stream().map(store -> scanning(store, digits)).toList();
+      compare(
+          "scan of " + IntMath.pow(10, digits) + " rows",
+          readers,
+          scans(),
+          new TurnSchedule(40, 0.5, 35));
+    }
   }
 
   private Map<String, Turns> compare(
@@ -178,18 +252,29 @@ final class MillionsPart {
         testbed.driver.compare(
             stores.stream().map(store -> cached(store, load)).toList(), schedule);
     Map<String, Turns> byName = new HashMap<>();
+    Turns ours = all.get(0);
     for (int i = 0; i < stores.size(); i++) {
       Turns turns = all.get(i);
-      byName.put(stores.get(i).name(), turns);
-      rates.row(call, stores.get(i).name(), turns.rate(), turns.p99Millis(), turns.serverMicros());
+      String name = stores.get(i).name();
+      byName.put(name, turns);
+      rates.row(
+          call,
+          name,
+          turns.rate(),
+          turns.p50Millis(),
+          turns.p99Millis(),
+          turns.serverMicros(),
+          i == 0 ? "" : ours.over(turns));
+      if (i > 0) {
+        Text.say("=> %s: %s times %s", call, ours.over(turns), name);
+      }
     }
-    Turns ours = all.get(0);
     ratios.row(
-        call, ours.rate(), ours.over(of(byName, Peers.RHEA_KV)), ours.over(of(byName, Peers.ETCD)));
+        call, ours.rate(), cell(ours, byName, Peers.RHEA_KV), cell(ours, byName, Peers.ETCD));
     return byName;
   }
 
-  private void write(Section section, String memory) {
+  private Table footprints() {
     Table held =
         new Table(
             "store",
@@ -198,7 +283,6 @@ final class MillionsPart {
             "data files",
             "of these in the page cache",
             "read from the disk during the gets");
-    List<String> uncached = new ArrayList<>();
     scopes.forEach(
         (store, scope) ->
             testbed.driver.attempt(
@@ -212,6 +296,10 @@ final class MillionsPart {
                     uncached.add(store.name());
                   }
                 }));
+    return held;
+  }
+
+  private void write(Section section, String memory, Table held) {
     double megabytes = (double) keys * (LoadConfig.KEY_BYTES_DEFAULT + VALUE_BYTES) / 1e6;
     for (String block : List.of(Section.HEADLINE, Section.MAIN)) {
       section.into(block);
@@ -230,7 +318,7 @@ final class MillionsPart {
     }
     section.add(rates);
     section.add(
-        "The JVMs have heaps of {} MiB. {} At the end, a server held this much, in MB:",
+        "The JVMs have heaps of {} MiB. {} After the reads, a server held this much, in MB:",
         HEAP_MIB,
         memory);
     section.add(held);
@@ -250,8 +338,8 @@ final class MillionsPart {
     return PrefixReader.of(store.name(), store, prefix, 100, IntMath.pow(10, digits));
   }
 
-  /** A store that did not start or load has no turns. */
-  private static Turns of(Map<String, Turns> turns, String store) {
-    return turns.getOrDefault(store, new Turns(List.of()));
+  /** The cell of a store that took no part stays empty. */
+  private static Object cell(Turns ours, Map<String, Turns> turns, String store) {
+    return Optional.ofNullable(turns.get(store)).<Object>map(ours::over).orElse("");
   }
 }

@@ -24,13 +24,14 @@ final class Options {
   @Option(
       names = "--previous",
       paramLabel = "DIR",
-      description = "Another release, unpacked or checked out, for the part release.")
+      description =
+          "Another release, unpacked or checked out, for the parts start, millions, bulk and jmh.")
   Optional<Path> previous = Optional.empty();
 
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys of the part millions (default ${DEFAULT-VALUE}).")
+      description = "Keys of the parts millions and bulk (default ${DEFAULT-VALUE}).")
   int keys = 2_000_000;
 
   @Option(
@@ -57,7 +58,7 @@ final class Options {
       description = "Data of the part large (default ${DEFAULT-VALUE}).")
   double gigabytes = 5;
 
-  @Option(names = "--smoke", description = "Only try the parts, and leave the manual alone.")
+  @Option(names = "--smoke", description = "Only try the parts. The figures mean nothing.")
   boolean isSmoke;
 
   /** Throws an {@link IllegalArgumentException} that names a wrong option. */
@@ -98,6 +99,7 @@ final class Options {
   String changed() {
     Options usual = new Options();
     return (longer == usual.longer ? "" : " --longer " + longer)
+        + (previous.isEmpty() ? "" : " --previous DIR")
         + (keys == usual.keys ? "" : " --keys " + keys)
         + (nodes == usual.nodes ? "" : " --nodes " + nodes)
         + (gigabytes == usual.gigabytes ? "" : " --gigabytes " + gigabytes)

@@ -4,30 +4,17 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import picocli.CommandLine.TypeConversionException;
 
 /**
- * The parts, in the order in which they run. Most share one warm cluster, so those that leave data
- * in it come late. A new part needs a line here, and its markers in a page of the {@link
- * ManualWriter}.
+ * The parts, in the order in which they run. The cold start comes first, so that its client is cold
+ * too. A new part needs a line here, and its markers in a page of the {@link ManualWriter}.
  */
 enum Part {
-  MILLIONS,
-  CHECK,
   START,
-  PEERS,
-  RELEASE,
-  TRANSACTIONS,
-  WATCHES,
-  LOCKS,
-  BLOCKING,
-  CLIENTS,
+  MILLIONS,
   REDIS,
-  TLS,
-  CUTS,
   STANDBY,
-  MOVES,
-  SIZES,
-  NEIGHBOURS,
   BULK,
   EVENTS,
   ZONES,
@@ -37,33 +24,49 @@ enum Part {
   LARGE,
   JMH;
 
-  /** Those that run if none is named. The others take long, or need an option. */
+  /** Those that run if none is named. */
   static Set<Part> usual() {
-    return EnumSet.complementOf(EnumSet.of(RELEASE, LARGE, JMH));
+    return EnumSet.complementOf(EnumSet.of(LARGE, JMH));
+  }
+
+  static Part named(String name) {
+    for (Part part : values()) {
+      if (part.toString().equalsIgnoreCase(name.replace('_', '-'))) {
+        return part;
+      }
+    }
+    throw new TypeConversionException("there is no part " + name + "; use " + replacementOf(name));
+  }
+
+  /** What answers the question of a part that earlier releases had. */
+  private static String replacementOf(String name) {
+    return switch (name) {
+      case "peers" -> "`bench/run millions redis`";
+      case "transactions" -> "`bench/run millions`";
+      case "release" -> "`bench/run millions --previous DIR`";
+      case "moves" -> "`bench/run bulk events`";
+      case "clients" -> "`flotilla bench --connections N`";
+      case "sizes" -> "`flotilla bench --value-bytes SIZE`";
+      case "tls" -> "`flotilla bench` on a cluster with TLS";
+      case "check" -> "ComparisonTest";
+      case "blocking" -> "`bench/run millions`, whose single calls are those of one thread";
+      case "watches" -> "WatchTest";
+      case "locks" -> "CoordinationTest";
+      case "cuts" -> "TransactionCostTest and `bench/run fleet`";
+      case "neighbours" -> "NeighbourTest and WornStoreTest";
+      default -> "one of " + List.of(values());
+    };
   }
 
   /** Measures, and adds the results to {@code section}. */
   void measure(Testbed testbed, Section section) throws Exception {
     switch (this) {
       case MILLIONS -> MillionsPart.measure(testbed, section);
-      case CHECK -> CheckPart.measure(testbed, section);
       case START -> StartPart.measure(testbed, section);
-      case PEERS -> PeersPart.measure(testbed, section);
-      case RELEASE -> TwinParts.release(testbed, section);
-      case TRANSACTIONS -> TransactionsPart.measure(testbed, section);
-      case WATCHES -> WatchesPart.measure(testbed, section);
-      case LOCKS -> LocksPart.measure(testbed, section);
-      case BLOCKING -> BlockingPart.measure(testbed, section);
-      case CLIENTS -> ClientsPart.measure(testbed, section);
       case REDIS -> RedisPart.measure(testbed, section);
-      case TLS -> TwinParts.tls(testbed, section);
-      case CUTS -> CutsPart.measure(testbed, section);
       case STANDBY -> StandbyPart.measure(testbed, section);
-      case MOVES -> EventParts.moves(testbed, section);
-      case SIZES -> SizesPart.measure(testbed, section);
-      case NEIGHBOURS -> NeighboursPart.measure(testbed, section);
       case BULK -> BulkPart.measure(testbed, section);
-      case EVENTS -> EventParts.nodes(testbed, section);
+      case EVENTS -> EventsPart.measure(testbed, section);
       case ZONES -> ZonesPart.measure(testbed, section);
       case HOT_TAGS -> HotTagsPart.measure(testbed, section);
       case SCALE_OUT -> ScaleOutPart.measure(testbed, section);
@@ -77,8 +80,7 @@ enum Part {
   List<String> programs() {
     return switch (this) {
       case MILLIONS -> List.of(Peers.ETCD, Footprint.FINCORE);
-      case PEERS -> List.of(Peers.ETCD, Peers.REDIS);
-      case TRANSACTIONS, CLIENTS, NEIGHBOURS, ZONES -> List.of(Peers.ETCD);
+      case ZONES -> List.of(Peers.ETCD);
       case REDIS -> List.of(Peers.REDIS);
       default -> List.of();
     };

@@ -54,12 +54,12 @@ final class Peers {
     }
   }
 
-  static Store etcd(Testbed testbed, ProcessScope scope, int clients) throws Exception {
-    return etcd(testbed, scope, clients, UnaryOperator.identity());
+  static Store etcd(Testbed testbed, ProcessScope scope) throws Exception {
+    return etcd(testbed, scope, UnaryOperator.identity());
   }
 
   /** The same, whose members call each other at the addresses that {@code links} gives. */
-  static Store etcd(Testbed testbed, ProcessScope scope, int clients, UnaryOperator<String> links)
+  static Store etcd(Testbed testbed, ProcessScope scope, UnaryOperator<String> links)
       throws Exception {
     testbed.uses("etcd " + version(scope.output(ETCD, "--version")));
     int base = ProcessScope.freeBase(0, 1, 2, 3, 4, 5);
@@ -88,8 +88,8 @@ final class Peers {
               "--quota-backend-bytes=" + (8L << 30));
       servers.add(scope.start("etcd" + i, command).pid());
     }
-    Crowd crowd = scope.own(new Crowd(clients, Protocol.ETCD, ClientConfig.of(addresses)));
-    return ready(scope, new Store(ETCD, servers, crowd.targets()));
+    Crowd crowd = scope.own(new Crowd(1, Protocol.ETCD, ClientConfig.of(addresses)));
+    return ready(scope, new Store(ETCD, servers, crowd.targets().get(0)));
   }
 
   /**
@@ -121,16 +121,6 @@ final class Peers {
         .filter(option -> option.startsWith(ETCD_URLS))
         .map(option -> option.substring(ETCD_URLS.length()))
         .toList();
-  }
-
-  static Store redis(Testbed testbed) throws Exception {
-    List<Path> classPath = build(testbed);
-    ProcessScope scope = testbed.scope();
-    List<Long> servers = new ArrayList<>();
-    String primary = redisServers(testbed, servers);
-    Target client =
-        scope.own(new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", primary));
-    return ready(scope, new Store("Redis", servers, List.of(client)));
   }
 
   /** Starts Redis with two replicas, adds them to {@code servers}, and returns its address. */
@@ -185,10 +175,10 @@ final class Peers {
         "RheaKV listens",
         () -> IntStream.range(base, base + SERVERS).allMatch(ProcessScope::isListening));
     Target client = scope.own(new IsolatedClient(classPath, "io.flotilla.peers.RheaCalls", all));
-    return ready(scope, new Store(RHEA_KV, servers, List.of(client)));
+    return ready(scope, new Store(RHEA_KV, servers, client));
   }
 
-  /** Builds the project with the code that calls other stores, and returns its class path. */
+  /** Builds the project with the code that calls RheaKV, and returns its class path. */
   private static List<Path> build(Testbed testbed) throws IOException, InterruptedException {
     Path project = testbed.root.resolve("bench/measure/peers");
     ProcessScope scope = testbed.scope();

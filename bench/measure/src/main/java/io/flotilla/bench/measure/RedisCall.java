@@ -8,12 +8,8 @@ import java.util.stream.IntStream;
 enum RedisCall {
   SET("SET", "value", RedisCall.KEYS),
   GET("GET", "value", RedisCall.KEYS),
-  HOT("INCR, one key", "counter", 1),
   LIMITER("limiter", "limiter", RedisCall.KEYS),
-  HOT_LIMITER("limiter, one key", "limiter", 1),
   HSET("HSET", "hash", RedisCall.KEYS),
-  SADD("SADD", "set", RedisCall.KEYS),
-  ZADD("ZADD", "zset", RedisCall.KEYS),
   JOB("a job", "{jobs}", 1);
 
   private static final int KEYS = 10_000;
@@ -57,12 +53,8 @@ enum RedisCall {
     return switch (this) {
       case SET -> List.of(Request.of("SET", key, VALUE));
       case GET -> List.of(Request.of("GET", key));
-      case HOT -> List.of(Request.of("INCR", key));
-      case LIMITER, HOT_LIMITER ->
-          List.of(Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS));
+      case LIMITER -> List.of(Request.of("EVALSHA", SCRIPT_SHA1, "1", key, WINDOW_MILLIS));
       case HSET -> List.of(Request.of("HSET", key, "field" + drawn % FIELDS, fresh));
-      case SADD -> List.of(Request.of("SADD", key, fresh));
-      case ZADD -> List.of(Request.of("ZADD", key, fresh, "member" + drawn % FIELDS));
       case JOB ->
           List.of(
               Request.of("LPUSH", key, VALUE),

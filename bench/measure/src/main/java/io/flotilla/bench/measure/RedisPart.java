@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
 
 /** The Redis port beside a Redis that syncs each write and waits for one of its two replicas. */
 final class RedisPart {
-  static final int CONNECTIONS = 50;
+  private static final int CONNECTIONS = 50;
 
   private final Servers cluster;
   private final List<Long> redisPids = new ArrayList<>();
   private final HostPort redis;
 
   private RedisPart(Testbed testbed) throws Exception {
-    this.cluster = testbed.cluster();
+    this.cluster = testbed.start(Setup.PLAIN);
     this.redis = HostPort.parse(Peers.redisServers(testbed, redisPids));
   }
 
@@ -40,12 +40,11 @@ final class RedisPart {
               side("Redis, " + call.title, part.redisPids, () -> part.ofRedis(call)),
               side("standalone, " + call.title, pids, () -> part.ofStandalone(call)),
               side("cluster mode, " + call.title, pids, () -> part.ofClusterMode(call)));
-      List<Turns> all = testbed.driver.compare(sides, TurnSchedule.ofRates(12, 0.3, 18));
+      List<Turns> all = testbed.driver.compare(sides, new TurnSchedule(90, 0.5, 30));
       Turns theirs = all.get(0);
       table.row(call.title, theirs.rate(), all.get(2).over(theirs), all.get(1).over(theirs));
     }
     section.add(table);
-    section.add(CollectionSizes.measure(testbed.driver, part.cluster, testbed.options.isSmoke));
   }
 
   /** Each turn asks for its servers anew, because placement may have moved a leader. */

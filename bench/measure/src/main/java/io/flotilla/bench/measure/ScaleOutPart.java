@@ -21,14 +21,14 @@ final class ScaleOutPart {
       Setup.PLAIN.withHeap(512).with("raft: {heartbeat: 200ms, election: 2s-4s}");
 
   /** The nodes of a cluster compile on the same cores, so each of them needs its own time. */
-  private static final int PUT_WARM_SECONDS_A_NODE = 8;
+  private static final int PUT_WARM_SECONDS_A_NODE = 30;
 
-  private static final int GET_WARM_SECONDS_A_NODE = 2;
+  private static final int GET_WARM_SECONDS_A_NODE = 10;
 
   private ScaleOutPart() {}
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    prepare(testbed);
+    requireLimits();
     List<Store> stores = new ArrayList<>();
     for (int nodes : SIZES) {
       Store store = testbed.start(SETUP.withNodes(nodes).named(nodes + " nodes")).store();
@@ -48,7 +48,7 @@ final class ScaleOutPart {
       List<Side> sides = stores.stream().map(store -> side(testbed, store, workload)).toList();
       List<Turns> all =
           testbed.driver.compare(
-              sides, TurnSchedule.ofRates(1, 1.5, workload == Workload.PUT ? 150 : 70));
+              sides, new TurnSchedule(20, 1.5, workload == Workload.PUT ? 150 : 70));
 
       growth.row(workload.word(), all.get(1).over(all.get(0)), all.get(2).over(all.get(0)));
       for (int i = 0; i < SIZES.size(); i++) {
@@ -63,9 +63,8 @@ final class ScaleOutPart {
     section.add(growth);
   }
 
-  /** Frees the machine. One that cannot limit the nodes says so before anything starts. */
-  static void prepare(Testbed testbed) throws IOException {
-    testbed.discardClusters();
+  /** A machine that cannot limit the nodes says so before anything starts. */
+  static void requireLimits() throws IOException {
     new ControlGroup("cpu", "trial").close();
   }
 

@@ -1,6 +1,5 @@
 package io.flotilla.bench.measure;
 
-import com.google.common.io.Resources;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.load.Crowd;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,15 +66,7 @@ final class Servers {
     this.setup = setup;
     List<String> init = new ArrayList<>(List.of("init", "--controllers=" + controllers()));
     init.add("--timeout=60s");
-    ClientConfig plain = ClientConfig.of(founders().mapToObj(this::address).toList());
-    if (setup.isSecure()) {
-      makeCertificates();
-      config = plain.withTls(cert("ca.crt"), cert("admin.crt"), cert("admin.key"));
-      init.addAll(List.of("--ca=" + cert("ca.crt"), "--cert=" + cert("admin.crt")));
-      init.add("--key=" + cert("admin.key"));
-    } else {
-      config = plain;
-    }
+    config = ClientConfig.of(founders().mapToObj(this::address).toList());
     if (zones.isPresent()) {
       init.add("--leader-zones=" + String.join(",", Zones.NAMES));
     }
@@ -97,14 +87,15 @@ final class Servers {
 
   /** The nodes that run now, called by one client of the library. */
   Store store() {
-    return new Store(
-        setup.name(), nodes.values().stream().map(Process::pid).toList(), List.of(target));
+    return new Store(setup.name(), nodes.values().stream().map(Process::pid).toList(), target);
   }
 
-  /** The same, called by new clients that end with {@code owner}. */
-  Store connect(ProcessScope owner, String name, Protocol protocol, int clients) {
-    return new Store(
-        name, store().pids(), owner.own(new Crowd(clients, protocol, config)).targets());
+  /** The same, called with one gRPC request for each call. */
+  Store unary() {
+    return store()
+        .through(
+            setup.name() + ", unary gRPC",
+            scope.own(new Crowd(1, Protocol.UNARY, config)).targets().get(0));
   }
 
   List<Integer> ids() {
@@ -156,10 +147,6 @@ final class Servers {
                 "  redis-cluster: " + address(REDIS_CLUSTER_PORTS + node),
                 "controllers: [" + controllers().replace(",", ", ") + "]",
                 setup.settings()));
-    if (setup.isSecure()) {
-      lines.addAll(List.of("tls:", "  ca: " + cert("ca.crt")));
-      lines.addAll(List.of("  cert: " + cert("node{id}.crt"), "  key: " + cert("node{id}.key")));
-    }
     Path file = Files.write(data(node).resolveSibling("node.yaml"), lines);
     ProcessBuilder command = new ProcessBuilder(release.words("server", "--config=" + file));
     command.environment().merge("JDK_JAVA_OPTIONS", " -Xmx" + heapMib + "m", String::concat);
@@ -214,29 +201,8 @@ final class Servers {
     }
   }
 
-  /** The sum of a node's series whose names begin with {@code prefix}. */
-  double metric(int node, String prefix) throws IOException {
-    return Resources.readLines(adminPage(node, "metrics"), StandardCharsets.UTF_8).stream()
-        .filter(line -> line.startsWith(prefix))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
-  }
-
   private URL adminPage(int node, String path) throws IOException {
     return URI.create("http://" + address(ADMIN_PORTS + node) + "/" + path).toURL();
-  }
-
-  private void makeCertificates() throws IOException, InterruptedException {
-    String directory = "--dir=" + scope.directory("certs").toAbsolutePath();
-    run("certs", "ca", directory);
-    run("certs", "user", "admin", directory);
-    for (int node = 1; node <= setup.nodes(); node++) {
-      run("certs", "node", "" + node, ProcessScope.HOST, directory);
-    }
-  }
-
-  private Path cert(String name) throws IOException {
-    return scope.directory("certs").toAbsolutePath().resolve(name);
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {

@@ -8,25 +8,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
-/** A standby's lag, the pause of a switch-over, and what the way back transfers. */
+/** A standby's lag, and the pause of a switch-over. */
 final class StandbyPart {
   private static final Load LOAD = Load.PUT_PACED;
   private static final int KEYS = 2_000;
   private static final int VALUE_BYTES = 50_000;
   private static final int FILL_OUTSTANDING = 32;
 
-  /** Each site writes so many keys of its own in the disaster. */
-  private static final int DIFFERING_KEYS = 10_000;
-
-  private static final int DIFFERING_VALUE_BYTES = 1_000;
+  private static final Setup SETUP = Setup.PLAIN.with("feed: {history-size: 256MiB}");
   private static final double WARM_SECONDS = 15;
   private static final double LAG_SECONDS = 15;
   private static final long PROBE_PAUSE_MILLIS = 10;
   private static final long SAMPLE_MILLIS = 100;
-  private static final double MEGA = 1e6;
 
   private final Testbed testbed;
   private final ProcessScope scope;
@@ -39,21 +33,23 @@ final class StandbyPart {
   private StandbyPart(Testbed testbed) throws Exception {
     this.testbed = testbed;
     this.scope = testbed.scope();
-    this.first = testbed.cluster(Setup.HISTORY);
-    this.second = testbed.start(Setup.HISTORY.named("standby"));
+    this.first = testbed.startWarm(SETUP);
+    this.second = testbed.startWarm(SETUP.named("standby"));
     this.application = scope.own(FlotillaClient.connect(first.config));
   }
 
   static void measure(Testbed testbed, Section section) throws Exception {
     new StandbyPart(testbed).measure(section);
-    testbed.discard(Setup.HISTORY);
   }
 
   private void measure(Section section) throws Exception {
-    testbed.driver.run(second.store(), Load.PUT_MANY, testbed.seconds(WARM_SECONDS));
     second.client.deleteEverything().join();
-    fill(application, "data/", KEYS, VALUE_BYTES);
-    Process mirror = scope.start("mirror", mirror(first, second));
+    Driver.fill(
+        testbed.sized(KEYS),
+        FILL_OUTSTANDING,
+        at ->
+            application.put(ByteString.copyFromUtf8("data/" + at), Driver.value(VALUE_BYTES, at)));
+    scope.start("mirror", mirror(first, second));
     catchUp(second);
     testbed.driver.during(testbed.pause(WARM_SECONDS), first.store(), LOAD);
     catchUp(second);
@@ -70,9 +66,6 @@ final class StandbyPart {
     measureSwitch("there", first, second, pauses);
     measureSwitch("back", second, first, pauses);
     section.add(pauses);
-    catchUp(second);
-    scope.kill(mirror);
-    wayBack(section);
   }
 
   private void sampleLag(List<Double> lags) throws IOException, InterruptedException {
@@ -111,40 +104,6 @@ final class StandbyPart {
         turns.highest(Turn::longestMillis) / 1e3,
         turns.failed(),
         took.get(0));
-  }
-
-  /** No mirror runs, so the promotion loses all that the first cluster takes here. */
-  private void wayBack(Section section) throws Exception {
-    long differing = fill(application, "lost/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
-    double promotion = second.ctl("promote");
-    differing += fill(second.client, "new/", DIFFERING_KEYS, DIFFERING_VALUE_BYTES);
-    CountingRelay relay = scope.own(new CountingRelay());
-    ProcessBuilder mirror = relay.carry(mirror(second, first));
-    mirror.command().add("--lost-writes=" + scope.directory("lost").resolve("writes.jsonl"));
-    scope.start("way-back", mirror);
-    // A cut is recorded before it is applied, so only the next one shows that all is done.
-    catchUp(first);
-    catchUp(first);
-    Table table =
-        new Table(
-            "promotion, s",
-            "keys and values that differ, MB",
-            "traffic with the successor, MB",
-            "traffic with the old primary, MB");
-    table.row(
-        promotion, differing / MEGA, relay.bytesOf(second) / MEGA, relay.bytesOf(first) / MEGA);
-    section.add(table);
-  }
-
-  /** Returns the bytes of the keys and values. */
-  private long fill(FlotillaClient client, String prefix, int keys, int valueBytes) {
-    IntFunction<ByteString> key = number -> ByteString.copyFromUtf8(prefix + number);
-    int count = testbed.sized(keys);
-    Driver.fill(
-        count, FILL_OUTSTANDING, at -> client.put(key.apply(at), Driver.value(valueBytes, at)));
-    return IntStream.range(0, count)
-        .mapToLong(at -> (long) key.apply(at).size() + valueBytes)
-        .sum();
   }
 
   private void catchUp(Servers standby) throws Exception {

@@ -8,15 +8,10 @@ import java.util.List;
  *
  * @param name its label in tables
  * @param pids the processes whose processor time counts
- * @param clients they share the outstanding calls of a load
  */
-record Store(String name, List<Long> pids, List<Target> clients) {
+record Store(String name, List<Long> pids, Target client) {
   /** The same servers, called by another client. */
-  Store through(String label, Target client) {
-    return new Store(label, pids, List.of(client));
-  }
-
-  Target client() {
-    return clients.get(0);
+  Store through(String label, Target other) {
+    return new Store(label, pids, other);
   }
 }

@@ -2,18 +2,14 @@ package io.flotilla.bench.measure;
 
 import io.flotilla.bench.stats.Verdict;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** What a part works with. One thread runs the parts, and any thread may close it. */
 final class Testbed implements AutoCloseable {
   private static final int SMOKE_DIVISOR = 20;
-  private static final int PUT_WARM_SECONDS_MAX = 36;
-  private static final int GET_WARM_SECONDS_MAX = 9;
+  private static final int PUT_WARM_SECONDS_MAX = 90;
+  private static final int GET_WARM_SECONDS_MAX = 30;
 
   final Path root;
 
@@ -28,10 +24,7 @@ final class Testbed implements AutoCloseable {
   final Driver driver;
   final Release release;
 
-  private final ProcessScope shared;
   private final ProcessScope own;
-  private final Map<Setup, Servers> clusters = new HashMap<>();
-  private final Set<Servers> warm = new HashSet<>();
   private final Set<String> versions = new LinkedHashSet<>();
   private volatile boolean isClosed;
 
@@ -43,11 +36,10 @@ final class Testbed implements AutoCloseable {
     this.driver = new Driver(seconds(1), options.longer);
     this.release = Release.in(root);
     String data = "data-" + ProcessHandle.current().pid();
-    this.shared = new ProcessScope(work.resolve(data + "-shared"), logs);
     this.own = new ProcessScope(work.resolve(data), logs);
   }
 
-  /** Runs a part, and ends all that it started apart from the clusters that parts share. */
+  /** Runs a part, and ends all that it started. */
   Section run(Part part) throws Exception {
     Section section = new Section(part.toString());
     try {
@@ -62,7 +54,6 @@ final class Testbed implements AutoCloseable {
       return section;
     } catch (Exception failure) {
       driver.takeRemarks();
-      discardClusters();
       throw failure;
     } finally {
       own.clear();
@@ -79,44 +70,19 @@ final class Testbed implements AutoCloseable {
     return new Servers(own, release, setup);
   }
 
-  /** The warm cluster with the default settings, which most parts share. */
-  Servers cluster() throws Exception {
-    return cluster(Setup.PLAIN);
-  }
-
-  /** A cluster that parts share, so that it is warmed up only once. */
-  Servers cluster(Setup setup) throws Exception {
-    Servers servers = coldCluster(setup);
-    if (warm.add(servers)) {
-      warm(servers.store());
-    }
+  /** The same with the keys of the usual load, and with its puts and gets compiled. */
+  Servers startWarm(Setup setup) throws Exception {
+    Servers servers = start(setup);
+    driver.preload(servers.store(), Load.PUT_MANY);
+    driver.warm(driver.side(servers.store(), Load.GET_MANY), GET_WARM_SECONDS_MAX);
+    driver.warm(driver.side(servers.store(), Load.PUT_MANY), PUT_WARM_SECONDS_MAX);
     return servers;
   }
 
-  /** The same, which is not warmed up if it is new. */
-  Servers coldCluster(Setup setup) throws Exception {
-    Servers servers = clusters.get(setup);
-    if (servers == null) {
-      servers = new Servers(shared, release, setup);
-      clusters.put(setup, servers);
-    }
-    return servers;
-  }
-
-  /** Writes the keys of the usual load to a new store, and has its puts and gets compiled. */
-  void warm(Store store) throws Exception {
-    driver.preload(store, Load.PUT_MANY);
-    driver.warm(driver.side(store, Load.GET_MANY), GET_WARM_SECONDS_MAX);
-    driver.warm(driver.side(store, Load.PUT_MANY), PUT_WARM_SECONDS_MAX);
-  }
-
-  void discard(Setup setup) {
-    Optional.ofNullable(clusters.remove(setup)).ifPresent(servers -> servers.scope.clear());
-  }
-
-  void discardClusters() {
-    clusters.clear();
-    shared.clear();
+  /** Starts a cluster of the release that {@code --previous} names. */
+  Servers startPrevious(Setup setup) throws Exception {
+    Release other = Release.in(options.previous.orElseThrow());
+    return new Servers(own, other, setup.named("release " + other.version(own)));
   }
 
   /** Names a program and its version below the part's tables. */
@@ -127,6 +93,11 @@ final class Testbed implements AutoCloseable {
   /** An amount of data, or less in a smoke run. */
   int sized(int amount) {
     return options.isSmoke ? amount / SMOKE_DIVISOR : amount;
+  }
+
+  /** The keys of a large store. They are whole hundreds, so that every scanned prefix is full. */
+  int keys() {
+    return Math.max(1_000, sized(options.keys) / 100 * 100);
   }
 
   /** A duration, or less in a smoke run. */
@@ -147,6 +118,5 @@ final class Testbed implements AutoCloseable {
   public void close() {
     isClosed = true;
     own.close();
-    shared.close();
   }
 }

@@ -35,26 +35,10 @@ record Turns(List<Turn> all) {
 
   /** This rate, divided by that of another side of the same {@link Comparison}. */
   Ratio over(Turns other) {
-    return over(other, Turn::rate);
+    return Ratio.of(values(Turn::rate), other.values(Turn::rate));
   }
 
-  Ratio over(Turns other, ToDoubleFunction<Turn> figure) {
-    return Ratio.of(values(figure), other.values(figure));
-  }
-
-  /** The turns beside an event as one. The last one outlasts the event, so its rate is left out. */
-  Turn asOne() {
-    Turns whole = new Turns(all.subList(0, Math.max(1, all.size() - 1)));
-    return new Turn(
-        whole.rate(),
-        whole.p50Millis(),
-        whole.p99Millis(),
-        highest(Turn::longestMillis),
-        whole.serverMicros(),
-        failed());
-  }
-
-  double mean(ToDoubleFunction<Turn> figure) {
+  private double mean(ToDoubleFunction<Turn> figure) {
     return all.stream().mapToDouble(figure).average().orElse(Double.NaN);
   }
 

@@ -30,9 +30,8 @@ final class Zones implements Closeable {
     this.relays = NAMES.stream().map(this::newRelay).toList();
   }
 
-  /** Nodes after the third are in the last zone. */
   static String of(int node) {
-    return NAMES.get(Math.min(node, NAMES.size()) - 1);
+    return NAMES.get(node - 1);
   }
 
   /** Puts a server of Flotilla and its addresses into its zone. */

@@ -1,28 +1,27 @@
 /**
- * The program behind {@code bench/run}. It measures Flotilla and other stores, and writes the
+ * The program behind {@code bench/run}. It measures Flotilla and other stores, and prints the
  * manual's tables.
  *
  * <pre>
  * Measure, Options, Part              the command; its options; its parts and their order
- * ├ StartPart, PeersPart, ...         one measurement each; a name in the plural has several alike
- * │ ├ ZoneCalls                       the calls of the part zones
- * │ └ WornStore, UserOrders           the queues and the prefixes of the part neighbours
+ * ├ StartPart, MillionsPart, ...      one measurement each
+ * │ └ ZoneCalls                       the calls of the part zones
  * └ Testbed                           what a part works with
  *   ├ ProcessScope, Linux, Footprint  owns processes and files; reads /proc; a store's memory
  *   ├ ControlGroup                    limits the memory or the CPU of a server
- *   ├ CountingRelay                   counts the traffic of a command
+ *   ├ CountingRelay                   carries connections, and counts their bytes
  *   ├ Zones, DelayedStream            relays that delay what crosses zones; one direction of a link
  *   └ Driver, Load                    runs loads and warms stores up; what is called
  *     └ LargeKeySet, Documents        the rows of a large store; those of the part large
  * Comparison, Side, TurnSchedule      lets sides take turns; one of them; their times
+ * ├ Work                              processor time, and the compilers' share of it
  * └ Turn, Turns                       the figures of a turn; of a side
  * Store                               running servers and their clients
  * ├ Servers, Setup, Release           Flotilla as it is shipped; what differs; its command
  * ├ Peers, IsolatedClient             etcd, Redis and RheaKV; a client from bench/measure/peers
  * ├ PrefixReader                      a client that scans instead of getting
- * ├ CollectionSizes                   a large collection against a small one
  * └ RedisLoad, RedisCall              connections that speak the Redis protocol; their commands
- * Section, Table, RatioTable, Text    the results of a part as Markdown
+ * Section, Table, Text                the results of a part as Markdown
  * ManualWriter                        writes them between the markers of the pages
  * </pre>
  */

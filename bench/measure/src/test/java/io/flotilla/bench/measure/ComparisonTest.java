@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Compares stores whose true ratio is known, in virtual time on a machine with seeded noise. */
 final class ComparisonTest {
   private static final int SEEDS = 500;
-  private static final TurnSchedule MINUTE = TurnSchedule.ofRates(0, 1, 60);
+  private static final TurnSchedule MINUTE = new TurnSchedule(30, 1, 60);
 
   /** Its speed drifts, wanders, and differs from turn to turn. Each store has one server. */
   private static final class NoisyMachine implements Comparison.Machine {
@@ -24,6 +24,8 @@ final class ComparisonTest {
     final double[] cpuSeconds = new double[2];
     final double[] deferredSeconds = new double[2];
     final StringBuilder order = new StringBuilder();
+    final double[] compilerSeconds = new double[2];
+    final Driver driver = new Driver(1, 1);
     double drift = 0.005;
     double wander;
     double now;
@@ -53,8 +55,26 @@ final class ComparisonTest {
           });
     }
 
+    /** A store whose compilers take half of its time until this moment. */
+    Side compiling(int id, double untilSeconds) {
+      Side warm = store(id, 100, 0);
+      return new Side(
+          warm.name(),
+          warm.pids(),
+          seconds -> {
+            boolean isCold = now < untilSeconds;
+            compilerSeconds[id] += isCold ? seconds / 2 : 0;
+            return warm.step().run(seconds).stretched(isCold ? 2 : 1);
+          });
+    }
+
+    @Override
+    public Work work(List<Long> pids) {
+      return new Work(cpuSeconds(pids), compilerSeconds[pids.get(0).intValue()]);
+    }
+
     List<Turns> compare(TurnSchedule schedule, Side... sides) throws InterruptedException {
-      return new Comparison(this, List.of(sides), schedule, new Driver(1, 1)::attempt).run();
+      return new Comparison(this, List.of(sides), schedule, Work.BUSY_SHARE, driver::attempt).run();
     }
 
     @Override
@@ -117,6 +137,32 @@ final class ComparisonTest {
     assertThat(said)
         .filteredOn(ratio -> ratio.high() > 1.5 * ratio.low())
         .hasSizeGreaterThan(SEEDS / 2);
+  }
+
+  /** The last of these stores is warm only after the time of the comparison. */
+  @Test
+  void turnsWithBusyCompilersDoNotCount() throws Exception {
+    for (double coldSeconds : new double[] {2, 30, 65}) {
+      NoisyMachine machine = new NoisyMachine(1, 0);
+
+      List<Turns> turns =
+          machine.compare(MINUTE, machine.store(0, 100, 0), machine.compiling(1, coldSeconds));
+
+      assertThat(turns.get(1).over(turns.get(0)).value()).isCloseTo(1, within(1e-9));
+      assertThat(machine.driver.hasGaps()).isFalse();
+    }
+  }
+
+  @Test
+  void aStoreWhoseCompilersStayBusyGetsNoFigures() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+
+    List<Turns> turns =
+        machine.compare(MINUTE, machine.store(0, 100, 0), machine.compiling(1, 1_000));
+
+    assertThat(turns.get(0).rate()).isPositive();
+    assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");
+    assertThat(machine.driver.takeRemarks()).containsExactly("The warm-up of 1 failed.");
   }
 
   @Test

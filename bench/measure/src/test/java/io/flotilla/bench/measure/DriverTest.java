@@ -31,14 +31,16 @@ final class DriverTest {
 
   @Test
   void aPacedLoadOnlyCountsItsFailedCalls() throws Exception {
-    assertThat(driver.run(store("a", call -> call == 1), GETS.at(1_000), 0.2).failed()).isOne();
+    Load paced = new Load(GETS.workload(), 1, GETS.keys(), GETS.valueBytes(), 1_000);
+
+    assertThat(driver.run(store("a", call -> call == 1), paced, 0.2).failed()).isOne();
   }
 
   @Test
   void aStoreThatFailsLosesOnlyItsOwnFigures() throws Exception {
     List<Store> stores = List.of(store("a", call -> true), store("b", call -> false));
 
-    List<Turns> turns = driver.compare(stores, GETS, TurnSchedule.ofRates(1, 1, 1));
+    List<Turns> turns = driver.compare(stores, GETS, new TurnSchedule(1, 1, 1));
 
     assertThat(turns.get(1).rate()).isPositive();
     assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");
@@ -80,6 +82,6 @@ final class DriverTest {
                 : CompletableFuture.completedFuture(null);
           }
         };
-    return new Store(name, List.of(), List.of(client));
+    return new Store(name, List.of(), client);
   }
 }

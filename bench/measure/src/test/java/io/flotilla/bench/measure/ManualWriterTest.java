@@ -55,7 +55,7 @@ final class ManualWriterTest {
   @Test
   void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
     List<String> names = new ArrayList<>(List.of("millions headline", "scale-out headline"));
-    Stream.of(Part.values()).filter(p -> p != Part.RELEASE).forEach(p -> names.add("" + p));
+    Stream.of(Part.values()).forEach(p -> names.add("" + p));
     for (String name : names) {
       new ManualWriter(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The command refuses wrong usage before it starts anything, and survives a failed part. */
 final class MeasureTest {
@@ -24,14 +25,28 @@ final class MeasureTest {
             "jmh --benchmarks (",
             "jmh --max-regression 5",
             "jmh --previous " + root,
-            "tls --longer 0",
+            "bulk --longer 0",
             "release",
             "fleet --nodes 31",
             "millions --keys 9",
-            "release --previous " + root)) {
+            "bulk --write-manual --smoke",
+            "bulk --previous " + root)) {
       assertThat(new Measure(root).run(words.split(" "))).as(words).isEqualTo(2);
     }
     assertThat(root).isEmptyDirectory();
+  }
+
+  @Test
+  void aRemovedPartNamesWhatReplacesIt() {
+    assertThatThrownBy(() -> Part.named("release"))
+        .hasMessage("there is no part release; use `bench/run millions --previous DIR`");
+  }
+
+  @Test
+  void aRunLeavesTheManualAloneUnlessItIsAsked() {
+    assertThat(new Measure(root).pagesFor(Part.BULK)).isEmpty();
+    assertThat(CommandLine.populateCommand(new Measure(root), "--write-manual").pagesFor(Part.BULK))
+        .contains(root);
   }
 
   @Test
@@ -48,7 +63,7 @@ final class MeasureTest {
         command, "#!/bin/sh\necho flotilla 9.9.9; echo $1 >>" + root.resolve("calls") + "\n");
     assertThat(command.toFile().setExecutable(true)).isTrue();
 
-    assertThat(new Measure(root).run("tls", "locks")).isEqualTo(1);
+    assertThat(new Measure(root).run("bulk", "events")).isEqualTo(1);
 
     assertThat(Files.readAllLines(root.resolve("calls")))
         .filteredOn("--version"::equals)

@@ -1,0 +1,63 @@
+package io.flotilla.bench.measure;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What a client notices while something else happens in the cluster. */
+final class EventsPart {
+  private EventsPart() {}
+
+  /** Restarts a node, doubles the cluster, and kills one of its nodes. */
+  static void measure(Testbed testbed, Section section) throws Exception {
+    Servers cluster = testbed.startWarm(Setup.PLAIN);
+    int count = cluster.ids().size();
+    Map<String, Driver.Event> events = new LinkedHashMap<>();
+    events.put("Nothing happens.", testbed.pause(10));
+    events.put(
+        "A node is stopped and started again.",
+        () -> {
+          cluster.stop(count);
+          cluster.launch(count);
+          cluster.scope.await("the node is ready", () -> cluster.isReady(count));
+          cluster.awaitBalance();
+        });
+    events.put(
+        "Three nodes are added.",
+        () -> {
+          for (int node = count + 1; node <= 2 * count; node++) {
+            cluster.launch(node);
+          }
+          cluster.awaitBalance();
+        });
+    events.put(
+        "A node is killed with `kill -9`.",
+        () -> {
+          cluster.kill(1);
+          testbed.pause(4).run();
+        });
+    // A paced load takes the code down other paths than a full one.
+    testbed.driver.warm(testbed.driver.side(cluster.store(), Load.PUT_PACED), 30);
+    Table table =
+        new Table(
+            "event",
+            "watched for, s",
+            "p99, ms",
+            "worst p99, ms",
+            "slowest put, ms",
+            "failed puts");
+    for (Map.Entry<String, Driver.Event> event : events.entrySet()) {
+      Text.say("%s", event.getKey());
+      long start = System.nanoTime();
+      Turns turns = testbed.driver.during(event.getValue(), cluster.store(), Load.PUT_PACED);
+      table.row(
+          event.getKey(),
+          Driver.secondsSince(start),
+          turns.p99Millis(),
+          turns.highest(Turn::p99Millis),
+          turns.highest(Turn::longestMillis),
+          turns.failed());
+    }
+    section.add("A client starts {} puts a second, answered or not:", Load.PUT_PACED.rate());
+    section.add(table);
+  }
+}
