@@ -15,6 +15,7 @@
  * │ └ UnaryTarget, EtcdTarget       Flotilla or etcd by plain gRPC
  * │   └ UnaryCalls                  sends those calls
  * └ Tally, ProcessorTime, Progress  outcomes, CPU time, progress reports
+ * EndlessLoad                       a closed loop whose caller keeps the time, as JMH does
  * WarmUp, RateSearch, Trials        wait for a steady speed; find a rate; what they measure with
  * Findings, LoadPage                all results; the same as HTML
  * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was

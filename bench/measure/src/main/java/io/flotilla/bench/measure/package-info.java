@@ -5,6 +5,7 @@
  * <pre>
  * Measure, Options, Part              the command; its options; its parts and their order
  * ├ StartPart, MillionsPart, ...      one measurement each
+ * │ ├ JmhJar, ForkPairs               the JMH benchmarks of a build; the forks of two in turns
  * │ └ ZoneCalls                       the calls of the part zones
  * └ Testbed                           what a part works with
  *   ├ ProcessScope, Linux, Footprint  owns processes and files; reads /proc; a store's memory
