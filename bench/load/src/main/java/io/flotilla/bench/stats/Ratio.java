@@ -62,11 +62,6 @@ public record Ratio(double value, double low, double high) {
     return new Ratio(value, value / Math.exp(margin), value * Math.exp(margin));
   }
 
-  /** Turns a ratio of times into one of speeds. */
-  public Ratio inverse() {
-    return new Ratio(1 / value, 1 / high, 1 / low);
-  }
-
   public boolean isNarrow() {
     return high <= low * NARROW;
   }

@@ -22,7 +22,6 @@ final class RatioTest {
     Ratio ratio = Ratio.of(new double[] {9, 11, 9, 11, 9, 11}, new double[] {5, 5, 5, 5, 5, 5});
 
     assertThat(ratio).hasToString("2.00 (1.72 to 2.33)");
-    assertThat(ratio.inverse()).hasToString("0.500 (0.430 to 0.581)");
   }
 
   @Test
