@@ -23,6 +23,9 @@ import java.util.function.Consumer;
  * Keeps a {@link Parity} beside each file of a store, so that a damaged page costs no copy of the
  * group. No peer could send that page: its files differ, and so does the log position of its rows.
  * The manifest does not list the parities, and any of them may be missing. On the file loop.
+ *
+ * <p>A parity is made from the finished file, because its columns depend on the length, and because
+ * this pass is also the first check of what was written.
  */
 public final class ParityFiles {
   private static final String PREFIX = "parity-";
@@ -34,6 +37,9 @@ public final class ParityFiles {
   private static final int SMALL_SHARE = 64;
 
   private static final int TURN_BYTES = 512 << 10;
+
+  /** A piece stays in the processor's cache for its two checksums and its XOR. */
+  private static final int PIECE_BYTES = 64 << 10;
 
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
@@ -158,7 +164,7 @@ public final class ParityFiles {
       return;
     }
     try {
-      if (directory.keeps(file) && !addPiece(file, check, parity)) {
+      if (directory.keeps(file) && !addPieces(file, check, parity)) {
         seams.fileLoop().execute(() -> turn(file, check, parity));
         return;
       }
@@ -171,17 +177,20 @@ public final class ParityFiles {
   }
 
   /** Returns true when it has written the parity. */
-  private boolean addPiece(FileEntry file, FileCheck check, Parity parity)
+  private boolean addPieces(FileEntry file, FileCheck check, Parity parity)
       throws DiskException, StoreDamage {
-    ByteBuffer piece =
-        ByteBuffer.allocate((int) Math.min(TURN_BYTES, file.bytes() - check.position()));
+    long end = Math.min(check.position() + TURN_BYTES, file.bytes());
+    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
     try (DiskFile open = seams.disk().open(directory.path() + "/" + file.name())) {
-      if (open.read(check.position(), piece) < piece.capacity()) {
-        throw new StoreDamage(directory.path() + "/" + file.name(), "ends early");
+      while (check.position() < end) {
+        int length = (int) Math.min(PIECE_BYTES, end - check.position());
+        if (open.read(check.position(), piece.clear().limit(length)) < length) {
+          throw new StoreDamage(directory.path() + "/" + file.name(), "ends early");
+        }
+        parity.add(piece.flip());
+        check.take(piece);
       }
     }
-    parity.add(piece.flip());
-    check.take(piece);
     if (check.isDone()) {
       directory.checkFreeSpace(parity.toBytes().length);
       new SealedFile(seams.disk(), directory.path(), nameOf(file)).write(parity.toBytes());

@@ -4,7 +4,10 @@ import io.flotilla.base.check.Crc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +23,10 @@ public final class Parity {
   private static final int COLUMNS_MAX = 17;
 
   private static final int PAGES_PER_COLUMN_MIN = 64;
+
+  /** The order of the bytes does not matter to an XOR, and this one needs no swaps. */
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
   private final long fileBytes;
   private final int pages;
@@ -92,13 +99,18 @@ public final class Parity {
   }
 
   private void xor(int page, ByteBuffer content) {
+    byte[] sums = bytes.array();
+    byte[] added = content.array();
     int column = columnAt(page);
-    int at = 0;
-    for (; at + Long.BYTES <= content.limit(); at += Long.BYTES) {
-      bytes.putLong(column + at, bytes.getLong(column + at) ^ content.getLong(at));
+    int from = content.arrayOffset();
+    int words = content.limit() / Long.BYTES;
+    for (int word = 0; word < words; word++) {
+      int at = word * Long.BYTES;
+      long sum = (long) LONG.get(sums, column + at) ^ (long) LONG.get(added, from + at);
+      LONG.set(sums, column + at, sum);
     }
-    for (; at < content.limit(); at++) {
-      bytes.put(column + at, (byte) (bytes.get(column + at) ^ content.get(at)));
+    for (int at = words * Long.BYTES; at < content.limit(); at++) {
+      sums[column + at] ^= added[from + at];
     }
   }
 
