@@ -79,7 +79,7 @@ final class SamplePlan {
       List<KeyHead> rows = new ArrayList<>();
       TableFile.Cursor cursor = block.walk();
       for (var entry = cursor.next(); entry.isPresent(); entry = cursor.next(), entries++) {
-        Optional<RowHead> head = entry.get().row.flatMap(StoredRow::head);
+        Optional<RowHead> head = entry.get().row().flatMap(StoredRow::head);
         if (head.isPresent() && !isOverridden(entry.get().key, cell.newer)) {
           rows.add(new KeyHead(TableKey.keyOf(entry.get().key), head.get()));
         }

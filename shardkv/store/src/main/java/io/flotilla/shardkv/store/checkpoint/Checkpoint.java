@@ -158,7 +158,7 @@ public final class Checkpoint {
       Optional<TableFile.Found> found =
           layer.find(tableKey, fingerprint, layer == layers.get(layers.size() - 1));
       if (found.isPresent()) {
-        return found.get().row;
+        return found.get().row();
       }
       if (layer.hidesBelow(namespace)) {
         break;

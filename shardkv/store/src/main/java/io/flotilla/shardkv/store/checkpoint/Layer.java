@@ -209,14 +209,16 @@ public final class Layer {
     return low - 1;
   }
 
-  /** Walks the layer's tables in order. */
-  private final class TableWalk implements LayerWalk {
+  /** Walks the layer's tables in order. It decodes only the rows that are asked for. */
+  public final class TableWalk implements LayerWalk {
     private final byte[] from;
     private final byte[] to;
     private final boolean isForward;
     private int table;
     private Optional<TableFile.Cursor> cursor = Optional.empty();
     private ByteString key = ByteString.EMPTY;
+    private Optional<TableFile.Encoded> found = Optional.empty();
+    private boolean isDecoded;
     private Optional<StoredRow> row = Optional.empty();
 
     TableWalk(int table, byte[] from, byte[] to, boolean isForward) {
@@ -238,7 +240,16 @@ public final class Layer {
 
     @Override
     public Optional<StoredRow> row() {
+      if (!isDecoded) {
+        row = encoded().row();
+        isDecoded = true;
+      }
       return row;
+    }
+
+    /** The current entry, which is valid until the next {@link #advance}. */
+    public TableFile.Encoded encoded() {
+      return found.orElseThrow();
     }
 
     @Override
@@ -249,10 +260,10 @@ public final class Layer {
           cursor =
               Optional.of(file.walk(from, to, isForward ? Direction.FORWARD : Direction.BACKWARD));
         }
-        Optional<TableFile.Found> found = cursor.get().next();
+        found = cursor.get().next();
         if (found.isPresent()) {
           key = TableKey.keyOf(found.get().key);
-          row = found.get().row;
+          isDecoded = false;
           return;
         }
         cursor = Optional.empty();

@@ -48,7 +48,7 @@ public final class LayerWriter {
   private final List<NamespaceEntry> namespaces = new ArrayList<>();
   private final List<Long> numbers = new ArrayList<>();
   private Optional<TableWriter> writer = Optional.empty();
-  private Optional<LayerWalk> walk = Optional.empty();
+  private Optional<MergedWalk> walk = Optional.empty();
   private long tableBytesMax;
   private long indexBytes;
 
@@ -101,7 +101,7 @@ public final class LayerWriter {
               || layers.stream().anyMatch(layer -> layer.hidesBelow(namespace)));
     }
 
-    private LayerWalk walk(Part part) {
+    private MergedWalk walk(Part part) {
       List<LayerWalk> walks = new ArrayList<>();
       walks.add(overlay.sorted(part.namespace(), part.kind()));
       if (!overlay.hidesBelow(part.namespace())) {
@@ -139,13 +139,13 @@ public final class LayerWriter {
       if (walk.isEmpty()) {
         walk = Optional.of(begin(part));
       }
-      LayerWalk keys = walk.get();
+      MergedWalk keys = walk.get();
       keys.advance();
       if (keys.atEnd()) {
         parts.removeFirst();
         walk = Optional.empty();
       } else {
-        budget -= KEY_COST_BYTES + write(part, keys.key(), keys.row());
+        budget -= KEY_COST_BYTES + write(part, keys.winner());
       }
     }
     return false;
@@ -167,7 +167,7 @@ public final class LayerWriter {
     numbers.forEach(directory::discard);
   }
 
-  private LayerWalk begin(Part part) {
+  private MergedWalk begin(Part part) {
     Namespace namespace = part.namespace();
     int last = namespaces.size() - 1;
     if (last < 0 || !namespaces.get(last).namespace().equals(namespace)) {
@@ -176,16 +176,35 @@ public final class LayerWriter {
     return sources.walk(part);
   }
 
-  private long write(Part part, ByteString key, Optional<StoredRow> row)
-      throws DiskException, StoreDamage {
+  /** Writes the entry at which {@code source} stands, and returns how many bytes that has moved. */
+  private long write(Part part, LayerWalk source) throws DiskException, StoreDamage {
+    if (DirectoryEntries.areIn(part.namespace())
+        && source
+            .row()
+            .filter(entry -> DirectoryEntries.isStale(part.kind(), entry.row(), sources.owners()))
+            .isPresent()) {
+      return 0;
+    }
+    ByteString key = source.key();
+    if (source instanceof Layer.TableWalk filed && filed.encoded().isPlain()) {
+      long bytes = (long) key.size() + table().copy(filed.encoded());
+      count(part.kind(), 1, bytes);
+      return bytes;
+    }
+    Optional<StoredRow> row = source.row();
     if (row.isEmpty() && sources.isOldest()) {
       return 0;
     }
-    if (DirectoryEntries.areIn(part.namespace())
-        && row.isPresent()
-        && DirectoryEntries.isStale(part.kind(), row.get().row(), sources.owners())) {
-      return 0;
-    }
+    count(
+        part.kind(),
+        row.isPresent() ? 1 : 0,
+        row.isPresent() ? key.size() + row.get().valueBytes() : 0);
+    byte[] tableKey = TableKey.of(part.namespace(), part.kind(), key);
+    return (long) key.size() + table().put(tableKey, row, sources.staying());
+  }
+
+  /** The table for the next entry. */
+  private TableWriter table() throws DiskException, StoreDamage {
     if (writer.isPresent() && writer.get().isFull(tableBytesMax)) {
       finishTable();
     }
@@ -195,16 +214,13 @@ public final class LayerWriter {
       numbers.add(number);
       writer = Optional.of(directory.createTable(number, sources.format()));
     }
-    count(part.kind(), key, row);
-    byte[] tableKey = TableKey.of(part.namespace(), part.kind(), key);
-    return (long) key.size() + writer.get().put(tableKey, row, sources.staying());
+    return writer.get();
   }
 
-  private void count(RowKind kind, ByteString key, Optional<StoredRow> row) {
+  /** Counts one entry, which is the marker of a removed key if {@code rows} is 0. */
+  private void count(RowKind kind, int rows, long bytes) {
     int last = namespaces.size() - 1;
     NamespaceEntry entry = namespaces.get(last);
-    long bytes = row.isPresent() ? key.size() + row.get().valueBytes() : 0;
-    int rows = row.isPresent() ? 1 : 0;
     namespaces.set(last, entry.plus(rows, 1 - rows, bytes));
     indexBytes += kind == RowKind.EXPIRY ? LayerEntry.sizeOf(rows, bytes) : 0;
   }

@@ -128,12 +128,12 @@ final class TableSweep {
     }
     long budget = SLICE_BYTES;
     while (budget > 0) {
-      Optional<TableFile.Found> next = pairs.get().next();
+      Optional<TableFile.Encoded> next = pairs.get().next();
       if (next.isEmpty()) {
         pairs = Optional.empty();
         return true;
       }
-      budget -= KEY_COST_BYTES + visitor.visit(next.get().key, next.get().row);
+      budget -= KEY_COST_BYTES + visitor.visit(next.get().key, next.get().row());
     }
     return false;
   }

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * that it answers for. So a damaged index can lead to a wrong block, but never hide a row.
  *
  * <p>One object reads one block after another into the same buffers, because filling new memory
- * costs more than unpacking. What it returns are copies. Not thread-safe.
+ * costs more than unpacking. The keys that it returns are copies. Not thread-safe.
  */
 final class Block {
   /** A block ends when it has reached this size, at the latest. */
@@ -35,15 +35,13 @@ final class Block {
   private int size;
 
   /** Appends a record to the unpacked bytes of a new block. */
-  static void append(ByteBuffer block, byte[] key, byte[] record) {
-    block.putChar((char) key.length).putChar((char) record.length).put(key).put(record);
+  static void append(ByteBuffer block, byte[] key, ByteBuffer record) {
+    block.putChar((char) key.length).putChar((char) record.remaining()).put(key);
+    block.put(record.array(), record.position(), record.remaining());
   }
 
-  /** The block's value in the map. */
-  static byte[] encode(byte[] start, byte[] end, ByteBuffer block, TableFormat format) {
-    byte[] records = new byte[block.position()];
-    block.get(0, records);
-    ByteBuffer packed = Compression.pack(records, format);
+  /** The value in the map of a block with these {@linkplain Compression packed} records. */
+  static byte[] encode(byte[] start, byte[] end, ByteBuffer packed) {
     ByteBuffer out = ByteBuffer.allocate(END_AT + end.length + packed.remaining());
     out.putInt(0).putChar((char) end.length).put(end).put(packed);
     return out.putInt(0, Crc.of(start, out.array(), Integer.BYTES)).array();
@@ -144,9 +142,10 @@ final class Block {
     return Arrays.copyOfRange(bytes, at + LENGTHS_BYTES, recordAt(at));
   }
 
-  TableRecord record(int index) {
+  /** The bytes of a record, which are valid until the next block is read. */
+  ByteBuffer record(int index) {
     int at = offsets[index];
-    return TableRecord.decode(Arrays.copyOfRange(bytes, recordAt(at), after(at)), 0);
+    return ByteBuffer.wrap(bytes, recordAt(at), length(bytes, at + Short.BYTES));
   }
 
   private int endAt() {

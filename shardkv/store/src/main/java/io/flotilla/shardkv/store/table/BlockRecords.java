@@ -104,7 +104,7 @@ final class BlockRecords implements Records {
     int index = block.ceiling(key);
     Optional<TableRecord> found =
         index < block.size() && block.compare(index, key) == 0
-            ? Optional.of(block.record(index))
+            ? Optional.of(TableRecord.decode(block.record(index)))
             : Optional.empty();
     cache.giveBack(block);
     return found;
@@ -239,7 +239,7 @@ final class BlockRecords implements Records {
       if (!hasBegun) {
         hasBegun = true;
         Block borrowed = cache.borrow();
-        Optional<Pair> first = take(seek(borrowed));
+        Optional<Pair> first = take(seek(borrowed)).map(Pair::copy);
         cache.giveBack(borrowed);
         first.ifPresent(this::leaveOut);
         return first;

@@ -20,6 +20,7 @@ final class BlockSink {
   private final BiConsumer<byte[], byte[]> map;
   private final TableFormat format;
   private final ByteBuffer block = ByteBuffer.allocate(Block.BYTES_MAX);
+  private final byte[] packed = Compression.bufferFor(Block.BYTES_MAX);
   private int rows;
   private int blocks;
   private boolean isCompressing = true;
@@ -31,7 +32,7 @@ final class BlockSink {
     this.format = format;
   }
 
-  void put(byte[] key, byte[] record) {
+  void put(byte[] key, ByteBuffer record) {
     boolean wantsMore = isCompressing && rows < ROWS_ENOUGH;
     if (block.position() >= (wantsMore ? Block.BYTES : SMALL_BYTES)) {
       // The shortest key that is above the last one keeps the index small.
@@ -49,7 +50,9 @@ final class BlockSink {
 
   private void end(byte[] next) {
     boolean isTried = isCompressing || ++blocks % TRIED_OF == 0;
-    byte[] value = Block.encode(start, next, block, isTried ? format : TableFormat.BLOCKS);
+    TableFormat tried = isTried ? format : TableFormat.BLOCKS;
+    byte[] value =
+        Block.encode(start, next, Compression.pack(block.array(), block.position(), tried, packed));
     map.accept(start, value);
     isCompressing = value.length < block.position();
     rows = 0;

@@ -28,9 +28,12 @@ public final class Compression {
 
   /** The stored form of the bytes, from position 0 to the limit. */
   public static ByteBuffer pack(byte[] bytes, TableFormat format) {
+    return pack(bytes, bytes.length, format, bufferFor(bytes.length));
+  }
+
+  /** The same for the first {@code length} bytes, in a {@link #bufferFor} at least so many. */
+  static ByteBuffer pack(byte[] bytes, int length, TableFormat format, byte[] out) {
     LZ4Compressor compressor = format == TableFormat.COMPRESSED ? PORTABLE : FASTEST;
-    int length = bytes.length;
-    byte[] out = new byte[HEAD_BYTES + compressor.maxCompressedLength(length)];
     int stored =
         format == TableFormat.BLOCKS
             ? length
@@ -40,6 +43,10 @@ public final class Compression {
       System.arraycopy(bytes, 0, out, HEAD_BYTES, length);
     }
     return ByteBuffer.wrap(out, 0, HEAD_BYTES + stored).putInt(0, length).putInt(4, stored);
+  }
+
+  static byte[] bufferFor(int length) {
+    return new byte[HEAD_BYTES + PORTABLE.maxCompressedLength(length)];
   }
 
   /** Reads the stored form of a large value; empty if it has another length. */

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -112,8 +113,9 @@ public final class DamagedTables {
     for (var found = cursor.next(); found.isPresent(); found = cursor.next()) {
       byte[] key = found.get().key;
       try {
-        if (found.get().row.isPresent()) {
-          found.get().row.get().whole();
+        Optional<StoredRow> row = found.get().row();
+        if (row.isPresent()) {
+          row.get().whole();
         }
       } catch (StoreDamage damaged) {
         gaps.put(key, Arrays.copyOf(key, key.length + 1));

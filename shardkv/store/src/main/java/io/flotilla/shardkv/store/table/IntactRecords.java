@@ -29,7 +29,7 @@ record IntactRecords(Optional<Records> all, NavigableMap<byte[], byte[]> gaps, B
   public Optional<TableRecord> find(byte[] key) throws StoreDamage {
     return walk(key, Arrays.copyOf(key, key.length + 1), Direction.FORWARD)
         .next()
-        .map(pair -> pair.record);
+        .map(pair -> TableRecord.decode(pair.record));
   }
 
   @Override

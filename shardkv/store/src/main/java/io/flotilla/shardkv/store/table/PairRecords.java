@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.table;
 
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -54,7 +55,9 @@ final class PairRecords implements Records {
   @Override
   public Optional<TableRecord> find(byte[] key) throws StoreDamage {
     Optional<byte[]> bytes = file.guarded(() -> search.find(key));
-    return bytes.isPresent() ? Optional.of(decode(key, bytes.get())) : Optional.empty();
+    return bytes.isPresent()
+        ? Optional.of(TableRecord.decode(verify(key, bytes.get())))
+        : Optional.empty();
   }
 
   @Override
@@ -81,8 +84,8 @@ final class PairRecords implements Records {
         .iterator();
   }
 
-  private TableRecord decode(byte[] key, byte[] bytes) throws StoreDamage {
-    return TableRecord.decodeChecked(key, bytes)
+  private ByteBuffer verify(byte[] key, byte[] bytes) throws StoreDamage {
+    return TableRecord.withoutChecksum(key, bytes)
         .orElseThrow(() -> file.damage("checksum of a row"));
   }
 
@@ -101,7 +104,7 @@ final class PairRecords implements Records {
         return Optional.empty();
       }
       Map.Entry<byte[], byte[]> pair = ahead.remove();
-      return Optional.of(new Pair(pair.getKey(), decode(pair.getKey(), pair.getValue())));
+      return Optional.of(new Pair(pair.getKey(), verify(pair.getKey(), pair.getValue())));
     }
 
     private boolean readAhead() {

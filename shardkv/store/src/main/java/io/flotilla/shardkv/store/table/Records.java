@@ -2,18 +2,29 @@ package io.flotilla.shardkv.store.table;
 
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 
 /** The verified records in a table's MapDB map, in one of the two layouts. Any loop. */
 sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
-  /** A record with its key. */
+  /**
+   * An encoded record with its key. The walk may reuse the bytes of the record at its next step.
+   */
   final class Pair {
     final byte[] key;
-    final TableRecord record;
+    final ByteBuffer record;
 
-    Pair(byte[] key, TableRecord record) {
+    Pair(byte[] key, ByteBuffer record) {
       this.key = key;
       this.record = record;
+    }
+
+    /** The same with bytes of its own. */
+    Pair copy() {
+      return new Pair(
+          key,
+          ByteBuffer.wrap(Arrays.copyOfRange(record.array(), record.position(), record.limit())));
     }
   }
 

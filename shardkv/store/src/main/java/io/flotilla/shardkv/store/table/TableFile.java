@@ -8,6 +8,7 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -30,23 +31,38 @@ public final class TableFile {
   private final Records records;
   private final byte[] firstKey;
 
-  /** What a table has for a key. */
-  public static final class Found {
+  /**
+   * What a table has for a key.
+   *
+   * @param row empty for the marker of a removed key
+   */
+  public record Found(Optional<StoredRow> row) {}
+
+  /** The entry at which a {@link Cursor} stands. Only its key outlasts the cursor's next step. */
+  public final class Encoded {
     public final byte[] key;
+    final ByteBuffer record;
 
-    /** Empty for the marker of a removed key. */
-    public final Optional<StoredRow> row;
+    private Encoded(Records.Pair pair) {
+      this.key = pair.key;
+      this.record = pair.record;
+    }
 
-    private Found(byte[] key, Optional<StoredRow> row) {
-      this.key = key;
-      this.row = row;
+    /** Decodes a copy of the row; empty for the marker of a removed key. */
+    public Optional<StoredRow> row() {
+      return rowOf(TableRecord.decode(record));
+    }
+
+    /** Whether {@link TableWriter#copy} takes it. */
+    public boolean isPlain() {
+      return TableRecord.isPlain(record);
     }
   }
 
   /** A walk. Not thread-safe. */
   public interface Cursor {
     /** Empty at the end. */
-    Optional<Found> next() throws StoreDamage;
+    Optional<Encoded> next() throws StoreDamage;
   }
 
   TableFile(
@@ -149,7 +165,7 @@ public final class TableFile {
   /** Looks up a key, not below the first, with this {@link KeyFilter#fingerprint}. */
   public Optional<Found> find(byte[] key, long fingerprint) throws StoreDamage {
     return mayContain(fingerprint)
-        ? records.find(key).map(record -> found(key, record))
+        ? records.find(key).map(record -> new Found(rowOf(record)))
         : Optional.empty();
   }
 
@@ -169,7 +185,7 @@ public final class TableFile {
       return Optional::empty;
     }
     Records.Pairs pairs = records.walk(start, to, direction);
-    return () -> pairs.next().map(pair -> found(pair.key, pair.record));
+    return () -> pairs.next().map(Encoded::new);
   }
 
   /** Looks at the index of one page. */
@@ -178,9 +194,9 @@ public final class TableFile {
     return table.guarded(() -> look.apply(index));
   }
 
-  private Found found(byte[] key, TableRecord record) {
+  private Optional<StoredRow> rowOf(TableRecord record) {
     Optional<FiledValue> elsewhere = record.large().map(this::valueAt);
-    return new Found(key, record.slot().row().map(row -> new StoredRow(row, elsewhere)));
+    return record.slot().row().map(row -> new StoredRow(row, elsewhere));
   }
 
   private FiledValue valueAt(TableRecord.Place place) {

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
@@ -24,7 +23,6 @@ record TableRecord(Slot slot, Optional<Place> large) {
 
   private static final int CRC_BYTES = 4;
   private static final int HEAD_BYTES = 1 + 8;
-  private static final int LARGE_BYTES = HEAD_BYTES + 4 * Integer.BYTES;
   private static final byte TOMBSTONE = 1;
   private static final byte LARGE = 2;
   private static final byte REMOVED = 4;
@@ -41,36 +39,33 @@ record TableRecord(Slot slot, Optional<Place> large) {
   record Place(int file, int offset, int length, int crc, int storedBytes) {}
 
   /**
-   * The record with a CRC of its own, for a table without blocks. That also covers the key, so a
-   * corrupt page cannot return one key's row for another.
+   * An encoded record with a CRC of its own, for a table without blocks. That also covers the key,
+   * so a corrupt page cannot return one key's row for another.
    */
-  byte[] encodeChecked(byte[] tableKey) {
-    byte[] bytes = encode(CRC_BYTES);
-    return ByteBuffer.wrap(bytes).putInt(Crc.of(tableKey, bytes, CRC_BYTES)).array();
+  static byte[] withChecksum(byte[] tableKey, ByteBuffer encoded) {
+    ByteBuffer out = ByteBuffer.allocate(CRC_BYTES + encoded.remaining());
+    out.putInt(0).put(encoded.duplicate());
+    return out.putInt(0, Crc.of(tableKey, out.array(), CRC_BYTES)).array();
   }
 
-  /** The record after so many free bytes. */
-  byte[] encode(int at) {
+  /** Replaces the contents of {@code out}, and returns it. */
+  ByteBuffer encode(ByteBuffer out) {
     Row row = slot.row().orElse(Row.tombstone(0));
-    ByteString header = row.lifetime().hasHeader() ? row.lifetime().header() : ByteString.EMPTY;
-    boolean isPacked = large.isPresent() && large.get().storedBytes() != large.get().length();
-    int largeBytes = LARGE_BYTES + (isPacked ? Integer.BYTES : 0);
-    int plainBytes = large.isPresent() ? largeBytes : HEAD_BYTES + row.value().size();
-    ByteBuffer out = ByteBuffer.allocate(at + header.size() + plainBytes);
-    out.position(at);
-    out.put(flags());
+    out.clear().put(flags());
     out.putLong(row.counter());
-    header.copyTo(out);
+    if (row.lifetime().hasHeader()) {
+      row.lifetime().header().copyTo(out);
+    }
     if (large.isPresent()) {
       Place value = large.get();
       out.putInt(value.file()).putInt(value.offset()).putInt(value.length()).putInt(value.crc());
-      if (isPacked) {
+      if (value.storedBytes() != value.length()) {
         out.putInt(value.storedBytes());
       }
     } else {
       row.value().copyTo(out);
     }
-    return out.array();
+    return out.flip();
   }
 
   private byte flags() {
@@ -83,17 +78,27 @@ record TableRecord(Slot slot, Optional<Place> large) {
             | (slot.row().get().lifetime().hasHeader() ? TYPED : 0));
   }
 
-  /** Empty if the record is corrupt. */
-  static Optional<TableRecord> decodeChecked(byte[] tableKey, byte[] bytes) {
+  /** The encoded record; empty if it is corrupt. */
+  static Optional<ByteBuffer> withoutChecksum(byte[] tableKey, byte[] bytes) {
     return bytes.length >= CRC_BYTES + HEAD_BYTES
             && ByteBuffer.wrap(bytes).getInt() == Crc.of(tableKey, bytes, CRC_BYTES)
-        ? Optional.of(decode(bytes, CRC_BYTES))
+        ? Optional.of(ByteBuffer.wrap(bytes).position(CRC_BYTES))
         : Optional.empty();
   }
 
-  /** Decodes the verified bytes from {@code at} to the end. */
-  static TableRecord decode(byte[] bytes, int at) {
-    ByteBuffer in = ByteBuffer.wrap(bytes).position(at);
+  /** Whether an encoded record is a row that holds its value and has no lifetime. */
+  static boolean isPlain(ByteBuffer encoded) {
+    return encoded.get(encoded.position()) == 0;
+  }
+
+  /** The length of the value in such a record. */
+  static int plainValueBytes(ByteBuffer encoded) {
+    return encoded.remaining() - HEAD_BYTES;
+  }
+
+  /** Decodes verified bytes. It neither consumes nor keeps them. */
+  static TableRecord decode(ByteBuffer encoded) {
+    ByteBuffer in = encoded.duplicate();
     byte flags = in.get();
     long counter = in.getLong();
     if ((flags & REMOVED) != 0) {
@@ -113,9 +118,7 @@ record TableRecord(Slot slot, Optional<Place> large) {
         (flags & TOMBSTONE) != 0
             ? Row.tombstone(counter)
             : Row.of(
-                UnsafeByteOperations.unsafeWrap(bytes, in.position(), in.remaining()),
-                counter,
-                lifetime);
+                ByteString.copyFrom(in.array(), in.position(), in.remaining()), counter, lifetime);
     return new TableRecord(Slot.of(row), Optional.empty());
   }
 }

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.store.table.TableRecord.Place;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.mapdb.SortedTableMap;
@@ -37,6 +38,7 @@ public final class TableWriter implements AutoCloseable {
   private final TableVolume volume;
   private final SortedTableMap.Sink<byte[], byte[]> sink;
   private final Optional<BlockSink> blocks;
+  private final ByteBuffer encoded = ByteBuffer.allocate(Block.BYTES);
   private ByteString start = ByteString.EMPTY;
   private long storedBytes;
   private long unpackedBytes;
@@ -103,6 +105,14 @@ public final class TableWriter implements AutoCloseable {
     return whole.value().size();
   }
 
+  /** Adds a plain entry of another table as it is, and returns the length of its value. */
+  public int copy(TableFile.Encoded plain) throws DiskException {
+    int valueBytes = TableRecord.plainValueBytes(plain.record);
+    append(plain.key, plain.record);
+    unpackedBytes += valueBytes;
+    return valueBytes;
+  }
+
   /** Whether a table with blocks would leave the row's value where it is. */
   public static boolean mayStay(Optional<StoredRow> row, Predicate<FileEntry> staying) {
     Optional<LargeValue> large = LargeValue.of(row);
@@ -114,6 +124,10 @@ public final class TableWriter implements AutoCloseable {
   }
 
   private void put(byte[] key, TableRecord record) throws DiskException {
+    append(key, record.encode(encoded));
+  }
+
+  private void append(byte[] key, ByteBuffer record) throws DiskException {
     keys.add(key);
     if (size++ == 0 && blocks.isPresent()) {
       start = ByteString.copyFrom(key);
@@ -121,9 +135,9 @@ public final class TableWriter implements AutoCloseable {
     unpackedBytes += key.length;
     try {
       if (blocks.isPresent()) {
-        blocks.get().put(key, record.encode(0));
+        blocks.get().put(key, record);
       } else {
-        store(key, record.encodeChecked(key));
+        store(key, TableRecord.withChecksum(key, record));
       }
     } catch (UncheckedIOException e) {
       throw unwrapped(e);

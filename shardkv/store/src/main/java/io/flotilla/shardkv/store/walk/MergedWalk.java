@@ -4,15 +4,18 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Merges the walks of several layers. The newest layer with a key wins. Not thread-safe. */
 public final class MergedWalk implements LayerWalk {
-  private final List<LayerWalk> newestFirst;
+  private final LayerWalk[] newestFirst;
   private final Direction direction;
-  private boolean isStarted;
-  private int shadowed;
-  private Optional<LayerWalk> current = Optional.empty();
+
+  /** The first {@link #count} are at the current key, newest first. At the start, all count. */
+  private final LayerWalk[] atKey;
+
+  private int count;
 
   public MergedWalk(List<LayerWalk> newestFirst) {
     this(newestFirst, Direction.FORWARD);
@@ -20,57 +23,52 @@ public final class MergedWalk implements LayerWalk {
 
   public MergedWalk(List<LayerWalk> newestFirst, Direction direction) {
     this.direction = direction;
-    this.newestFirst = newestFirst;
+    this.newestFirst = newestFirst.toArray(new LayerWalk[0]);
+    this.atKey = this.newestFirst.clone();
+    this.count = atKey.length;
   }
 
   @Override
   public boolean atEnd() {
-    return current.isEmpty();
+    return count == 0;
   }
 
   @Override
   public ByteString key() {
-    return current.orElseThrow().key();
+    return winner().key();
   }
 
   @Override
   public Optional<StoredRow> row() {
-    return current.orElseThrow().row();
+    return winner().row();
   }
 
   @Override
   public int shadowed() {
-    return shadowed;
+    return Math.max(0, count - 1);
   }
 
   @Override
   public void advance() throws StoreDamage {
-    if (current.isPresent() || !isStarted) {
-      Optional<ByteString> over = current.map(LayerWalk::key);
-      for (LayerWalk layer : newestFirst) {
-        if (!isStarted || (!layer.atEnd() && layer.key().equals(over.orElseThrow()))) {
-          layer.advance();
+    for (int i = 0; i < count; i++) {
+      atKey[i].advance();
+    }
+    count = 0;
+    for (LayerWalk layer : newestFirst) {
+      if (!layer.atEnd()) {
+        int order = count == 0 ? -1 : direction.compare(layer.key(), key());
+        if (order < 0) {
+          count = 0;
+        }
+        if (order <= 0) {
+          atKey[count++] = layer;
         }
       }
-      isStarted = true;
-      current = first();
     }
   }
 
-  /** The newest of the walks positioned at the next key. */
-  private Optional<LayerWalk> first() {
-    Optional<LayerWalk> first = Optional.empty();
-    for (LayerWalk layer : newestFirst) {
-      if (!layer.atEnd()) {
-        int order = first.isEmpty() ? -1 : direction.compare(layer.key(), first.get().key());
-        if (order < 0) {
-          first = Optional.of(layer);
-          shadowed = 0;
-        } else if (order == 0) {
-          shadowed++;
-        }
-      }
-    }
-    return first;
+  /** The walk that has the current entry. */
+  public LayerWalk winner() {
+    return atKey[Objects.checkIndex(0, count)];
   }
 }

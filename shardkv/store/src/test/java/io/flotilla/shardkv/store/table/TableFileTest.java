@@ -165,10 +165,10 @@ final class TableFileTest {
     byte[] key = {1};
     for (int lie : List.of(0, 19, 21, 0xffff)) {
       ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
-      Block.append(block, key, noise(20).toByteArray());
-      assertThat(decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isPresent();
+      Block.append(block, key, ByteBuffer.wrap(noise(20).toByteArray()));
+      assertThat(decode(key, Block.encode(key, key, packed(block)))).isPresent();
       block.putChar(Character.BYTES, (char) lie);
-      assertThat(decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isEmpty();
+      assertThat(decode(key, Block.encode(key, key, packed(block)))).isEmpty();
     }
   }
 
@@ -230,6 +230,10 @@ final class TableFileTest {
         .filter(Block::unpack);
   }
 
+  private static ByteBuffer packed(ByteBuffer block) {
+    return Compression.pack(Arrays.copyOf(block.array(), block.position()), TableFormat.COMPRESSED);
+  }
+
   private void flip(ByteBuffer bytes, int at) {
     bytes.put(at, (byte) (bytes.get(at) ^ (1 << random.nextInt(Byte.SIZE))));
   }
@@ -241,14 +245,14 @@ final class TableFileTest {
   private static Optional<Row> find(TableFile file, byte[] key) throws StoreDamage {
     Optional<TableFile.Found> found = file.find(key, KeyFilter.fingerprint(key));
     return found.isPresent()
-        ? Optional.of(found.get().row.orElseThrow().whole())
+        ? Optional.of(found.get().row().orElseThrow().whole())
         : Optional.empty();
   }
 
   private static List<Row> all(TableFile.Cursor cursor) throws StoreDamage {
     List<Row> found = new ArrayList<>();
     for (var next = cursor.next(); next.isPresent(); next = cursor.next()) {
-      found.add(next.get().row.orElseThrow().whole());
+      found.add(next.get().row().orElseThrow().whole());
     }
     return found;
   }
