@@ -18,6 +18,9 @@ final class Attempt extends DueHeap.Entry {
     SENT
   }
 
+  /** A node repeats its notice of a wait twice in this time. */
+  private static final long NOTICE_NANOS = 1_000_000_000L;
+
   final long id;
   final PendingCall call;
   final Route route;
@@ -30,10 +33,12 @@ final class Attempt extends DueHeap.Entry {
   private State state = State.QUEUED;
   private boolean isGivenUp;
   private long sentNanos;
+  private long heldUntilNanos;
 
   Attempt(
       long id, PendingCall call, Route route, NodeStream stream, boolean isNear, long dueNanos) {
     super(dueNanos);
+    this.heldUntilNanos = dueNanos;
     this.id = id;
     this.call = call;
     this.route = route;
@@ -68,9 +73,15 @@ final class Attempt extends DueHeap.Entry {
     lane.answered(sentNanos, nowNanos);
   }
 
+  /** The node reports that this attempt waits there. */
+  void waits(String what, long nowNanos) {
+    heldUntilNanos = nowNanos + NOTICE_NANOS;
+    call.waits(what, nowNanos);
+  }
+
   /** Whether the node or its link is merely busy, and is expected to reach this attempt. */
   boolean isProgressing(long nowNanos) {
-    if (stream.isCarrying()) {
+    if (stream.isCarrying() || (call.isScan() && nowNanos - heldUntilNanos < 0)) {
       return true;
     }
     if (isNear && !call.isScan()) {

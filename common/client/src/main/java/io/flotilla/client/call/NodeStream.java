@@ -238,7 +238,7 @@ final class NodeStream {
       BatchResponse response = BatchResponse.parseFrom(frame);
       for (BatchResponse.Waiting waiting : response.getWaitingList()) {
         for (long id : waiting.getCallsList()) {
-          sent.get(id).ifPresent(attempt -> attempt.call.waits(waiting.getWhat(), now));
+          sent.get(id).ifPresent(attempt -> attempt.waits(waiting.getWhat(), now));
         }
       }
       for (Outcome outcome : response.getOutcomesList()) {

@@ -59,6 +59,15 @@ public final class FairQueue<T> {
         .orElse(0L);
   }
 
+  /** How many connections have items. */
+  int connections() {
+    int connections = 0;
+    for (Share user : all.turns) {
+      connections += user.turns.size();
+    }
+    return connections;
+  }
+
   /** The item whose turn it is. It stays in the queue. */
   public Optional<T> first() {
     return all.turns.isEmpty()

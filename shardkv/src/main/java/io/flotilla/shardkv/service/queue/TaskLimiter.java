@@ -15,6 +15,15 @@ public final class TaskLimiter {
   /** A quarter more slots are kept for connections that have none, and another for such users. */
   private static final int SPARE_SHARE = 4;
 
+  /** A task that has not ended after this time lets the next one start beside it. */
+  private static final long HEAD_START_NANOS = 5_000_000;
+
+  /**
+   * So many connections share the pace. More raise it in proportion, or they would miss their
+   * deadlines on a node that is nearly idle.
+   */
+  private static final int PACED_CONNECTIONS = 50;
+
   private final EventLoop loop;
   private final int runningMax;
   private final WaitQueue waits;
@@ -52,7 +61,7 @@ public final class TaskLimiter {
     return pace.debtNanos(loop.nanoTime(), waits.turns().lastCost(sender));
   }
 
-  /** Starts only one task, because it may cause the next pause. */
+  /** Starts one task at a time, because it may cause the next pause. */
   private void next() {
     while (running.size() < runningMax && waits.calls() > 0) {
       WaitQueue.Wait first = waits.turns().first().orElseThrow();
@@ -61,6 +70,9 @@ public final class TaskLimiter {
         pause.ringWithin(debt);
         return;
       } else if (first.wake()) {
+        if (running.size() < runningMax && waits.calls() > 0) {
+          pause.ringWithin(HEAD_START_NANOS);
+        }
         return;
       }
     }
@@ -88,7 +100,8 @@ public final class TaskLimiter {
     /** Ends a task whose cost is {@code bytes}, and delays later ones by {@code paceNanos}. */
     public void end(long bytes, long paceNanos) {
       waits.turns().charge(sender, bytes);
-      pace.charge(loop.nanoTime(), expectedCost, paceNanos);
+      int crowd = Math.max(PACED_CONNECTIONS, waits.turns().connections());
+      pace.charge(loop.nanoTime(), expectedCost, paceNanos * PACED_CONNECTIONS / crowd);
       if (bytes <= Pacer.SMALL_BYTES) {
         free();
       } else {

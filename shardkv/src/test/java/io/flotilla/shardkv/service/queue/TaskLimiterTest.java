@@ -82,6 +82,16 @@ final class TaskLimiterTest {
   }
 
   @Test
+  void slowTasksFillAllSlotsAgainAfterAPause() {
+    IntStream.rangeClosed(1, 5).forEach(number -> add(FLOODER, number));
+    under.remove(0).end(100, MILLI);
+    under.remove(0).end(100, MILLI);
+    simulation.runFor(10 * MILLI);
+
+    assertThat(begun).containsExactly(1, 2, 3, 4);
+  }
+
+  @Test
   void largeWorkThatEndsAtOnceKeepsItsSlotUntilALaterTurn() {
     for (int i = 0; i < 5; i++) {
       limiter.add(new WaitingCall(FLOODER, 0, now -> false, any -> {}), slot -> slot.end(LARGE, 0));
