@@ -19,7 +19,6 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Purpose;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -142,17 +141,39 @@ final class CommitReads {
     }
     List<Name> now = names.subList(0, Math.min(names.size(), PAGES_AT_ONCE));
     Runnable next = () -> readPages(names.subList(now.size(), names.size()), then, onConflict);
-    List<ByteString> keys = now.stream().map(name -> name.key().bytes()).toList();
+    Consumer<List<Name>> explain =
+        wrong ->
+            explainWrongPages(
+                wrong.stream().map(name -> name.key().head()).distinct().toList(),
+                next,
+                onConflict);
+    // Its stamp proves a page, so the leader need not ask whether it still leads.
+    fetch(
+        now,
+        /* mayBeOutdated= */ true,
+        wrong -> {
+          // SAFETY redis-wrong-pages-are-read-again: a lagging leader's page would count as damage
+          if (!wrong.isEmpty()) {
+            fetch(wrong, /* mayBeOutdated= */ false, explain);
+            return;
+          }
+          next.run();
+        });
+  }
+
+  /** Adds pages, and passes on the names of those that have another version. */
+  private void fetch(List<Name> names, boolean mayBeOutdated, Consumer<List<Name>> then) {
+    List<ByteString> keys = names.stream().map(name -> name.key().bytes()).toList();
     store.when(
-        getAll(keys, /* needsValues= */ true, /* mayBeOutdated= */ false),
+        getAll(keys, /* needsValues= */ true, mayBeOutdated),
         outcomes -> {
-          Set<ByteString> heads = new LinkedHashSet<>();
-          for (int i = 0; i < now.size(); i++) {
-            if (!pages.add(now.get(i), outcomes.get(i).getGet().getValue())) {
-              heads.add(now.get(i).key().head());
+          List<Name> wrong = new ArrayList<>();
+          for (int i = 0; i < names.size(); i++) {
+            if (!pages.add(names.get(i), outcomes.get(i).getGet().getValue())) {
+              wrong.add(names.get(i));
             }
           }
-          explainWrongPages(List.copyOf(heads), next, onConflict);
+          then.accept(wrong);
         },
         failed);
   }

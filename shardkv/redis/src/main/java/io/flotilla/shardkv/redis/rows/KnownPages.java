@@ -56,8 +56,8 @@ public final class KnownPages {
   }
 
   /**
-   * Takes the row of a page, and returns whether it is the version that was wanted. If not, either
-   * its head has changed meanwhile, or the collection is damaged.
+   * Takes the row of a page, and returns whether it is the version that was wanted. If not, the row
+   * is outdated, its head has changed meanwhile, or the collection is damaged.
    */
   public boolean add(Name name, ByteString row) {
     try {
@@ -65,6 +65,7 @@ public final class KnownPages {
       if (Page.stampOf(row) == name.stamp()) {
         Page page = Page.decode(row);
         pages.put(name, page);
+        damaged.remove(name);
         cache.keep(name, page);
         return true;
       }
