@@ -69,9 +69,9 @@ public interface KeyValueStore extends AutoCloseable {
    * </pre>
    *
    * <p>The function should not block, and should have no other effects. A run may read keys at
-   * different moments, but the result or exception of such a run is discarded. A run also waits for
-   * the reads that the function has started and for their stages, and fails if one of those stages
-   * fails unhandled.
+   * different moments, even before the call, but the result or exception of such a run is
+   * discarded. A run also waits for the reads that the function has started and for their stages,
+   * and fails if one of those stages fails unhandled.
    *
    * <p>A call in the function of another transaction of the same client, or in a stage of one of
    * its reads, is treated as the client's {@link Nesting} says. By default it joins that
@@ -126,7 +126,7 @@ public interface KeyValueStore extends AutoCloseable {
     return call(
         key,
         () -> Requests.get(key, level),
-        outcome -> versioned(outcome.getGet()).map(row -> row.valueOf(key)));
+        outcome -> VersionedValue.of(outcome.getGet()).map(row -> row.valueOf(key)));
   }
 
   /** The value of {@code key} with its version. */
@@ -134,7 +134,7 @@ public interface KeyValueStore extends AutoCloseable {
     return call(
         key,
         () -> Requests.get(key, ReadLevel.LINEARIZABLE),
-        outcome -> versioned(outcome.getGet()));
+        outcome -> VersionedValue.of(outcome.getGet()));
   }
 
   /** Reads {@code key} and returns all that the server says about it. */
@@ -470,14 +470,6 @@ public interface KeyValueStore extends AutoCloseable {
             throw invalid;
           });
     }
-  }
-
-  private static Optional<VersionedValue> versioned(GetResponse response) {
-    return response.getFound()
-        ? Optional.of(
-            new VersionedValue(
-                response.getValue(), response.getVersion(), response.getCollection()))
-        : Optional.empty();
   }
 
   private static PutResult putResult(PutIfVersionResponse response) {

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.request.Requests;
+import io.flotilla.v1.GetResponse;
+import java.util.Optional;
 
 /**
  * A value and when it last changed.
@@ -17,6 +19,16 @@ public record VersionedValue(ByteString value, long version, boolean isCollectio
   /** A value that is no collection. */
   public VersionedValue(ByteString value, long version) {
     this(value, version, false);
+  }
+
+  /** The row that a get has found. */
+  @Internal
+  public static Optional<VersionedValue> of(GetResponse response) {
+    return response.getFound()
+        ? Optional.of(
+            new VersionedValue(
+                response.getValue(), response.getVersion(), response.getCollection()))
+        : Optional.empty();
   }
 
   /**

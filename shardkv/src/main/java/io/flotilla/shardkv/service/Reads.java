@@ -59,13 +59,16 @@ final class Reads {
 
   /**
    * Reads under the lease, or else at a read index. Scans never use the lease. They may be long,
-   * and the read-index path bounds the work per turn.
+   * and the read-index path bounds the work per turn. A read that its transaction will prove needs
+   * neither.
    */
   void readOnLeader(OpenGroup group, PendingOperation operation) {
     if (operation.request().hasGet() && group.raft().holdsLease()) {
       get(group, operation, true);
     } else if (operation.request().hasGet() && operation.request().getUnconfirmed()) {
       get(group, operation, false);
+    } else if (operation.request().getScan().getUnconfirmed()) {
+      scan(group, operation);
     } else {
       readByIndex(group, operation);
     }

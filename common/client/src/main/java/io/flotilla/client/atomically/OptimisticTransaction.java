@@ -17,8 +17,10 @@ import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -33,6 +35,17 @@ import java.util.function.ToIntFunction;
 public final class OptimisticTransaction<T> {
   /** Further runs take {@link KeyPriorities}, which costs rounds but ends the losing. */
   public static final int CONFLICTS_BEFORE_PRIORITIES = 2;
+
+  /** The refusals of a commit that a run with other writes, or with none, might not have met. */
+  private static final Set<Code> REFUSALS_OF_WRITES =
+      EnumSet.of(
+          Code.INVALID_ARGUMENT,
+          Code.LEASE_EXPIRED,
+          Code.OUT_OF_BOUNDS,
+          Code.NO_SPACE,
+          Code.PERMISSION_DENIED,
+          Code.RESERVED,
+          Code.UNSUPPORTED);
 
   /** Decides when the function runs. */
   public interface Schedule {
@@ -132,12 +145,15 @@ public final class OptimisticTransaction<T> {
     private final int conflicts;
     private final KeyPriorities priorities;
     private final long startNanos = setting.loop().nanoTime();
-    private final StoredReads reads = new StoredReads(store);
-    private final RunKeys keys = new RunKeys(reads, setting, Optional.empty());
+    private final StoredReads reads;
+    private final RunKeys keys;
 
     Run(int conflicts, KeyPriorities priorities) {
       this.conflicts = conflicts;
       this.priorities = priorities;
+      // A replaced leader would give each further run the same outdated rows.
+      this.reads = new StoredReads(store, /* asksUnconfirmed= */ conflicts == 0);
+      this.keys = new RunKeys(reads, setting, Optional.empty());
     }
 
     void start() {
@@ -174,14 +190,15 @@ public final class OptimisticTransaction<T> {
       }
     }
 
-    /** Writes may be invalid only because the reads that they come from are out of date. */
+    /** Writes may be refused only because the reads that they come from are out of date. */
     private void refused(Throwable failure) {
       if (Futures.causeOf(failure) instanceof FlotillaException known
-          && (known.code() == Code.INVALID_ARGUMENT
-              || known.code() == Code.LEASE_EXPIRED
-              || known.code() == Code.OUT_OF_BOUNDS)
+          && REFUSALS_OF_WRITES.contains(known.code())
           && !reads.compares().isEmpty()) {
-        commit(List.of(), none -> fail(failure), other -> fail(failure));
+        commit(
+            List.of(),
+            none -> fail(failure),
+            other -> fail(reads.mayBeOutdated() ? other : failure));
       } else {
         fail(failure);
       }
@@ -191,12 +208,34 @@ public final class OptimisticTransaction<T> {
       List<Compare> compares = reads.compares();
       // One get is atomic by itself. A page is not, because it may miss a transaction that holds
       // locks.
-      if (compares.size() <= 1 && compares.stream().noneMatch(Compare::hasRange)) {
-        priorities.end();
-        done.run();
-      } else {
+      if (compares.size() > 1 || compares.stream().anyMatch(Compare::hasRange)) {
         commit(List.of(), none -> done.run(), OptimisticTransaction.this::fail);
+        return;
       }
+      priorities.end();
+      boolean isUnproved = !compares.isEmpty() && reads.mayBeOutdated();
+      // SAFETY lone-reads-are-confirmed: a replaced leader may have given an old value
+      if (isUnproved) {
+        confirm(compares.get(0), done);
+        return;
+      }
+      done.run();
+    }
+
+    private void confirm(Compare read, Runnable done) {
+      var unused =
+          reads
+              .isCurrent(read)
+              .whenComplete(
+                  (isCurrent, failure) -> {
+                    if (failure != null) {
+                      fail(failure);
+                    } else if (isCurrent) {
+                      done.run();
+                    } else {
+                      conflicted(Optional.of(read.getKey()));
+                    }
+                  });
     }
 
     private void commit(

@@ -50,7 +50,7 @@ final class RunScan {
   }
 
   /** Fails at once for a range that the commit would refuse. */
-  CompletableFuture<ScanPage> ask(KeyValueStore store) {
+  CompletableFuture<ScanPage> ask(KeyValueStore store, boolean isUnconfirmed) {
     try {
       new Range(request).check();
       RangeRequests.problemOf(RangeRequests.prefixOf(request), RangeState.getDefaultInstance())
@@ -58,7 +58,8 @@ final class RunScan {
               problem -> {
                 throw Requests.invalid(problem);
               });
-      return store.scan(stored());
+      return store.scan(
+          new Range(stored().request().toBuilder().setUnconfirmed(isUnconfirmed).build()));
     } catch (FlotillaException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }

@@ -5,12 +5,14 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -23,7 +25,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
-/** What a run, and the transactions that have joined it, have read from the store. Any thread. */
+/**
+ * What a run, and the transactions that have joined it, have read from the store. Any thread.
+ *
+ * <p>The commit compares the gets and pages, so a leader may answer them <i>unconfirmed</i>,
+ * without asking whether it still leads. Nothing compares a peek or the end of a lease, so these
+ * are always confirmed.
+ */
 final class StoredReads {
   /**
    * A run gets priority on the keys that it writes without reading, if they are at most so many.
@@ -33,21 +41,47 @@ final class StoredReads {
   private static final int BLIND_PRIORITIES_MAX = 16;
 
   private final KeyValueStore store;
+  private final boolean asksUnconfirmed;
   private final Map<ByteString, CompletableFuture<Optional<VersionedValue>>> gets =
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, CompletableFuture<GetResponse>> deadlines =
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Queue<Page> pages = new ConcurrentLinkedQueue<>();
+  private volatile boolean mayBeOutdated;
 
   private record Page(Range range, CompletableFuture<ScanPage> stored) {}
 
-  StoredReads(KeyValueStore store) {
+  StoredReads(KeyValueStore store, boolean asksUnconfirmed) {
     this.store = store;
+    this.asksUnconfirmed = asksUnconfirmed;
+  }
+
+  /** Whether a replaced leader may have answered one of the reads. */
+  boolean mayBeOutdated() {
+    return mayBeOutdated;
   }
 
   /** Asks the store once for each key. */
   CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
-    return gets.computeIfAbsent(key, this::peek);
+    Supplier<Operation.Builder> get =
+        () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(asksUnconfirmed);
+    return gets.computeIfAbsent(key, any -> own(() -> store.call(key, get, this::take)));
+  }
+
+  private Optional<VersionedValue> take(Outcome outcome) {
+    // Only a follower names the leader, and it has asked that one before it answers.
+    if (asksUnconfirmed && outcome.getLeader() == 0) {
+      mayBeOutdated = true;
+    }
+    return VersionedValue.of(outcome.getGet());
+  }
+
+  /** Whether a key still has its version. Unlike a commit, this get can use the leader's lease. */
+  CompletableFuture<Boolean> isCurrent(Compare read) {
+    // In a stage, so that a wrapper's exception does not reach the caller.
+    return CompletableFuture.completedFuture(read.getKey())
+        .thenCompose(key -> store.call(key, () -> Requests.exists(key), Outcome::getGet))
+        .thenApply(now -> now.getVersion() == read.getVersion());
   }
 
   /** Reads a key that the commit does not compare. */
@@ -62,7 +96,8 @@ final class StoredReads {
   }
 
   CompletableFuture<ScanPage> page(RunScan scan) {
-    Page page = new Page(scan.stored(), own(() -> scan.ask(store)));
+    mayBeOutdated = asksUnconfirmed;
+    Page page = new Page(scan.stored(), own(() -> scan.ask(store, asksUnconfirmed)));
     pages.add(page);
     return page.stored();
   }

@@ -7,15 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.FarCluster;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.sim.SimNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +47,15 @@ final class FarCallsTest {
 
     assertThat(trips(millis, () -> far.client.put(first, first))).isBetween(1.0, 1.1);
     assertThat(trips(millis, this::putBoth)).isBetween(2.0, 2.1);
-    assertThat(trips(millis, this::transfer)).isBetween(3.0, 3.1);
+    assertThat(trips(millis, this::transfer))
+        .as("it waits for the lock of the last one")
+        .isBetween(3.0, 3.1);
+    Iterator<ByteString> sources = keysOf(1).iterator();
+    Iterator<ByteString> destinations = keysOf(2).iterator();
+    assertThat(trips(millis, () -> transfer(sources.next(), destinations.next())))
+        .isBetween(2.0, 2.1);
+    assertThat(trips(millis, () -> far.client.atomically(tx -> tx.get(first)))).isBetween(1.0, 1.1);
+    assertThat(trips(millis, this::scanAndPut)).isBetween(1.0, 1.1);
   }
 
   @ParameterizedTest
@@ -114,23 +125,34 @@ final class FarCallsTest {
         Transaction.always().then(Transaction.put(first, first), Transaction.put(second, first)));
   }
 
+  private CompletableFuture<?> scanAndPut() {
+    return far.client.atomically(
+        tx -> tx.scan(Range.prefix("{t}")).thenRun(() -> tx.put("{t}", "")));
+  }
+
   private CompletableFuture<?> transfer() {
+    return transfer(first, second);
+  }
+
+  private CompletableFuture<?> transfer(ByteString from, ByteString to) {
     return far.client.atomically(
         tx ->
-            tx.get(first)
+            tx.get(from)
                 .thenAcceptBoth(
-                    tx.get(second),
+                    tx.get(to),
                     (source, destination) -> {
-                      tx.put(first, second);
-                      tx.put(second, first);
+                      tx.put(from, to);
+                      tx.put(to, from);
                     }));
   }
 
   private ByteString keyOf(int gid) {
+    return keysOf(gid).findFirst().orElseThrow();
+  }
+
+  private Stream<ByteString> keysOf(int gid) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> ByteString.copyFromUtf8("key" + i))
-        .filter(key -> far.map().shard(far.map().shardOf(key)).owner() == gid)
-        .findFirst()
-        .orElseThrow();
+        .filter(key -> far.map().shard(far.map().shardOf(key)).owner() == gid);
   }
 }

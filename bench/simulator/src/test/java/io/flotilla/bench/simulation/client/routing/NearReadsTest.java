@@ -148,6 +148,14 @@ final class NearReadsTest {
   }
 
   @Test
+  void aFunctionDoesNotConfirmWhatAFollowerHasAnswered() {
+    start(3);
+    FlotillaClient reader = reader();
+
+    assertNear(1, () -> reader.atomically(tx -> tx.get(KEY)));
+  }
+
+  @Test
   void getsAndScansTakeOneRoundTripAndStaleGetsNone() {
     start(3);
     FlotillaClient reader = reader();
