@@ -49,23 +49,38 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Starts the servers of a small cluster with quick elections, for tests. */
   public static EmbeddedCluster open() throws IOException {
-    return open(TEST_NODES, TEST_GROUPS, TEST_SHARDS, TEST_SETTINGS);
+    return open(TEST_NODES, TEST_GROUPS, TEST_SHARDS, TEST_SETTINGS, /* hasRedis= */ false);
   }
 
   /** Starts servers with the default settings, for benchmarks. */
   public static EmbeddedCluster open(int nodes, int groups) throws IOException {
-    return open(nodes, groups, SHARDS, "");
+    return open(nodes, groups, SHARDS, "", /* hasRedis= */ false);
+  }
+
+  /** The same with the Redis port. */
+  public static EmbeddedCluster openWithRedis(int nodes, int groups) throws IOException {
+    return open(nodes, groups, SHARDS, "", /* hasRedis= */ true);
   }
 
   /** A port that is in use leads to another attempt. */
-  private static EmbeddedCluster open(int nodes, int groups, int shards, String settings)
-      throws IOException {
+  private static EmbeddedCluster open(
+      int nodes, int groups, int shards, String settings, boolean hasRedis) throws IOException {
     int replicas = Math.min(nodes, REPLICAS_MAX);
     for (int attempt = 1; ; attempt++) {
       int basePort = ThreadLocalRandom.current().nextInt(BASE_PORT_MIN, BASE_PORT_MAX);
       // The layout refuses a wrong size before there is a directory to delete.
       Layout layout =
-          new Layout(nodes, groups, replicas, shards, Path.of(""), basePort, false, settings);
+          new Layout(
+              nodes,
+              groups,
+              replicas,
+              shards,
+              Path.of(""),
+              basePort,
+              false,
+              settings,
+              hasRedis,
+              false);
       Path dir = Files.createTempDirectory("flotilla-cluster-").toAbsolutePath();
       EmbeddedCluster cluster = new EmbeddedCluster(layout.in(dir));
       try {
@@ -90,6 +105,11 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** Client addresses in node order. */
   public List<String> endpoints() {
     return layout.endpoints();
+  }
+
+  /** The addresses of the Redis port in node order; empty without it. */
+  public List<String> redis() {
+    return layout.redis();
   }
 
   /** Starts a killed node on its old ports and data. */
