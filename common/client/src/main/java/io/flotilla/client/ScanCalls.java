@@ -65,7 +65,9 @@ final class ScanCalls {
         options,
         request,
         page,
-        deadline -> new Scan(ranges, deadline, request, page, answer).withoutToken());
+        deadline ->
+            new Scan(
+                ranges, deadline, request.toBuilder().setWithoutToken(true).build(), page, answer));
   }
 
   CompletableFuture<Long> count(CallOptions options, ScanRequest range) {

@@ -51,13 +51,7 @@ public interface View extends AutoCloseable {
 
   /** The value of {@code key} with its version; empty if the key is absent. */
   default CompletableFuture<Optional<VersionedValue>> getVersioned(ByteString key) {
-    return Futures.map(
-        getResponse(key),
-        got ->
-            got.getFound()
-                ? Optional.of(
-                    new VersionedValue(got.getValue(), got.getVersion(), got.getCollection()))
-                : Optional.empty());
+    return Futures.map(getResponse(key), VersionedValue::of);
   }
 
   /** Reads {@code key}. The result is empty if the key is absent. */
@@ -78,6 +72,9 @@ public interface View extends AutoCloseable {
    * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.
    */
   default CompletableFuture<ScanPage> scan(Range range) {
-    return FirstRows.page(range, request -> Futures.map(scan(request), ScanPage::of));
+    return FirstRows.page(
+        range,
+        request ->
+            Futures.map(scan(request.toBuilder().setWithoutToken(true).build()), ScanPage::of));
   }
 }

@@ -59,6 +59,7 @@ public final class PinnedGroup implements AutoCloseable {
   private final ReplayedRows rows;
   private final ShardStates states;
   private final MoveSizes sizes;
+  private final ServedShards servedShards = new ServedShards();
 
   /** For each shard with uncommitted changes, its counter before the first of them. */
   private final TreeMap<Integer, Long> committedCounters = new TreeMap<>();
@@ -176,6 +177,11 @@ public final class PinnedGroup implements AutoCloseable {
     return Ints.asList(states.served());
   }
 
+  /** Those of {@code asked} that were served then, each once. */
+  public List<Integer> servedAmong(List<Integer> asked) {
+    return servedShards.among(asked, states).shards();
+  }
+
   /** The shards whose rows are all present: served, ready or frozen. */
   public List<Integer> complete() {
     List<Integer> complete = new ArrayList<>();
@@ -239,9 +245,10 @@ public final class PinnedGroup implements AutoCloseable {
   }
 
   /** A page of served shards, merged by key. A leased row has the deadline of its lease. */
-  public ScanPage page(List<Integer> shards, PageQuery query, int shardCount) throws StoreDamage {
-    PinnedRows.Page page =
-        pinned.page(shards.stream().map(shard -> shard(shard).namespace(shard)).toList(), query);
+  public ScanPage page(List<Integer> asked, PageQuery query, int shardCount, boolean needsTallies)
+      throws StoreDamage {
+    ServedShards.Served served = servedShards.among(asked, states);
+    PinnedRows.Page page = pinned.page(served.namespaces(), query);
     List<PageRow> found = new ArrayList<>(page.rows().size());
     for (PageRow row : page.rows()) {
       if (row.row().lifetime().lease() == 0) {
@@ -251,8 +258,11 @@ public final class PinnedGroup implements AutoCloseable {
         found.add(new PageRow(row.key(), dated, row.omittedBytes()));
       }
     }
-    List<ShardState.Tally> tallies = shards.stream().map(shard -> shard(shard).tally()).toList();
-    return new ScanPage(found, page.hasMore(), shards, tallies);
+    List<ShardState.Tally> tallies =
+        needsTallies
+            ? served.shards().stream().map(shard -> shard(shard).tally()).toList()
+            : List.of();
+    return new ScanPage(found, page.hasMore(), served.shards(), tallies);
   }
 
   /** See {@link ShardStates#keys}. */

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.group.ServedShards.Served;
 import io.flotilla.shardkv.rules.ExpiryIndex;
 import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.PieceBuilder;
@@ -26,8 +27,6 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -45,6 +44,7 @@ public final class ShardReads {
   private final KvStore store;
   private final StoreRows rows;
   private final DamageGuard guard;
+  private final ServedShards servedShards = new ServedShards();
 
   /**
    * @param states supplies the current states, which a snapshot replaces
@@ -160,11 +160,9 @@ public final class ShardReads {
       listener.lost();
       return true;
     }
-    List<Namespace> served = served(shards);
-    ShardStates asked = states.get();
-    long stands = asked.stands();
+    Served served = served(shards);
     return store.page(
-        served,
+        served.namespaces(),
         query,
         new KvStore.PageReader() {
           private List<Tally> tallies = List.of();
@@ -173,21 +171,15 @@ public final class ShardReads {
           public void chosen() {
             if (listener.needsTallies()) {
               tallies =
-                  served.stream().map(each -> states.get().get(each.shard()).tally()).toList();
+                  served.shards().stream().map(shard -> states.get().get(shard).tally()).toList();
             }
-          }
-
-          private boolean areStillServed() {
-            return (states.get() == asked && asked.stands() == stands)
-                || served(shards).equals(served);
           }
 
           @Override
           public void found(List<PageRow> rows, boolean hasMore) {
             // SAFETY page-of-owned-shards: a shard that has left may have changed elsewhere
-            if (areStillServed()) {
-              List<Integer> covered = served.stream().map(Namespace::shard).toList();
-              listener.found(new ScanPage(rows, hasMore, covered, tallies));
+            if (served(shards).equals(served)) {
+              listener.found(new ScanPage(rows, hasMore, served.shards(), tallies));
             } else if (!page(shards, query, listener)) {
               lost();
             }
@@ -215,7 +207,7 @@ public final class ShardReads {
 
   /** Counts without reading rows, if {@link ShardStates#keys} can. */
   public Optional<Tallied> tally(List<Integer> shards, KeyRange range) {
-    List<Integer> covered = served(shards).stream().map(Namespace::shard).toList();
+    List<Integer> covered = served(shards).shards();
     OptionalInt keys = states.get().keys(covered, range);
     if (keys.isEmpty() || guard.damage().isPresent()) {
       return Optional.empty();
@@ -233,18 +225,8 @@ public final class ShardReads {
     store.sample(query, reader);
   }
 
-  private List<Namespace> served(List<Integer> shards) {
-    // A scan without a tag asks for all shards of a group, so a stream would be dear.
-    ShardStates now = states.get();
-    BitSet seen = new BitSet();
-    List<Namespace> served = new ArrayList<>(shards.size());
-    for (int shard : shards) {
-      if (now.get(shard).phase().serves() && !seen.get(shard)) {
-        seen.set(shard);
-        served.add(now.namespace(shard));
-      }
-    }
-    return served;
+  private Served served(List<Integer> shards) {
+    return servedShards.among(shards, states.get());
   }
 
   /**

@@ -31,6 +31,9 @@ public final class LoadMeter {
   /** The lead of a tag is bounded, so that another one can soon take its place. */
   private static final int LEAD_MAX = 32;
 
+  /** Steps of the golden ratio spread evenly, also if a group gets only every n-th of them. */
+  private static final double SCAN_STEP = 0.618_033_988_75;
+
   /** Stands for all shards without recent calls, which are most of those of a large cluster. */
   private final ShardRates idle = new ShardRates();
 
@@ -38,6 +41,7 @@ public final class LoadMeter {
   private final Rate local = new Rate();
   private ShardRates[] shards = new ShardRates[0];
   private long averagedNanos;
+  private double scanTurn;
 
   private static final class Rate {
     double added;
@@ -95,8 +99,14 @@ public final class LoadMeter {
     long serving = CallCosts.ofServing(request, outcome);
     if (request.hasScan()) {
       ScanResponse page = outcome.getScan();
-      for (int i = 0; i < page.getCoveredCount(); i++) {
-        add(page.getCovered(i), (double) serving / page.getCoveredCount(), request, outcome);
+      if (page.getCoveredCount() > 0) {
+        // The shards of a page take turns at bearing its whole cost.
+        scanTurn = (scanTurn + SCAN_STEP) % 1;
+        add(
+            page.getCovered((int) (scanTurn * page.getCoveredCount())),
+            (double) serving,
+            request,
+            outcome);
       }
     } else {
       add(request.getShard(), (double) serving, request, outcome);

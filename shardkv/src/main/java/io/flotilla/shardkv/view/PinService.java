@@ -135,7 +135,7 @@ public final class PinService {
     Optional<HeldView> view = readable(request, reply);
     Optional<PinnedGroup> group =
         view.flatMap(held -> held.groupOf(read.getShard()))
-            .filter(found -> found.served().containsAll(read.getScan().getShardsList()));
+            .filter(found -> servesAll(found, read.getScan().getShardsList()));
     if (group.isEmpty()) {
       if (view.isPresent()) {
         reply.fail(Code.INVALID_ARGUMENT, "the view has these shards elsewhere");
@@ -159,6 +159,11 @@ public final class PinService {
     node.seams()
         .fileLoop()
         .execute(() -> look(group.get(), read, query, timeMillis, then, damaged));
+  }
+
+  private static boolean servesAll(PinnedGroup group, List<Integer> asked) {
+    List<Integer> served = group.servedAmong(asked);
+    return served.size() == asked.size() || served.containsAll(asked);
   }
 
   /** Reads on the file loop, and continues on the main loop. */
@@ -192,12 +197,14 @@ public final class PinService {
   private static Outcome scan(PinnedGroup group, Operation read, PageQuery query)
       throws StoreDamage {
     ScanRequest scan = read.getScan();
-    List<Integer> shards = scan.getShardsList().stream().distinct().toList();
+    List<Integer> shards = group.servedAmong(scan.getShardsList());
     OptionalInt keys =
         scan.getCountOnly() ? group.keys(shards, query.range()) : OptionalInt.empty();
     return keys.isPresent()
         ? Answers.counted(scan, shards, keys.getAsInt())
-        : Answers.scanned(scan, group.page(shards, query, read.getShardCount()));
+        : Answers.scanned(
+            scan,
+            group.page(scan.getShardsList(), query, read.getShardCount(), !scan.getWithoutToken()));
   }
 
   /** The view of a request. If it is empty, the call has been answered. */

@@ -7,9 +7,12 @@ import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Routes a shard's calls by the cached map and by hints from later refusals. Owned by the loop. */
 public final class ShardRouter {
@@ -36,6 +39,9 @@ public final class ShardRouter {
 
   private int readers;
 
+  /** It is computed when a scan needs it, and dropped whenever an owner may have changed. */
+  private Optional<SortedMap<Integer, List<Integer>>> byOwner = Optional.empty();
+
   /** The map in use, once one was received. */
   public Optional<ShardMap> map() {
     return map;
@@ -45,6 +51,7 @@ public final class ShardRouter {
   public void forget() {
     map = Optional.empty();
     owners.clear();
+    byOwner = Optional.empty();
     leaders.clear();
     search = new LeaderCache();
   }
@@ -55,6 +62,7 @@ public final class ShardRouter {
       return;
     }
     map = Optional.of(newer);
+    byOwner = Optional.empty();
     owners
         .entrySet()
         .removeIf(hint -> hint.getValue().epoch() <= newer.shard(hint.getKey()).epoch());
@@ -68,6 +76,19 @@ public final class ShardRouter {
   public int ownerOf(int shard) {
     OwnerHint hint = owners.get(shard);
     return hint != null ? hint.gid() : map.map(known -> known.shard(shard).owner()).orElse(0);
+  }
+
+  /** All shards of the map by {@link #ownerOf}. The caller must not change the result. */
+  public SortedMap<Integer, List<Integer>> shardsByOwner() {
+    if (byOwner.isEmpty()) {
+      byOwner =
+          Optional.of(
+              IntStream.range(0, map.orElseThrow().shardCount())
+                  .boxed()
+                  .collect(
+                      Collectors.groupingBy(this::ownerOf, TreeMap::new, Collectors.toList())));
+    }
+    return byOwner.get();
   }
 
   /** Where to send a call for {@code shard} now; empty if no owner is known. */
@@ -161,6 +182,7 @@ public final class ShardRouter {
     } else if (hint != null && hint.gid() == refusedBy) {
       owners.remove(shard);
     }
+    byOwner = Optional.empty();
     return ownerOf(shard) != refusedBy;
   }
 

@@ -6,7 +6,7 @@ import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,14 +32,14 @@ public final class Count extends RangeCall {
 
   @Override
   void begin() {
-    List<Integer> shards = shardsOf(request.getPrefix());
+    Map<Integer, List<Integer>> owners = ownersOf(request.getPrefix());
     keys = 0;
-    unfinishedShards = shards.size();
-    count(shards, request.getAfter());
+    unfinishedShards = owners.values().stream().mapToInt(List::size).sum();
+    count(owners, request.getAfter());
   }
 
-  private void count(List<Integer> shards, ByteString after) {
-    for (List<Integer> owned : byOwner(shards).values()) {
+  private void count(Map<Integer, List<Integer>> owners, ByteString after) {
+    for (List<Integer> owned : owners.values()) {
       ask(request.toBuilder().setAfter(after), owned, page -> take(owned, after, page));
     }
   }
@@ -50,15 +50,14 @@ public final class Count extends RangeCall {
     keys += page.getSkipped() + rows;
     if (page.getMore() && rows == page.getRowsCount()) {
       count(
-          page.getCoveredList(),
+          byOwner(page.getCoveredList()),
           rows == 0 ? after : page.getRows(page.getRowsCount() - 1).getKey());
     } else {
       unfinishedShards -= page.getCoveredCount();
     }
-    TreeSet<Integer> moved = new TreeSet<>(asked);
-    page.getCoveredList().forEach(moved::remove);
+    List<Integer> moved = uncovered(asked, page);
     if (!moved.isEmpty()) {
-      retry(moved.first(), () -> count(List.copyOf(moved), after));
+      retry(moved.get(0), () -> count(byOwner(moved), after));
     } else if (unfinishedShards == 0) {
       end();
       result.complete(keys);

@@ -8,6 +8,8 @@ import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanRequest;
+import java.util.List;
+import java.util.SortedMap;
 
 /** The leaders of the groups that own the shards now. On the loop. */
 public record LiveOwners(ShardRouter router, MapWatch watch, Calls calls) implements Owners {
@@ -19,6 +21,11 @@ public record LiveOwners(ShardRouter router, MapWatch watch, Calls calls) implem
   @Override
   public int ownerOf(int shard) {
     return router.ownerOf(shard);
+  }
+
+  @Override
+  public SortedMap<Integer, List<Integer>> shardsByOwner() {
+    return router.shardsByOwner();
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.flotilla.client.scan;
 
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.v1.ScanRequest;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 
 /** Those who answer for the shards of a range: the leaders, or the pins of a view. On the loop. */
@@ -11,6 +13,9 @@ public interface Owners {
 
   /** A number from 1 that the shards of one owner share; 0 if the shard has no owner. */
   int ownerOf(int shard);
+
+  /** All shards by {@link #ownerOf}, without work for each. The caller must not change them. */
+  SortedMap<Integer, List<Integer>> shardsByOwner();
 
   /** Asks the owner of the first shard of {@code scan}. */
   Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion);

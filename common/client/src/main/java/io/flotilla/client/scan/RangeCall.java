@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -121,9 +122,11 @@ public abstract class RangeCall implements PendingWork.Work {
     return client.owners().shardCount();
   }
 
-  /** All shards, or one if the prefix has a whole tag. */
-  final List<Integer> shardsOf(ByteString prefix) {
-    return KeySlot.shardsOf(prefix, shardCount());
+  /** All shards {@link #byOwner}, or one if the prefix has a whole tag. */
+  final SortedMap<Integer, List<Integer>> ownersOf(ByteString prefix) {
+    return KeySlot.hasTag(prefix)
+        ? byOwner(KeySlot.shardsOf(prefix, shardCount()))
+        : client.owners().shardsByOwner();
   }
 
   /** The shards by the gid of their owner, which is 0 if they have none. */
@@ -133,6 +136,15 @@ public abstract class RangeCall implements PendingWork.Work {
       byOwner.computeIfAbsent(client.owners().ownerOf(shard), gid -> new ArrayList<>()).add(shard);
     }
     return byOwner;
+  }
+
+  /** The shards that an owner was asked for, but does not serve. */
+  static List<Integer> uncovered(List<Integer> asked, ScanResponse response) {
+    if (response.getCoveredCount() == asked.size()) {
+      return List.of();
+    }
+    TreeSet<Integer> covered = new TreeSet<>(response.getCoveredList());
+    return asked.stream().filter(shard -> !covered.contains(shard)).toList();
   }
 
   /** Asks the owner of the first shard. A failure ends the whole call. */

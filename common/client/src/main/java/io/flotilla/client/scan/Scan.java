@@ -29,12 +29,14 @@ public final class Scan extends RangeCall {
 
   private final ScanRequest request;
   private final Consumer<ScanRows> onRows;
+
+  /** The shards that the next round must read. */
   private final TreeSet<Integer> missing = new TreeSet<>();
+
   private ScanRows rows;
   private boolean wantsAllValues;
   private int underWay;
   private int rereadsMax;
-  private boolean needsToken = true;
 
   /**
    * A scan that has not started.
@@ -53,21 +55,16 @@ public final class Scan extends RangeCall {
     this.rows = new ScanRows(request);
   }
 
-  /** Asks only the shards that can hold the keys. A watch token would need all of them. */
-  public Scan withoutToken() {
-    needsToken = false;
-    return this;
-  }
-
   @Override
   void begin() {
     rows = new ScanRows(request);
     wantsAllValues = false;
     rereadsMax = 1;
     ByteString prefix = RangeRequests.prefixOf(request);
-    missing.clear();
-    missing.addAll(shardsOf(needsToken ? ByteString.EMPTY : prefix));
-    askOwners(KeySlot.hasTag(prefix) ? any -> request.getLimit() : this::shareOf);
+    // A watch token needs all shards, even those that cannot hold the keys.
+    askOwners(
+        ownersOf(request.getWithoutToken() ? prefix : ByteString.EMPTY),
+        KeySlot.hasTag(prefix) ? any -> request.getLimit() : this::shareOf);
   }
 
   /** The hash spreads the keys, so few owners exceed their mean by two standard deviations. */
@@ -81,11 +78,13 @@ public final class Scan extends RangeCall {
   }
 
   private void askOwners() {
-    askOwners(any -> request.getLimit());
+    askOwners(byOwner(missing), any -> request.getLimit());
   }
 
-  private void askOwners(IntUnaryOperator limitOfShards) {
-    SortedMap<Integer, List<Integer>> byOwner = byOwner(missing).tailMap(1);
+  private void askOwners(SortedMap<Integer, List<Integer>> owners, IntUnaryOperator limitOfShards) {
+    missing.clear();
+    missing.addAll(owners.getOrDefault(0, List.of()));
+    SortedMap<Integer, List<Integer>> byOwner = owners.tailMap(1);
     underWay = byOwner.size();
     ScanRequest.Builder scan = scan();
     if (isForKeys()) {
@@ -95,7 +94,7 @@ public final class Scan extends RangeCall {
     }
     for (List<Integer> shards : byOwner.values()) {
       int limit = limitOfShards.applyAsInt(shards.size());
-      ask(scan.setLimit(limit), shards, response -> take(response, limit));
+      ask(scan.setLimit(limit), shards, response -> take(shards, response, limit));
     }
     if (byOwner.isEmpty()) {
       retry(missing.first(), this::askOwners);
@@ -103,10 +102,7 @@ public final class Scan extends RangeCall {
   }
 
   private ScanRequest.Builder scan() {
-    ScanRequest.Builder scan =
-        request.toBuilder()
-            .clearValueBytes()
-            .setWithoutToken(!needsToken || request.getWithoutToken());
+    ScanRequest.Builder scan = request.toBuilder().clearValueBytes();
     // A page of one row gains little by a narrower range. With the whole range, each group waits
     // for all its transactions in there, so that a cache can catch up to the page's token.
     return rows.end()
@@ -115,12 +111,11 @@ public final class Scan extends RangeCall {
         .orElse(scan);
   }
 
-  private void take(ScanResponse response, int limit) {
+  private void take(List<Integer> asked, ScanResponse response, int limit) {
     Check.that(underWay > 0, "an answer too many");
     rows.add(response, limit);
-    if (!response.getMore() || response.getRowsCount() > 0) {
-      response.getCoveredList().forEach(missing::remove);
-    }
+    boolean isUseless = response.getMore() && response.getRowsCount() == 0;
+    missing.addAll(isUseless ? asked : uncovered(asked, response));
     if (--underWay > 0) {
       return;
     }

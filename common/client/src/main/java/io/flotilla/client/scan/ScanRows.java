@@ -149,6 +149,9 @@ public final class ScanRows {
   public ScanResponse response(String cluster, int shardCount) {
     ScanResponse.Builder response = message();
     IntStream.range(0, shardCount).forEach(response::addCovered);
+    if (request.getWithoutToken()) {
+      return response.build();
+    }
     token(cluster, shardCount).ifPresent(token -> response.setWatchToken(token.toString()));
     return response.build();
   }

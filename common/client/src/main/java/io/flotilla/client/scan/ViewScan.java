@@ -72,7 +72,7 @@ public final class ViewScan extends RangeCall {
   }
 
   private List<OwnerRows> unreadOwners() {
-    return byOwner(shardsOf(ByteString.EMPTY)).values().stream()
+    return ownersOf(ByteString.EMPTY).values().stream()
         .map(shards -> new OwnerRows(shards, request))
         .toList();
   }

@@ -28,10 +28,12 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,6 +55,8 @@ public final class PinnedView {
 
   /** For each shard, the index of its part in the token. */
   private final int[] parts;
+
+  private final SortedMap<Integer, List<Integer>> shardsByPart = new TreeMap<>();
 
   private final Optional<ReadAhead> ahead;
 
@@ -82,6 +86,7 @@ public final class PinnedView {
     for (int part = 0; part < token.getPartsCount(); part++) {
       for (int shard : token.getParts(part).getShardsList()) {
         parts[shard] = part;
+        shardsByPart.computeIfAbsent(part + 1, any -> new ArrayList<>()).add(shard);
       }
     }
   }
@@ -233,6 +238,11 @@ public final class PinnedView {
     @Override
     public int ownerOf(int shard) {
       return parts[shard] + 1;
+    }
+
+    @Override
+    public SortedMap<Integer, List<Integer>> shardsByOwner() {
+      return shardsByPart;
     }
 
     @Override

@@ -141,10 +141,12 @@ public final class Intake {
     if (operation.getScan().getShardsCount() > shardCount) {
       return Optional.of("the scan lists more shards than exist");
     }
-    boolean isInRange =
-        operation.getScan().getShardsList().stream()
-            .allMatch(shard -> shard >= 0 && shard < shardCount);
-    return isInRange ? Optional.empty() : Optional.of("a shard of the scan is out of range");
+    for (int i = 0; i < scan.getShardsCount(); i++) {
+      if (scan.getShards(i) < 0 || scan.getShards(i) >= shardCount) {
+        return Optional.of("a shard of the scan is out of range");
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> opProblem(Operation operation) {

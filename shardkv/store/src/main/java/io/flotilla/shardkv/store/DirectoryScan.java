@@ -11,6 +11,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class DirectoryScan {
   /** Entries, and the rows in files of the wanted ones. It has no rows if they cost too much. */
   record Fetched(OnDiskPage entries, Map<ByteString, StoredRow> rows, int cost) {}
 
-  DirectoryScan(Checkpoint view, List<Namespace> namespaces, PageQuery query) {
+  DirectoryScan(Checkpoint view, Collection<Namespace> namespaces, PageQuery query) {
     this.view = view;
     this.wanted = ImmutableSet.copyOf(namespaces);
     this.query = query;
@@ -48,7 +49,7 @@ final class DirectoryScan {
   }
 
   /** The rows of one shard are in order by themselves. */
-  static boolean helps(List<Namespace> namespaces) {
+  static boolean helps(Collection<Namespace> namespaces) {
     return namespaces.size() > 1;
   }
 

@@ -20,6 +20,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -144,7 +145,7 @@ public interface KvStore {
    *
    * @return false if too many reads are waiting; the reader is then not called
    */
-  boolean page(List<Namespace> namespaces, PageQuery query, PageReader reader);
+  boolean page(Collection<Namespace> namespaces, PageQuery query, PageReader reader);
 
   /** Receives one page, on the loop. */
   interface PageReader {

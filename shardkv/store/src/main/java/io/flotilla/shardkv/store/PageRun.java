@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,7 +47,7 @@ final class PageRun {
   private final OnDiskRows files;
   private final StoreMaintenance maintenance;
   private final KeyGaps gaps;
-  private final List<Namespace> namespaces;
+  private final ImmutableSet<Namespace> namespaces;
   private final PageQuery query;
   private final KvStore.PageReader reader;
 
@@ -66,7 +68,7 @@ final class PageRun {
       RecentRows recent,
       OnDiskRows files,
       StoreMaintenance maintenance,
-      List<Namespace> namespaces,
+      Collection<Namespace> namespaces,
       PageQuery query,
       KvStore.PageReader reader) {
     this.loop = loop;
@@ -75,7 +77,7 @@ final class PageRun {
     this.maintenance = maintenance;
     this.gaps = maintenance.gaps();
     this.finder = gaps.new Finder(RowKind.DATA);
-    this.namespaces = List.copyOf(namespaces);
+    this.namespaces = ImmutableSet.copyOf(namespaces);
     this.query = query;
     this.reader = reader;
   }
@@ -93,7 +95,7 @@ final class PageRun {
       inFiles = view.layers().isEmpty() ? List.of() : DirectoryScan.WALKED;
     } else {
       listed = Optional.empty();
-      inFiles = files.having(namespaces, KeyPrefixes.of(query.range()));
+      inFiles = files.having(namespaces.asList(), KeyPrefixes.of(query.range()));
     }
     maintenance.scanned(inFiles);
     unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
@@ -102,7 +104,7 @@ final class PageRun {
   }
 
   private List<Namespace> walked() {
-    return listed.isPresent() ? DirectoryScan.WALKED : namespaces;
+    return listed.isPresent() ? DirectoryScan.WALKED : namespaces.asList();
   }
 
   /** A few rows of a few shards cost less than the way to the read loop and back. */

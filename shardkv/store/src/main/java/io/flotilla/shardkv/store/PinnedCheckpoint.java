@@ -14,8 +14,8 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -86,7 +86,7 @@ final class PinnedCheckpoint implements PinnedRows {
   }
 
   @Override
-  public Page page(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
+  public Page page(Collection<Namespace> namespaces, PageQuery query) throws StoreDamage {
     Optional<Page> listed =
         hasDirectory.getAsBoolean() && DirectoryScan.helps(namespaces)
             ? reporting(() -> readListed(namespaces, query))
@@ -104,7 +104,7 @@ final class PinnedCheckpoint implements PinnedRows {
   }
 
   /** Empty if a walk of the shards is cheaper. */
-  private Optional<Page> readListed(List<Namespace> namespaces, PageQuery query)
+  private Optional<Page> readListed(Collection<Namespace> namespaces, PageQuery query)
       throws StoreDamage {
     DirectoryScan scan = new DirectoryScan(checkpoint, namespaces, query);
     PageBuilder page = new PageBuilder(query);
@@ -127,7 +127,7 @@ final class PinnedCheckpoint implements PinnedRows {
     return scan.hasGivenUp() ? Optional.empty() : Optional.of(new Page(page.rows(), isFull));
   }
 
-  private Page read(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
+  private Page read(Collection<Namespace> namespaces, PageQuery query) throws StoreDamage {
     Direction direction = query.direction();
 
     NamespacesWalk walk = new NamespacesWalk(query.range(), direction);

@@ -5,6 +5,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -19,7 +20,7 @@ public interface PinnedRows extends RowSource, AutoCloseable {
   ByteString meta();
 
   /** Reads data rows of several namespaces as one page. */
-  Page page(List<Namespace> namespaces, PageQuery query) throws StoreDamage;
+  Page page(Collection<Namespace> namespaces, PageQuery query) throws StoreDamage;
 
   /** The rows of a page, at least one if any exist, and whether others follow. */
   record Page(List<PageRow> rows, boolean hasMore) {}

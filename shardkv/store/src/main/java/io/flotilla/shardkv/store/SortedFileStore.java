@@ -31,6 +31,7 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.WalkCursor;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -331,7 +332,7 @@ public final class SortedFileStore implements KvStore {
   }
 
   @Override
-  public boolean page(List<Namespace> namespaces, PageQuery query, PageReader reader) {
+  public boolean page(Collection<Namespace> namespaces, PageQuery query, PageReader reader) {
     if (files.isFull()) {
       return false;
     }

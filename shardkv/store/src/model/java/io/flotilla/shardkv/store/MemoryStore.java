@@ -16,6 +16,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ public final class MemoryStore extends StoreWithoutFiles {
   }
 
   @Override
-  public boolean page(List<Namespace> namespaces, PageQuery query, PageReader reader) {
+  public boolean page(Collection<Namespace> namespaces, PageQuery query, PageReader reader) {
     TreeMap<ByteString, Row> merged = new TreeMap<>(query.direction()::compare);
     rows.forEach(
         (key, row) -> {
@@ -236,7 +237,7 @@ public final class MemoryStore extends StoreWithoutFiles {
       }
 
       @Override
-      public Page page(List<Namespace> namespaces, PageQuery query) {
+      public Page page(Collection<Namespace> namespaces, PageQuery query) {
         throw new UnsupportedOperationException("views are tested on files");
       }
 
