@@ -115,7 +115,9 @@ final class CompactionScheduler {
 
   /** Whether reads have paid for a merge of all layers, and none is running. */
   boolean isWorn() {
-    return !isMerging() && MergeRules.isWorthOneLayer(waste, files.newest().size(), seams.sizes());
+    // Among small rows, the directory of keys would double the time for which reads stay slow.
+    long rowsSize = files.newest().size() - files.newest().directory().size();
+    return !isMerging() && MergeRules.isWorthOneLayer(waste, rowsSize, seams.sizes());
   }
 
   /** Starts a {@link Sweeper}. No checkpoint, merge or sweep may be running. */
