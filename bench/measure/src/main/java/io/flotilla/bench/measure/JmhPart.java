@@ -75,7 +75,7 @@ final class JmhPart {
     }
     if (chosen(testbed.options).stream().anyMatch(row -> row.effort().equals(CLUSTER))) {
       section.add(
-          "`ClusterBenchmark` ran with `{}`.",
+          "`ClusterBenchmark` has the parameters `{}`.",
           jar.parameters(testbed.scope()).getOrDefault(ROWS.get(0).benchmark(), ""));
     }
   }
