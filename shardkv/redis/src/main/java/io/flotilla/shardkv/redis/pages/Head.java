@@ -37,7 +37,8 @@ public record Head(Kind kind, long id, List<Long> numbers, Page first, Page seco
     requireIntact(in.remaining() >= START_BYTES);
     long id = in.getLong();
     Kind kind = kindOf(row).orElseThrow(PageFault::damaged);
-    in.position(Long.BYTES + 1);
+    // The buffer of a part of an array does not begin at position 0.
+    in.position(in.position() + 1);
     int count = in.get();
     requireIntact(count >= 0 && count <= NUMBERS_MAX && in.remaining() >= count * Long.BYTES);
     List<Long> numbers = new ArrayList<>(count);
