@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
@@ -49,8 +50,27 @@ public final class OperationRights {
         given.getAddsNothing() && access.number() != 0
             ? given.toBuilder().clearAddsNothing().build()
             : given;
+    operation = withAllowedHold(operation, access);
     Optional<String> reason = access.overQuota();
     return reason.isEmpty() ? operation : operation.toBuilder().setOverQuota(reason.get()).build();
+  }
+
+  /** A long lock makes the writers of its keys miss their deadlines, so only a writer gets one. */
+  private static Operation withAllowedHold(Operation operation, Access access) {
+    PrepareRequest prepare = operation.getPrepare();
+    if (!prepare.getPart().getIsOfLarge()
+        || prepare.getHoldMillis() <= TransactionLimits.HOLD_MILLIS_MAX) {
+      return operation;
+    }
+    List<ByteString> writable = access.writablePrefixes();
+    boolean isWriter =
+        TransactionLimits.keys(prepare.getPart()).stream()
+            .allMatch(key -> writable.stream().anyMatch(key::startsWith));
+    return isWriter
+        ? operation
+        : operation.toBuilder()
+            .setPrepare(prepare.toBuilder().setHoldMillis(TransactionLimits.HOLD_MILLIS_MAX))
+            .build();
   }
 
   private static Optional<RpcFailure> checkSession(long session, Access access) {

@@ -78,6 +78,20 @@ final class OperationRightsTest {
     assertThat(admits(get)).isEqualTo(isAllowed);
   }
 
+  @ParameterizedTest
+  @CsvSource({"r/k,8000", "w/k,32000"})
+  void onlyAWriterGetsTheLongLockOfALargeTransaction(String name, int millis) {
+    Operation.Builder call = Operation.newBuilder();
+    call.getPrepareBuilder()
+        .setHoldMillis(32_000)
+        .getPartBuilder()
+        .setIsOfLarge(true)
+        .addReads(key(name));
+
+    assertThat(OperationRights.marked(call.build(), new FirstUser()).getPrepare().getHoldMillis())
+        .isEqualTo(millis);
+  }
+
   @Test
   void everyOperationOfOneKeyNeedsWriteExceptGet() {
     List<Descriptors.FieldDescriptor> cases =
@@ -211,7 +225,7 @@ final class OperationRightsTest {
 
     @Override
     public List<ByteString> writablePrefixes() {
-      return List.of();
+      return List.of(key("w/"));
     }
 
     @Override
