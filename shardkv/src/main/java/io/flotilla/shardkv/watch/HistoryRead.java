@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 
 /**
  * Reads a poll's changes, oldest first across its shards, and advances its positions. It never
- * stops inside the changes that one log entry has made in one shard.
+ * stops inside the changes that one log entry has made in one shard, up to 2 MiB of them.
  */
 final class HistoryRead {
   /** A response ends with the log entry that exceeds this. */

@@ -23,6 +23,9 @@ import java.util.stream.IntStream;
 final class WatchedReplica {
   private static final int WAIT_TICKS = 3;
 
+  /** Joined changes share a message, which must also have room for one more of the largest. */
+  private static final int JOINED_BYTES = 2 << 20;
+
   final OpenGroup group;
   private final History history;
   private final Optional<DiskHistory> disk;
@@ -35,6 +38,9 @@ final class WatchedReplica {
 
   /** The shards that the log entry after {@link #lastApplied} has changed so far. */
   private final BitSet shardsOfEntry = new BitSet();
+
+  /** The bytes of the last joined changes in each of these shards. */
+  private int[] joinedBytes = new int[0];
 
   private long lastApplied;
 
@@ -158,7 +164,8 @@ final class WatchedReplica {
         lifetime.lease() == 0
             ? lifetime.expiresAt()
             : group.machine().reads().deadlineOf(shard, lifetime);
-    boolean isJoined = joins(shard);
+    boolean isJoined =
+        joins(shard, key.size() + (after.isPresent() ? after.get().value().size() : 0));
     Eras eras = group.machine().shard(shard).tally().eras();
     long address =
         history.append(
@@ -180,14 +187,15 @@ final class WatchedReplica {
     }
   }
 
-  /** Notes a change of a shard. Returns whether the same log entry has changed it before. */
-  private boolean joins(int shard) {
+  /** Notes a change of a shard. Returns whether it joins earlier ones of the same log entry. */
+  private boolean joins(int shard, int bytes) {
     // While an entry is applied, the applied index stays at an earlier one and so identifies it.
     if (lastApplied != group.machine().applied().index()) {
       lastApplied = group.machine().applied().index();
       shardsOfEntry.clear();
     }
-    boolean isJoined = shardsOfEntry.get(shard);
+    boolean isJoined = shardsOfEntry.get(shard) && joinedBytes[shard] < JOINED_BYTES;
+    joinedBytes[shard] = bytes + (isJoined ? joinedBytes[shard] : 0);
     shardsOfEntry.set(shard);
     return isJoined;
   }
@@ -210,6 +218,7 @@ final class WatchedReplica {
     if (isOwned && head(shard).isEmpty()) {
       if (shard >= open.length) {
         open = Arrays.copyOf(open, group.machine().shardBound());
+        joinedBytes = Arrays.copyOf(joinedBytes, open.length);
       }
       open[shard] = history.open(shard, state.tally().counter());
     }
