@@ -107,6 +107,7 @@ final class RedisClients implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     load.orElseThrow().reached().forEach(run::reached);
+    StagedCommits.count(run);
     SimMeter meter = run.simulation.meter();
     run.reached(
         "redis command runs at its leader", meter.counted("flotilla_redis_forwarded_total"));

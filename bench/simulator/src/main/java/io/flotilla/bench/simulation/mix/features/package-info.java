@@ -11,6 +11,7 @@
  * ├ Counts                                  counts all keys, while the keys of locks move
  * ├ Flood                                   a client that floods, and one that must pass it
  * ├ RedisClients                            clients of the Redis port, on keys of their own
+ * │ └ StagedCommits                         counts their commits whose pages went ahead
  * ├ TypedRows                               heads and pages, and native calls on their keys
  * ├ CutTakers, CutFaults                    clients that take cuts; faults in their rounds
  * ├ KeySurveys                              asks for hot keys and usage, and judges the answers

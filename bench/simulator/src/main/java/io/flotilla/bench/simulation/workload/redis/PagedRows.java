@@ -68,7 +68,7 @@ public final class PagedRows {
         .then(rows(key, id, List.of(pages)).stream().map(LiveWriter::writeOf).toList());
   }
 
-  private static JsonLine.Change row(ByteString key, ByteString value) {
+  static JsonLine.Change row(ByteString key, ByteString value) {
     return new JsonLine.Change(key, Optional.of(value), 0, true);
   }
 }

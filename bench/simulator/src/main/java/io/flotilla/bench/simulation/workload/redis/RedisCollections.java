@@ -126,12 +126,23 @@ final class RedisCollections {
           5, new Exchange(List.of(request(Family.TIMERS, pick(Family.TIMERS.moves))), this::moved));
     }
     Family family = Family.values()[random.nextInt(Family.values().length)];
+    if (random.nextInt(8) == 0) {
+      return growAndMove(family);
+    }
     return Stream.generate(() -> any(family)).limit(random.nextInt(1, 5)).toList();
+  }
+
+  /** Without the growth, few trims and renames would be large enough to stage their pages. */
+  private List<Exchange> growAndMove(Family family) {
+    String move =
+        family == Family.TIMERS ? "EVAL trim 2 first second" : "EVAL swap 3 first second copy";
+    return List.of(
+        add(family, 3 * ADDED_MAX), new Exchange(List.of(request(family, move)), this::moved));
   }
 
   private Exchange any(Family family) {
     return switch (random.nextInt(10)) {
-      case 0, 1, 2 -> add(family);
+      case 0, 1, 2 -> add(family, random.nextInt(1, ADDED_MAX));
       case 3, 4 -> pop(family);
       case 5, 6 -> new Exchange(List.of(request(family, pick(family.moves))), this::moved);
       case 7 -> look(family);
@@ -163,10 +174,9 @@ final class RedisCollections {
     events.judge();
   }
 
-  private Exchange add(Family family) {
+  private Exchange add(Family family, int count) {
     long begin = simulation.now();
-    List<String> added =
-        Stream.generate(() -> "token" + ++tokens).limit(random.nextInt(1, ADDED_MAX)).toList();
+    List<String> added = Stream.generate(() -> "token" + ++tokens).limit(count).toList();
     StringBuilder text = new StringBuilder(pick(family.adds));
     for (String token : added) {
       text.append(family == Family.TIMERS ? " " + random.nextInt(50) + " " : " ").append(token);

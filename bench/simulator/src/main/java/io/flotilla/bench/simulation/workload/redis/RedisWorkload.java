@@ -68,6 +68,7 @@ public final class RedisWorkload {
   private final RedisSteps steps;
   private final RedisScripts scripts;
   private final RedisCollections collections;
+  private final RedisImports imports;
   private final RedisHistory history;
   private final FlotillaClient library;
   private final Map<String, Long> reached = new TreeMap<>();
@@ -91,6 +92,7 @@ public final class RedisWorkload {
         new RedisCollections(simulation, random, situation -> reach(situation, true));
     this.history = new RedisHistory(simulation);
     this.library = cluster.client("redis-library", Duration.ofSeconds(4));
+    this.imports = new RedisImports(simulation, library, random, this::reach);
     Stream.of(
             "redis watch aborts",
             "redis watch of a passing key",
@@ -177,6 +179,7 @@ public final class RedisWorkload {
   private void finishCollections() {
     Caller last = new Caller("redis-last", CALM_NANOS_MAX);
     last.awaitAnswers(collections.looks());
+    last.awaitAnswers(List.of(imports.look()));
     collections.judge();
     RedisPages pages = new RedisPages(cluster, library, collections.keys());
     reach("redis collection with pages", pages.exist());
@@ -245,7 +248,7 @@ public final class RedisWorkload {
         useManyKeys();
         return;
       }
-      switch (random.nextInt(23)) {
+      switch (random.nextInt(24)) {
         case 0, 1 -> checkAndSet(true);
         case 2 -> checkAndSet(false);
         case 3 -> watchPassingKey();
@@ -254,6 +257,7 @@ public final class RedisWorkload {
         case 7, 8, 9 -> followDeadline();
         case 10, 11, 12, 13, 14, 15, 16 -> useCollections(COLLECTION_ROUNDS);
         case 17 -> appendWithoutReply();
+        case 18 -> imports.runBeside(this, this::done);
         default -> {
           String hot = steps.lists(1).get(0);
           int count = random.nextInt(PIPELINE_STEPS_MAX) + 1;

@@ -8,6 +8,7 @@
  * ├ RedisDeadline, RedisManyKeys, RedisScan    a key with a TTL; wide commands; a scan
  * ├ RedisEvents                                commands on a stream, and their judge
  * ├ RedisLargeString                           commands on a string with pages, and their judge
+ * ├ RedisImports                               imports of a list beside its readers
  * └ RedisCollections, RedisTokens, RedisPages  commands on collections, and their judges
  * RedisWorkers                                 clients that wait for jobs with blocking pops
  * RedisMessages, RedisInbox                    pub/sub, and its judge
