@@ -300,15 +300,15 @@ public final class FlotillaClient implements KeyValueStore {
     return core.transactions.transact(options, transaction.request(), run -> {});
   }
 
-  /** A transaction that fails with BUSY unless {@code hasRoom} accepts the bytes read so far. */
+  /** A transaction that fails with {@code code} unless {@code hasRoom} accepts the bytes read. */
   @Internal
   public CompletableFuture<TransactionResult> transactWithin(
-      Transaction transaction, LongPredicate hasRoom) {
+      Transaction transaction, LongPredicate hasRoom, FlotillaException.Code code) {
     return core.transactions.transact(
         options,
         transaction.request(),
         TransactionLimits.TOTAL_KEYS_MAX,
-        run -> run.readWithin(hasRoom));
+        run -> run.readWithin(hasRoom, code));
   }
 
   /** A transaction that fails with BUSY after a conflict, instead of waiting for locks. */

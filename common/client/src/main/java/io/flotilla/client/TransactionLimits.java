@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The limits of a transaction: it has at most 16,384 keys and 16 MiB, of which 8,192 keys and 1 MiB
- * may be in one shard. Below feature level 7, the limits of a shard hold for the whole transaction.
- * Clients and servers apply the same check. Pure.
+ * The limits of a transaction: it has at most 16,384 keys and 16 MiB, and half of that in one
+ * shard. Below feature level 7, the limits of one call hold for the whole transaction. Clients and
+ * servers apply the same check. Pure.
  */
 public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
@@ -35,6 +35,9 @@ public final class TransactionLimits {
   /** Bytes of keys that do not count toward {@link #TOTAL_BYTES_MAX}. */
   @Internal public static final int TOTAL_FREE_KEY_BYTES = 4 << 20;
 
+  /** Bytes in one shard, which applies its writes in one step. Reads have no such limit. */
+  public static final int SHARD_BYTES_MAX = TOTAL_BYTES_MAX / 2;
+
   /** The keys in one shard, and in one call to a node, from feature level 6 on. */
   @Internal public static final int NODE_KEYS_MAX = 8_192;
 
@@ -45,8 +48,8 @@ public final class TransactionLimits {
   public static final int KEYS_BEFORE_LEVEL_5_MAX = 128;
 
   /**
-   * Bytes of the keys and written values of a transaction in one shard, in both branches. The
-   * values that it compares, and those that it reads, may each have as many again.
+   * Bytes of the keys and written values in one call to a node, in both branches. The values that
+   * it compares, and those that it reads, may each have as many again.
    */
   public static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX;
 
@@ -74,7 +77,7 @@ public final class TransactionLimits {
   public static final String READS_TOO_LARGE =
       "a transaction reads at most "
           + BYTES_MAX
-          + " bytes of values in one shard, and "
+          + " bytes of values in one call to a node, and "
           + TOTAL_BYTES_MAX
           + " in all";
 
@@ -124,14 +127,21 @@ public final class TransactionLimits {
             .or(() -> Size.of(request).problem(TOTAL_BYTES_MAX, TOTAL_FREE_KEY_BYTES));
   }
 
-  /** The same for what one call carries, which one lock may have to store. */
+  /** The same for what one call carries, which one row may have to store. */
   @Internal
   public static Optional<String> problemOfPart(TransactRequest part) {
     return formProblem(part, NODE_KEYS_MAX)
         .or(() -> Size.of(part).problem(BYTES_MAX, FREE_KEY_BYTES));
   }
 
-  /** Whether a valid request exceeds the limits of one shard, and so needs feature level 7. */
+  /** The same for the share that one shard has of a valid transaction. */
+  @Internal
+  public static Optional<String> problemOfShard(TransactRequest part) {
+    return widthProblem(part, NODE_KEYS_MAX)
+        .or(() -> Size.of(part).problem(SHARD_BYTES_MAX, BYTES_MAX));
+  }
+
+  /** Whether a valid request exceeds the limits of one call, and so needs feature level 7. */
   @Internal
   public static boolean isLarge(TransactRequest request) {
     return Size.of(request).problem(BYTES_MAX, FREE_KEY_BYTES).isPresent()

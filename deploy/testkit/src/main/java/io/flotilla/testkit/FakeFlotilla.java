@@ -246,7 +246,8 @@ public final class FakeFlotilla implements KeyValueStore {
         () -> {
           StrayCall.note(request);
           Refusals.requireNo(TransactionLimits.problemOf(request));
-          Refusals.requireNo(new TransactionParts(request, FakeTransactions.SHARDS).problem());
+          Refusals.requireNo(
+              new TransactionParts(request, FakeTransactions.SHARDS).problem(request.hasOp()));
         };
     return run(check, isWrite ? () -> connection.write(execute) : execute, outcome -> outcome);
   }

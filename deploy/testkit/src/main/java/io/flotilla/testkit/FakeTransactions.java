@@ -2,7 +2,6 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
@@ -15,7 +14,6 @@ import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,12 +55,8 @@ final class FakeTransactions {
                 .filter(rows::has)
                 .map(key -> rows.get(key).toBuilder().clearExpiresAtMs().clearLease().build())
                 .toList());
-    long[] bytes = new long[SHARDS];
-    read.forEach(row -> bytes[KeySlot.shard(row.getKey(), SHARDS)] += row.getValue().size());
-    Refusals.require(
-        Arrays.stream(bytes).allMatch(each -> each <= TransactionLimits.BYTES_MAX)
-            && Arrays.stream(bytes).sum() <= TransactionLimits.TOTAL_BYTES_MAX,
-        TransactionLimits.READS_TOO_LARGE);
+    long bytes = read.stream().mapToLong(row -> row.getValue().size()).sum();
+    Refusals.require(bytes <= TransactionLimits.TOTAL_BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
     Optional<FailedCondition> failed = failedCondition(request);
     boolean succeeded = failed.isEmpty();
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();

@@ -8,6 +8,7 @@ import static io.flotilla.testkit.StoreContract.HOUR;
 import static io.flotilla.testkit.StoreContract.LARGEST;
 import static io.flotilla.testkit.StoreContract.assertFails;
 import static io.flotilla.testkit.StoreContract.assertInvalid;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,16 +103,17 @@ interface LimitsContract {
   }
 
   @Test
-  default void aTransactionReadsAtMostOneMebibyteOfAShardCountingRepeatedKeys() {
+  default void aTransactionReadsAtMost16MebibytesCountingRepeatedKeys() {
     ByteString key = copyFromUtf8("largest");
     store().put(key, LARGEST).join();
 
-    assertThat(store().transact(Transaction.always().read(key)).join().rows()).hasSize(1);
-    assertInvalid(store().transact(Transaction.always().read(key, key)));
+    assertThat(store().transact(Transaction.always().read(nCopies(16, key))).join().rows())
+        .hasSize(16);
+    assertInvalid(store().transact(Transaction.always().read(nCopies(17, key))));
   }
 
   @Test
-  default void theLargestValueIsRewrittenInATransactionButTwoOfOneTagAreNot() {
+  default void theLargestValueIsRewrittenInATransactionButNineOfOneTagAreNot() {
     ByteString key = copyFromUtf8("{rewritten}" + "k".repeat(KeyLimits.KEY_BYTES_MAX - 11));
     ByteString near = copyFromUtf8("{rewritten}");
     ByteString other = LARGEST.substring(1).concat(A);
@@ -127,10 +129,13 @@ interface LimitsContract {
 
     assertThat(store().transact(swap.read(key)).join().succeeded()).isTrue();
     assertThat(store().get(key).join().orElseThrow().equals(LARGEST)).isTrue();
-    assertInvalid(store().transact(swap.then(Transaction.put(near, A))));
-    assertInvalid(
-        store()
-            .transact(Transaction.when(Transaction.value(key, other), Transaction.value(near, A))));
+    Transaction eight = Transaction.always();
+    for (int i = 0; i < 8; i++) {
+      eight = eight.then(Transaction.put(near.concat(copyFromUtf8("" + i)), LARGEST));
+    }
+    assertThat(store().transact(eight).join().succeeded()).isTrue();
+    assertInvalid(store().transact(eight.then(Transaction.put(near, A))));
+    assertInvalid(store().transact(Transaction.when(nCopies(9, Transaction.value(key, other)))));
   }
 
   @Test

@@ -27,8 +27,11 @@ public final class LockIndex {
   /** The locked ranges, by the slot of their tag. They are only read. */
   private final TreeMap<Integer, List<RangeHolder>> bySlot = new TreeMap<>();
 
+  /** Adds a lock, or replaces it by one with a further portion, which has the same keys. */
   public void add(Lock lock) {
-    byId.put(lock.id(), lock);
+    if (byId.put(lock.id(), lock) != null && !lock.portions().isEmpty()) {
+      return;
+    }
     for (Part.Claim claim : lock.prepare().part().claims()) {
       if (claim.range().isPresent()) {
         bySlot
@@ -99,7 +102,7 @@ public final class LockIndex {
     int puts = 0;
     for (Lock lock : inShard(shard)) {
       for (Branch branch : Branch.values()) {
-        for (Part.Write write : lock.prepare().part().writes(branch)) {
+        for (Part.Write write : lock.writes(branch)) {
           puts += write.lease() == lease ? 1 : 0;
         }
       }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.rules;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Report;
 import io.flotilla.shardkv.rules.command.Unmet;
@@ -159,6 +160,10 @@ public final class PartRules {
 
   void apply(Part part, Branch branch) throws StoreDamage {
     branches.apply(part.writes(branch));
+  }
+
+  void apply(Lock lock, Branch branch) throws StoreDamage {
+    branches.apply(lock.writes(branch));
   }
 
   /** The reports of a part whose {@code then} has just been applied. */

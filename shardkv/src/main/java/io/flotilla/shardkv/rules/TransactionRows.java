@@ -3,6 +3,7 @@ package io.flotilla.shardkv.rules;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.rules.command.Decision;
+import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.Part;
@@ -21,7 +22,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -136,13 +136,10 @@ public final class TransactionRows {
       }
       Row row = cursor.row();
       if (cursor.key().byteAt(0) == LOCK) {
-        Lock lock =
-            new Lock(
-                TransactionReader.prepare(row.value())
-                    .orElseThrow(() -> new StoreDamage(namespace.toString(), "lock row")),
-                row.counter());
-        locks.add(lock);
-        charge(lock, row);
+        remember(
+            TransactionReader.prepare(row.value())
+                .orElseThrow(() -> new StoreDamage(namespace.toString(), "lock row")),
+            row);
         arrivals++;
       } else {
         Decision decision =
@@ -160,48 +157,65 @@ public final class TransactionRows {
     return lockBytes.getOrDefault(shard, 0L) < Limits.LOCK_BYTES_MAX;
   }
 
-  void add(Lock lock) {
-    Row row = Row.of(TransactionWriter.encode(lock.prepare()), lock.ticket());
-    Part part = lock.prepare().part();
+  /** The largest lock may still grow in a full shard, or several could wait for each other. */
+  boolean hasRoomForPortion(Lock.Id id) {
+    return hasRoomForLock(id.shard())
+        || (bytesOf(id) < Limits.PORTIONED_LOCK_BYTES_MAX
+            && locks.inShard(id.shard()).stream()
+                .allMatch(other -> bytesOf(other.id()) <= bytesOf(id)));
+  }
+
+  /** Stores a new lock, or the next portion of one. */
+  void add(KvCommand.Prepare prepare, long ticket) {
+    Part part = prepare.part();
+    Row row = Row.of(TransactionWriter.encode(prepare), ticket);
     // SAFETY lock-rows-fit-the-store: a compared and a written value can be too much for one row
     if (row.value().size() > Limits.LOCK_ROW_BYTES_MAX
         && !part.equals(part.withoutComparedValues())) {
-      add(new Lock(lock.prepare().with(part.withoutComparedValues()), lock.ticket()));
+      add(prepare.with(part.withoutComparedValues()), ticket);
       return;
     }
-    locks.add(lock);
-    charge(lock, row);
-    put(lock.id().shard(), key(LOCK, lock.id().transaction()), row, true);
+    remember(prepare, row);
+    put(prepare.shard(), key(prepare), row, true);
   }
 
   void add(Decision decision) {
     boolean isNew = decisions.put(decision.id(), decision) == null;
     put(
         decision.id().home(),
-        key(DECISION, decision.id()),
+        key(DECISION, 0, decision.id()),
         Row.of(TransactionWriter.encode(decision), 0),
         isNew);
   }
 
   void free(Lock lock) {
     locks.remove(lock);
-    long bytes = Objects.requireNonNullElse(largeLocks.remove(lock.id()), Limits.LOCK_BYTES_MIN);
-    lockBytes.merge(lock.id().shard(), -bytes, Long::sum);
-    remove(lock.id().shard(), key(LOCK, lock.id().transaction()));
+    lockBytes.merge(lock.id().shard(), (long) -bytesOf(lock.id()), Long::sum);
+    largeLocks.remove(lock.id());
+    remove(lock.id().shard(), key(lock.prepare()));
+    lock.portions().forEach(portion -> remove(portion.shard(), key(portion)));
   }
 
   void forget(TransactionId id) {
     if (decisions.remove(id) != null) {
-      remove(id.home(), key(DECISION, id));
+      remove(id.home(), key(DECISION, 0, id));
     }
   }
 
-  private void charge(Lock lock, Row row) {
+  private void remember(KvCommand.Prepare prepare, Row row) {
+    Lock.Id id = prepare.lock();
+    Optional<Lock> held = prepare.followsOutline() ? locks.get(id) : Optional.empty();
+    locks.add(held.isPresent() ? held.get().with(prepare) : new Lock(prepare, row.counter()));
     int bytes = Math.max(Limits.LOCK_BYTES_MIN, row.value().size());
-    if (bytes > Limits.LOCK_BYTES_MIN) {
-      largeLocks.put(lock.id(), bytes);
+    int total = bytes + (held.isPresent() ? bytesOf(id) : 0);
+    if (total > Limits.LOCK_BYTES_MIN) {
+      largeLocks.put(id, total);
     }
-    lockBytes.merge(lock.id().shard(), (long) bytes, Long::sum);
+    lockBytes.merge(id.shard(), (long) bytes, Long::sum);
+  }
+
+  private int bytesOf(Lock.Id id) {
+    return largeLocks.getOrDefault(id, Limits.LOCK_BYTES_MIN);
   }
 
   private void put(int shard, ByteString key, Row row, boolean isNew) {
@@ -221,11 +235,17 @@ public final class TransactionRows {
     listener.changed(shard);
   }
 
-  private static ByteString key(byte tag, TransactionId id) {
+  /** The rows of a lock are read in the order of their portions. */
+  private static ByteString key(KvCommand.Prepare prepare) {
+    return key(LOCK, prepare.portion(), prepare.lock().transaction());
+  }
+
+  private static ByteString key(byte tag, int portion, TransactionId id) {
     return UnsafeByteOperations.unsafeWrap(
         ByteBuffer.allocate(Limits.TRANSACTION_KEY_BYTES)
             .put(tag)
-            .putInt(id.home())
+            .putShort((short) portion)
+            .putShort((short) id.home())
             .putLong(id.session())
             .putLong(id.seq())
             .array());

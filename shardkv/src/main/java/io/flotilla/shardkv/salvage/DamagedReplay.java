@@ -237,6 +237,14 @@ public final class DamagedReplay {
 
   /** Notes a command whose outcome is unknown. */
   private void doubt(KvCommand bare, Footprint print, List<Lock> locks) throws StoreDamage {
+    if (bare instanceof KvCommand.Prepare portion && portion.followsOutline()) {
+      // If the replay refuses this portion, it refuses the later ones too.
+      for (Lock lock : state.lock(portion.lock()).stream().toList()) {
+        for (Part.Claim claim : lock.prepare().part().claims()) {
+          state.doubt(claim);
+        }
+      }
+    }
     for (Part.Claim claim : print.claims()) {
       if (claim.isWrite() || bare instanceof KvCommand.Prepare) {
         state.doubt(claim);

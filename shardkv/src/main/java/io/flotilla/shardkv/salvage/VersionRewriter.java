@@ -48,8 +48,7 @@ final class VersionRewriter {
       return new KvCommand.DeleteRange(
           step.shard(), step.id(), step.range(), step.rowsMax(), ceiling, step.ifUnchanged());
     } else if (command instanceof KvCommand.Prepare lock) {
-      return new KvCommand.Prepare(
-          lock.shard(), lock.home(), lock.id(), lock.holdMillis(), part(lock.part()));
+      return lock.with(part(lock.part()));
     } else if (command instanceof KvCommand.Decide decide) {
       return decide(decide);
     } else if (command instanceof KvCommand.Settle settle) {

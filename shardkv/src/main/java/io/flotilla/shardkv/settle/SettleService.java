@@ -11,6 +11,7 @@ import io.flotilla.raft.RaftGroup.ProposeCallback;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
+import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionReader;
@@ -150,8 +151,9 @@ final class SettleService {
     int count = 0;
     while (count < steps.size() && bytes < WRITTEN_BYTES) {
       if (steps.get(count++) instanceof Step.Resolve resolve) {
-        Part part = locks.get(resolve.lock()).map(lock -> lock.prepare().part()).orElse(Part.EMPTY);
-        for (Part.Write write : part.writes(resolve.verdict().branch())) {
+        Optional<Lock> lock = locks.get(resolve.lock());
+        for (Part.Write write :
+            lock.map(it -> it.writes(resolve.verdict().branch())).orElse(List.of())) {
           bytes += WRITE_BYTES + write.key().bytes().size() + write.value().size();
         }
       }

@@ -19,6 +19,7 @@ import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.Verdict;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a prepare checks and locks, and what becomes of locks and decisions. */
@@ -95,6 +96,71 @@ final class LockRulesTest {
     move(other, group, 3);
 
     assertThat(group.apply(prepare(5, put(KEY)))).isInstanceOf(KvResult.Prepared.class);
+  }
+
+  @Test
+  void portionsMoveWithTheirShardAndAreAppliedOnce() {
+    KvCommand.Prepare outline = outline(1, "a", "b");
+    long ticket = ((KvResult.Prepared) group.apply(outline)).ticket();
+    group.apply(portion(1, 2, append("a")));
+    TestGroup other = new TestGroup(2);
+    move(group, other, 2);
+
+    assertThat(other.apply(portion(1, 3, append("b")))).isInstanceOf(KvResult.Prepared.class);
+    assertThat(other.apply(portion(1, 2, append("a")))).isInstanceOf(KvResult.Prepared.class);
+    assertThat(other.apply(outline)).isInstanceOf(KvResult.Prepared.class);
+    other.apply(decide(1, Branch.THEN, new Decision.Participant(SHARD, ticket)));
+
+    assertThat(other.value("a")).contains("a");
+    assertThat(other.value("b")).contains("b");
+    assertThat(other.apply(portion(1, 2, append("a"))))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.LOCK_GONE));
+    move(other, group, 3);
+    assertThat(group.transactions().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aPortionNeedsItsTurnAndLockedKeysOfItsOwn() {
+    group.apply(outline(1, "a", "b"));
+    group.apply(portion(1, 2, append("a")));
+
+    assertThat(group.apply(portion(1, 4, append("b"))))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.LOCK_GONE));
+    for (String name : List.of("a", "unlocked")) {
+      assertThat(group.apply(portion(1, 3, append(name))))
+          .isEqualTo(TestGroup.refused(KvResult.Reason.MALFORMED));
+    }
+  }
+
+  @Test
+  void inAFullShardOnlyTheLargestLockGrowsAndNotWithoutEnd() {
+    KvResult full = TestGroup.refused(KvResult.Reason.TRANSACTIONS_FULL);
+    group.apply(outline(1, IntStream.range(2, 15).mapToObj(i -> "k" + i).toArray(String[]::new)));
+    group.apply(outline(2, "k"));
+    for (int i = 2; i < 14; i++) {
+      assertThat(group.apply(portion(1, i, put(key("k" + i)))))
+          .isInstanceOf(KvResult.Prepared.class);
+    }
+
+    assertThat(group.apply(portion(1, 14, put(key("k14"))))).isEqualTo(full);
+    assertThat(group.apply(portion(2, 2, put(KEY)))).isEqualTo(full);
+    group.apply(decide(1, Branch.NONE, new Decision.Participant(SHARD, 0)));
+    assertThat(group.apply(portion(2, 2, put(KEY)))).isInstanceOf(KvResult.Prepared.class);
+  }
+
+  private static KvCommand.Prepare outline(long seq, String... names) {
+    List<Part.Write> deletes =
+        Stream.of(names).map(name -> new Part.Write(key(name), new Change.Delete())).toList();
+    return portion(seq, 1, new Part(List.of(), List.of(), deletes, List.of()));
+  }
+
+  private static KvCommand.Prepare portion(long seq, int number, Part part) {
+    return new KvCommand.Prepare(SHARD, SHARD, new OpId(TestGroup.EARLY, seq, 1), 1, part, number);
+  }
+
+  private static Part append(String name) {
+    List<Part.Write> writes = List.of(new Part.Write(key(name), new Change.Append(bytes(name))));
+    return new Part(List.of(), writes, List.of(), List.of());
   }
 
   private static void move(TestGroup from, TestGroup to, long epoch) {

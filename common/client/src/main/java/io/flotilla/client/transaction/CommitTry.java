@@ -18,6 +18,7 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ import java.util.function.Consumer;
  *   <li>As the last resort, each shard is a wave of its own, which never loses.
  * </ul>
  *
- * <p>Owned by the loop.
+ * <p>A shard that needs {@link Portions} ends its wave, and gets them before the next one. Owned by
+ * the loop.
  */
 final class CommitTry {
   /**
@@ -67,11 +69,17 @@ final class CommitTry {
 
   private static final int REPEATS_MAX = 8;
 
+  /** The number of an outline among the portions of its shard. */
+  private static final int OUTLINE = 1;
+
   private final TransactionRun run;
   private final TransactionParts parts;
   private final int earlierTries;
   private final List<Integer> toPrepare = new ArrayList<>();
   private final List<Integer> atHome = new ArrayList<>();
+
+  /** The shards that need portions. Earlier tries have added those whose reads are too large. */
+  private final BitSet portioned;
 
   /** What the shards have answered so far. */
   private final TransactResponse.Builder found = TransactResponse.newBuilder();
@@ -89,15 +97,13 @@ final class CommitTry {
   private int waves;
   private int repeats;
 
-  CommitTry(TransactionRun run, TransactionParts parts, int earlierTries, int lostAt) {
+  CommitTry(
+      TransactionRun run, TransactionParts parts, int earlierTries, Optional<CommitTry> last) {
     this.run = run;
     this.parts = parts;
     this.earlierTries = earlierTries;
-    this.lostAt = lostAt;
-  }
-
-  int lostAt() {
-    return lostAt;
+    this.lostAt = last.map(it -> it.lostAt).orElse(0);
+    this.portioned = last.map(it -> it.portioned).orElseGet(BitSet::new);
   }
 
   void start() {
@@ -111,8 +117,12 @@ final class CommitTry {
     }
     for (int shard : parts.shards()) {
       boolean isNear = isGroupAtHome ? router.ownerOf(shard) == gid : shard == parts.home();
+      if (parts.needsPortions(shard)) {
+        portioned.set(shard);
+      }
       // A recorded answer holds no values, so reads come with votes.
-      (isNear && !parts.isReadIn(shard) && run.check.isEmpty() ? atHome : toPrepare).add(shard);
+      boolean needsLock = parts.isReadIn(shard) || portioned.get(shard) || run.check.isPresent();
+      (isNear && !needsLock ? atHome : toPrepare).add(shard);
     }
     if (router.knowsLeader(gid)) {
       takeId();
@@ -180,14 +190,15 @@ final class CommitTry {
 
   private boolean endsWave(int shard, long weight) {
     boolean isLastResort = earlierTries >= QUICK_TRIES || toPrepare.size() <= FEW_SHARDS;
-    return (parts.isLarge() && weight >= WAVE_BYTES)
+    return portioned.get(shard)
+        || (parts.isLarge() && weight >= WAVE_BYTES)
         || (earlierTries > 0 && (isLastResort || shard == toPrepare.get(0) || shard == lostAt));
   }
 
   /** The first locks must outlast all waves. */
   private int holdMillis() {
     int doublings = Math.min(Math.max(0, earlierTries - 1), DOUBLINGS_MAX);
-    long count = 1 + (parts.isLarge() ? TransactionParts.weightOf(parts.whole()) / WAVE_BYTES : 0);
+    long count = 1 + parts.weightIfLarge() / WAVE_BYTES;
     long first = Math.min(count * HOLD_MILLIS, TransactionLimits.HOLD_MILLIS_MAX);
     return (int) Math.min(first << doublings, TransactionLimits.holdMillisMax(parts.isLarge()));
   }
@@ -198,13 +209,20 @@ final class CommitTry {
   }
 
   private Request prepare(int shard) {
+    return portioned.get(shard)
+        ? prepare(shard, Portions.outlineOf(parts.in(shard)), OUTLINE)
+        : prepare(shard, parts.in(shard), 0);
+  }
+
+  private Request prepare(int shard, TransactRequest part, int portion) {
     PrepareRequest.Builder prepare =
         PrepareRequest.newBuilder()
-            .setPart(parts.in(shard))
+            .setPart(part)
+            .setPortion(portion)
             .setHome(parts.home())
             .setTransaction(decide.getTransaction())
             .setHoldMillis(holdMillis())
-            .setMayWait(mayWaitAt(shard));
+            .setMayWait(portion <= OUTLINE && mayWaitAt(shard));
     return new Request(shard, Operation.newBuilder().setPrepare(prepare));
   }
 
@@ -217,16 +235,17 @@ final class CommitTry {
     List<Integer> locked = new ArrayList<>(0);
     for (int i = 0; i < shards.size(); i++) {
       PrepareResponse response = outcomes.get(i).getPrepare();
+      if (outcomes.get(i).hasRefusal()) {
+        portioned.set(shards.get(i));
+      }
       // SAFETY every-shard-votes: a shard without a lock would miss its writes
       if (!response.hasVote()) {
         locked.add(shards.get(i));
         continue;
       }
-      // SAFETY one-false-vote-decides: home sees only its own compares
-      if (!response.getVote().getSucceeded()) {
-        decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+      if (!portioned.get(shards.get(i))) {
+        count(response.getVote());
       }
-      Votes.add(response.getVote(), found);
       // SAFETY decide-names-every-lock: an unnamed lock is released without its writes
       decide.addParticipants(
           DecideRequest.Participant.newBuilder()
@@ -234,14 +253,55 @@ final class CommitTry {
               .setTicket(response.getTicket()));
     }
     if (locked.isEmpty()) {
-      prepareNext();
+      int last = toPrepare.get(asked - 1);
+      sendPortions(
+          last, portioned.get(last) ? Portions.of(parts.in(last)) : List.of(), OUTLINE + 1);
     } else if (mayRepeat(locked.get(0)) && outcomes.stream().allMatch(Outcome::hasPrepare)) {
       run.after(REPEAT_NANOS << repeats++, () -> ask(locked));
     } else {
-      lostAt = locked.get(0);
-      abort();
-      run.start();
+      loseAt(locked.get(0));
     }
+  }
+
+  private void sendPortions(int shard, List<TransactRequest> portions, int number) {
+    if (portions.isEmpty()) {
+      prepareNext();
+      return;
+    }
+    List<TransactRequest> rest = new ArrayList<>(portions);
+    TransactRequest.Builder next = rest.remove(0).toBuilder();
+    if (decide.getVotes() != TransactionOutcome.TOOK_THEN) {
+      next.clearThen();
+    }
+    run.askAll(
+        parts,
+        List.of(prepare(shard, next.build(), number)),
+        outcomes -> {
+          Outcome outcome = outcomes.get(0);
+          if (outcome.hasRefusal()) {
+            rest.addAll(0, run.halve(next.build()));
+            sendPortions(shard, rest, number);
+          } else if (outcome.getPrepare().hasVote()) {
+            count(outcome.getPrepare().getVote());
+            sendPortions(shard, rest, number + 1);
+          } else {
+            loseAt(shard);
+          }
+        });
+  }
+
+  private void count(TransactResponse vote) {
+    // SAFETY one-false-vote-decides: home sees only its own compares
+    if (!vote.getSucceeded()) {
+      decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+    }
+    Votes.add(vote, found);
+  }
+
+  private void loseAt(int shard) {
+    lostAt = shard;
+    abort();
+    run.start();
   }
 
   /** A large transaction would lose much work once it has passed its first wave. */

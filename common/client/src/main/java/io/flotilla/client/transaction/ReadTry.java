@@ -1,44 +1,83 @@
 package io.flotilla.client.transaction;
 
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.LookResponse;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One try to read without a log entry. One group is read in one step. Several are read twice. */
+/**
+ * One try to read without a log entry. Keys that need several calls, because of their groups or
+ * their sizes, are read twice.
+ */
 record ReadTry(TransactionRun run, TransactionParts parts) {
   void start() {
-    List<List<Integer>> groups =
-        parts.byOwner(parts.isLarge() ? shard -> shard : run.context.router()::ownerOf);
+    List<TransactRequest> calls = new ArrayList<>();
+    for (List<Integer> shards :
+        parts.byOwner(parts.isLarge() ? shard -> shard : run.context.router()::ownerOf)) {
+      TransactRequest part = parts.in(shards);
+      calls.addAll(parts.needsPortions(shards.get(0)) ? Portions.of(part) : List.of(part));
+    }
+    lookFirst(calls, new ArrayList<>(), new ArrayList<>());
+  }
+
+  /** Halves the calls whose values do not fit an answer, until all are answered. */
+  private void lookFirst(
+      List<TransactRequest> calls, List<TransactRequest> answered, List<LookResponse> first) {
     look(
-        groups,
-        first -> {
-          // SAFETY groups-are-read-twice: each answers at its own moment
-          if (groups.size() > 1) {
-            look(groups, second -> confirm(first, second));
-            return;
+        calls,
+        outcomes -> {
+          List<TransactRequest> halves = new ArrayList<>(0);
+          for (int i = 0; i < calls.size(); i++) {
+            if (outcomes.get(i).hasRefusal()) {
+              halves.addAll(run.halve(calls.get(i)));
+            } else {
+              answered.add(calls.get(i));
+              first.add(outcomes.get(i).getLook());
+            }
           }
-          confirm(first, first);
+          if (halves.isEmpty()) {
+            lookAgain(answered, first);
+          } else {
+            lookFirst(halves, answered, first);
+          }
         });
   }
 
-  private void look(List<List<Integer>> groups, Consumer<List<LookResponse>> then) {
-    run.forgetReads();
+  /** A call whose values have outgrown their answer has no marks, so the looks do not agree. */
+  private void lookAgain(List<TransactRequest> calls, List<LookResponse> first) {
+    // SAFETY groups-are-read-twice: each answers at its own moment
+    if (calls.size() > 1) {
+      run.forgetReads();
+      look(calls, second -> confirm(first, second.stream().map(Outcome::getLook).toList()));
+      return;
+    }
+    confirm(first, first);
+  }
+
+  private void look(List<TransactRequest> calls, Consumer<List<Outcome>> then) {
     run.askAll(
         parts,
-        groups.stream()
-            .map(shards -> TransactionRun.lookAt(shards.get(0), parts.in(shards)))
-            .toList(),
+        calls.stream().map(part -> TransactionRun.lookAt(shardOf(part), part)).toList(),
         outcomes -> {
-          List<LookResponse> looks = outcomes.stream().map(Outcome::getLook).toList();
           // SAFETY every-look-has-a-vote: a locked or moved key would count as absent
-          if (looks.stream().allMatch(LookResponse::hasVote)) {
-            then.accept(looks);
+          if (outcomes.stream().allMatch(each -> each.getLook().hasVote() || each.hasRefusal())) {
+            then.accept(outcomes);
           } else {
             run.start();
           }
         });
+  }
+
+  private int shardOf(TransactRequest part) {
+    return TransactionLimits.keys(part).stream()
+        .mapToInt(key -> KeySlot.shard(key, parts.shardCount()))
+        .min()
+        .orElse(parts.home());
   }
 
   private void confirm(List<LookResponse> first, List<LookResponse> second) {

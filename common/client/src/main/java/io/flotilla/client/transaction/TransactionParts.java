@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,12 +22,14 @@ public final class TransactionParts {
   private final TransactRequest whole;
   private final int shardCount;
   private final boolean isLarge;
+  private final long weightIfLarge;
   private final TreeMap<Integer, TransactRequest> byShard = new TreeMap<>();
 
   public TransactionParts(TransactRequest whole, int shardCount) {
     this.whole = whole;
     this.shardCount = shardCount;
     this.isLarge = TransactionLimits.isLarge(whole);
+    this.weightIfLarge = isLarge ? weightOf(whole) : 0;
     TreeMap<Integer, TransactRequest.Builder> parts = new TreeMap<>();
     Function<ByteString, TransactRequest.Builder> partOf =
         key -> parts.computeIfAbsent(KeySlot.shard(key, shardCount), any -> newPart());
@@ -38,16 +41,40 @@ public final class TransactionParts {
   }
 
   /** Names a key whose shard has too much of a transaction that is valid otherwise. */
-  public Optional<String> problem() {
-    return byShard.values().stream()
-        .filter(part -> isLarge && TransactionLimits.isLarge(part))
+  public Optional<String> problem(boolean hasCallerId) {
+    for (int shard : byShard.keySet()) {
+      Optional<String> problem =
+          needsPortions(shard) ? problemOf(in(shard), hasCallerId) : Optional.empty();
+      if (problem.isPresent()) {
+        String key = KeyText.quoted(TransactionLimits.keys(in(shard)).get(0));
+        return Optional.of("in the shard of " + key + ", " + problem.get());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> problemOf(TransactRequest part, boolean hasCallerId) {
+    Optional<String> problem = TransactionLimits.problemOfShard(part);
+    if (problem.isPresent()) {
+      return problem;
+    }
+    String limit = " at most " + TransactionLimits.BYTES_MAX + " bytes";
+    // Home records only the reports of the writes that its decide carries.
+    if (hasCallerId && part.getThenList().stream().anyMatch(Write::getReport)) {
+      return Optional.of("a transaction with reports and an operation id has" + limit);
+    } else if (TransactionLimits.isLarge(Portions.outlineOf(part))) {
+      return Optional.of("the keys of a transaction have" + limit);
+    }
+    return Portions.of(part).stream()
+        .filter(TransactionLimits::isLarge)
         .findFirst()
-        .map(
-            part ->
-                "in the shard of "
-                    + KeyText.quoted(TransactionLimits.keys(part).get(0))
-                    + ", "
-                    + TransactionLimits.problemOfPart(part).orElseThrow());
+        .map(portion -> KeyText.quoted(TransactionLimits.keys(portion).get(0)))
+        .map(key -> "the values for " + key + " have" + limit);
+  }
+
+  /** Whether the part of a shard is too much for one call. */
+  boolean needsPortions(int shard) {
+    return isLarge && TransactionLimits.isLarge(in(shard));
   }
 
   /** Whether one call could not carry it, so that each shard needs its own. */
@@ -57,7 +84,11 @@ public final class TransactionParts {
 
   /** The work that {@code part} makes for the nodes, as bytes. */
   static long weightOf(TransactRequest part) {
-    return part.getSerializedSize() + (long) ITEM_BYTES * TransactionLimits.items(part);
+    return TransactionLimits.bytes(part) + (long) ITEM_BYTES * TransactionLimits.items(part);
+  }
+
+  long weightIfLarge() {
+    return weightIfLarge;
   }
 
   TransactRequest whole() {

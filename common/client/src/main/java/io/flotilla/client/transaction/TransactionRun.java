@@ -45,6 +45,9 @@ import java.util.function.Supplier;
 public final class TransactionRun implements PendingWork.Work {
   private static final long POLL_NANOS = 2_000_000;
 
+  /** Values that do not fit one answer count as so many bytes, which they have at least. */
+  private static final int UNFIT_BYTES = TransactionLimits.BYTES_MAX + 1;
+
   /** The parts of the client that a transaction uses. */
   public record Context(
       ClientSeams seams,
@@ -74,6 +77,7 @@ public final class TransactionRun implements PendingWork.Work {
   private Optional<CommitTry> current = Optional.empty();
   private Optional<CallTrace> trace = Optional.empty();
   private LongPredicate hasRoom = bytes -> true;
+  private Code withoutRoom = Code.BUSY;
   private long readBytes;
   private int tries;
   private int round;
@@ -112,8 +116,9 @@ public final class TransactionRun implements PendingWork.Work {
   }
 
   /** Makes it ask for room as its reads arrive. Call this before it starts. */
-  public void readWithin(LongPredicate room) {
+  public void readWithin(LongPredicate room, Code otherwise) {
     hasRoom = room;
+    withoutRoom = otherwise;
   }
 
   /** Makes it fail with BUSY if its first try aborts. Call this before it starts. */
@@ -142,15 +147,13 @@ public final class TransactionRun implements PendingWork.Work {
           new TransactionParts(request, context.router().map().get().shardCount());
       int earlier = tries++;
       forgetReads();
-      Optional<String> problem = parts.problem();
+      Optional<String> problem = parts.problem(callerId.isPresent());
       if (problem.isPresent()) {
         fail(new FlotillaException(Code.INVALID_ARGUMENT, problem.get()));
       } else if (earlier == 0 && !parts.hasWrites()) {
         new ReadTry(this, parts).start();
       } else {
-        current =
-            Optional.of(
-                new CommitTry(this, parts, earlier, current.map(CommitTry::lostAt).orElse(0)));
+        current = Optional.of(new CommitTry(this, parts, earlier, current));
         current.get().start();
       }
     }
@@ -187,20 +190,30 @@ public final class TransactionRun implements PendingWork.Work {
     readBytes = 0;
   }
 
+  /** The calls that replace one whose values have not fitted its answer. */
+  List<TransactRequest> halve(TransactRequest part) {
+    readBytes -= UNFIT_BYTES;
+    return Portions.halvesOf(part);
+  }
+
   /** Whether the rows of a vote are within the limits. If not, the transaction has failed. */
   private boolean admits(Outcome outcome) {
     TransactResponse vote =
         outcome.hasLook() ? outcome.getLook().getVote() : outcome.getPrepare().getVote();
     vote.getRowsList().forEach(row -> readBytes += row.getValue().size());
+    readBytes += outcome.hasRefusal() ? UNFIT_BYTES : 0;
     if (readBytes > TransactionLimits.TOTAL_BYTES_MAX) {
       fail(new FlotillaException(Code.INVALID_ARGUMENT, TransactionLimits.READS_TOO_LARGE));
     } else if (readBytes > TransactionLimits.BYTES_MAX && !hasRoom.test(readBytes)) {
-      fail(new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
+      fail(new FlotillaException(withoutRoom, CallerMemory.FULL.message()));
     }
     return !isOver;
   }
 
-  /** Sends the requests at once, and passes on their outcomes in the same order. */
+  /**
+   * Sends the requests at once, and passes on their outcomes in the same order. An outcome is a
+   * refusal only if its values do not fit one answer.
+   */
   void askAll(TransactionParts parts, List<Request> requests, Consumer<List<Outcome>> then) {
     sent.removeIf(PendingCall::isDone);
     TreeMap<Integer, Outcome> outcomes = new TreeMap<>();
@@ -239,21 +252,6 @@ public final class TransactionRun implements PendingWork.Work {
 
   /** Another attempt with the caller's id may have committed, and caused this very refusal. */
   private void refused(TransactionParts parts, Request step, FlotillaException failure) {
-    String invalid = failure.code() == Code.INVALID_ARGUMENT ? failure.toString() : "";
-    if (step.operation().hasLook() && invalid.contains("reads at most")) {
-      // The values of a group do not fit one answer. The next try asks each shard.
-      sent.forEach(context.calls()::cancel);
-      if (hasRoom.test(TransactionLimits.BYTES_MAX)) {
-        start();
-      } else {
-        fail(new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
-      }
-      return;
-    }
-    if (parts.isLarge() && invalid.contains("an option that this release does not know")) {
-      fail(new FlotillaException(Code.UNSUPPORTED, TransactionLimits.NEEDS_LEVEL));
-      return;
-    }
     boolean isFinal =
         step.operation().hasPrepare()
             && (failure.code() == Code.INVALID_ARGUMENT

@@ -5,6 +5,7 @@
  * TransactionRun       tries until there is an outcome
  * ├ ReadTry            one try to read without locks
  * ├ CommitTry          one try to prepare and decide
+ * ├ Portions           divides the part of a shard among several calls
  * ├ Votes              puts the answers of the shards together
  * └ TransactionParts   divides the transaction among its shards
  * </pre>

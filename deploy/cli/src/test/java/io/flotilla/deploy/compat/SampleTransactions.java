@@ -3,6 +3,7 @@ package io.flotilla.deploy.compat;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.flotilla.client.Transaction;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.IncrementRequest;
@@ -33,8 +34,8 @@ final class SampleTransactions {
   private SampleTransactions() {}
 
   /**
-   * {@code increment ENDPOINT KEY}, {@code commit ENDPOINT KEY...} or {@code abandon ENDPOINT KEY
-   * PID}.
+   * {@code increment ENDPOINT KEY}, {@code commit[-portions] ENDPOINT KEY...} or {@code abandon
+   * ENDPOINT KEY PID}.
    */
   public static void main(String[] arguments) throws IOException {
     String endpoint = arguments[1];
@@ -43,10 +44,13 @@ final class SampleTransactions {
     try (SampleSession calls = new SampleSession(endpoint, session)) {
       switch (arguments[0]) {
         case "increment" -> System.out.println(key + " " + session + " " + increment(calls, key));
-        case "commit" ->
-            commitAfterCheckpoints(calls, List.of(arguments).subList(2, arguments.length));
+        case "commit", "commit-portions" ->
+            commitAfterCheckpoints(
+                calls,
+                List.of(arguments).subList(2, arguments.length),
+                arguments[0].equals("commit-portions"));
         case "abandon" -> {
-          long ticket = prepare(calls, List.of(key), SHORT_HOLD_MILLIS).getTicket();
+          long ticket = prepare(calls, List.of(key), SHORT_HOLD_MILLIS, 0).getTicket();
           // Here and not in the script, because the lock could time out while this process exits.
           ProcessHandle.of(Long.parseLong(arguments[3])).orElseThrow().destroyForcibly();
           System.out.println(key + " " + session + " " + ticket);
@@ -92,12 +96,16 @@ final class SampleTransactions {
    * The log after the checkpoints holds only the decision, so a replay takes the values from the
    * lock rows.
    */
-  private static void commitAfterCheckpoints(SampleSession calls, List<String> keys)
-      throws IOException {
+  private static void commitAfterCheckpoints(
+      SampleSession calls, List<String> keys, boolean hasPortions) throws IOException {
     List<DecideRequest.Participant> locks = new ArrayList<>();
     for (List<String> ofShard :
         keys.stream().collect(Collectors.groupingBy(calls::shardOf)).values()) {
-      locks.add(prepare(calls, ofShard, LONG_HOLD_MILLIS));
+      boolean isOutline = hasPortions && locks.isEmpty();
+      locks.add(prepare(calls, ofShard, LONG_HOLD_MILLIS, isOutline ? 1 : 0));
+      for (int i = 0; isOutline && i < ofShard.size(); i++) {
+        prepare(calls, List.of(ofShard.get(i)), LONG_HOLD_MILLIS, 2 + i);
+      }
     }
     calls.map.groups().values().stream()
         .map(group -> calls.client.replicas().openBackup(group))
@@ -110,7 +118,7 @@ final class SampleTransactions {
 
   /** Locks absent keys of one shard, to put the value "locked". */
   private static DecideRequest.Participant prepare(
-      SampleSession calls, List<String> keys, int holdMillis) throws IOException {
+      SampleSession calls, List<String> keys, int holdMillis, int portion) throws IOException {
     TransactRequest.Builder part = TransactRequest.newBuilder();
     for (String name : keys) {
       ByteString key = copyFromUtf8(name);
@@ -126,6 +134,11 @@ final class SampleTransactions {
             .setTransaction(calls.id())
             .setHoldMillis(holdMillis)
             .setMayWait(true);
+    if (portion > 0) {
+      // This class must also compile with the releases that lack these fields.
+      TextFormat.merge("portion: " + portion, prepare);
+      TextFormat.merge("is_of_large: true", prepare.getPartBuilder());
+    }
     Outcome outcome =
         calls.execute(calls.shardOf(keys.get(0)), Operation.newBuilder().setPrepare(prepare));
     if (!outcome.getPrepare().getVote().getSucceeded()) {

@@ -186,14 +186,31 @@ public sealed interface KvCommand {
    * @param home the shard that decides the transaction
    * @param id the transaction's operation id there
    * @param holdMillis how long leaders wait before they ask home to end the transaction
+   * @param portion 0 for the whole part of the shard. From feature level 7, a part that is too
+   *     large for one command comes as an {@link #OUTLINE}, and then in portions with the next
+   *     numbers
    */
-  record Prepare(int shard, int home, OpId id, long holdMillis, Part part) implements KvCommand {
+  record Prepare(int shard, int home, OpId id, long holdMillis, Part part, int portion)
+      implements KvCommand {
+    /** The portion that only names the keys to lock. Its writes are never applied. */
+    public static final int OUTLINE = 1;
+
+    /** The whole part of a shard. */
+    public Prepare(int shard, int home, OpId id, long holdMillis, Part part) {
+      this(shard, home, id, holdMillis, part, 0);
+    }
+
+    /** Whether it adds to the lock that an outline has taken. */
+    public boolean followsOutline() {
+      return portion > OUTLINE;
+    }
+
     public Prepare withoutThen() {
       return with(part.withoutThen());
     }
 
     public Prepare with(Part other) {
-      return new Prepare(shard, home, id, holdMillis, other);
+      return new Prepare(shard, home, id, holdMillis, other, portion);
     }
 
     public Lock.Id lock() {

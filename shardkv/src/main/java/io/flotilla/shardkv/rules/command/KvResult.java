@@ -91,6 +91,8 @@ public sealed interface KvResult {
     TRANSACTIONS_FULL,
     /** The values that a transaction reads are too large. */
     READ_LIMIT,
+    /** The lock to which a portion belongs has timed out. */
+    LOCK_GONE,
     /** The client has already given this call up. */
     STALE,
     /** The session has expired. */

@@ -45,7 +45,13 @@ public final class Limits {
   /** Bytes of the locks in one shard. A move sends them while the shard is frozen. */
   public static final int LOCK_BYTES_MAX = 4 << 20;
 
-  /** Bytes of the row of one lock. The store and the pieces of a move take no more. */
+  /** Bytes of a lock with all its portions. Only one in a shard may exceed the limit above. */
+  public static final int PORTIONED_LOCK_BYTES_MAX = 12 << 20;
+
+  /** The highest number of a portion. The key of its row has two bytes for it. */
+  public static final int PORTION_MAX = Short.MAX_VALUE;
+
+  /** Bytes of one row of a lock. The store and the pieces of a move take no more. */
   public static final int LOCK_ROW_BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (64 << 10);
 
   /** What a small lock counts for, so that a shard has at most 1,024. */

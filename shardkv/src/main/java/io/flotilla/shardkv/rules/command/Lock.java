@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.rules.command;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * A prepared part. Its keys cannot change until home has decided.
  *
@@ -7,8 +10,14 @@ package io.flotilla.shardkv.rules.command;
  * @param ticket the shard's modification counter at that time. It tells this lock from one that a
  *     late duplicate of its command takes. If this lock changes a key, the later one has a higher
  *     ticket. If it changes nothing, applying it twice is harmless
+ * @param portions those that have followed, if {@code prepare} is an outline
  */
-public record Lock(KvCommand.Prepare prepare, long ticket) {
+public record Lock(KvCommand.Prepare prepare, long ticket, List<KvCommand.Prepare> portions) {
+  /** A lock that has just been taken. */
+  public Lock(KvCommand.Prepare prepare, long ticket) {
+    this(prepare, ticket, List.of());
+  }
+
   /** A transaction has at most one lock in a shard. */
   public record Id(int shard, TransactionId transaction) implements Comparable<Id> {
     @Override
@@ -21,6 +30,19 @@ public record Lock(KvCommand.Prepare prepare, long ticket) {
 
   public Id id() {
     return prepare.lock();
+  }
+
+  public Lock with(KvCommand.Prepare portion) {
+    return new Lock(prepare, ticket, Stream.concat(portions.stream(), Stream.of(portion)).toList());
+  }
+
+  /** What it writes if the transaction takes {@code branch}. */
+  public List<Part.Write> writes(Branch branch) {
+    // SAFETY outlines-write-nothing: their deletes only name the keys of the portions
+    if (prepare.portion() > 0) {
+      return portions.stream().flatMap(each -> each.part().writes(branch).stream()).toList();
+    }
+    return prepare.part().writes(branch);
   }
 
   /** Whether either branch changes a key. */

@@ -27,7 +27,9 @@ public final class TransactionReader {
   public static Optional<KvCommand.Prepare> prepare(ByteString bytes) {
     return whole(
             bytes,
-            in -> new KvCommand.Prepare(in.shard(), in.shard(), in.id(), in.number(), in.part()))
+            in ->
+                new KvCommand.Prepare(
+                    in.shard(), in.shard(), in.id(), in.number(), in.part(), in.portion()))
         .filter(
             prepare ->
                 prepare.part().claims().stream()
@@ -87,6 +89,15 @@ public final class TransactionReader {
         hasRequestId ? Optional.of(new RequestId(id(), number() != 0)) : Optional.empty();
     return new KvCommand.Decide(
         home, id, part, versions, votes, participants, mayWait, isLarge, request);
+  }
+
+  private int portion() throws IOException {
+    if (in.isAtEnd()) {
+      return 0;
+    }
+    int portion = count(Limits.PORTION_MAX);
+    require(portion > 0);
+    return portion;
   }
 
   private Step step() throws IOException {

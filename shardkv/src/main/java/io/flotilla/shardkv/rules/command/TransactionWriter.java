@@ -50,6 +50,9 @@ public final class TransactionWriter {
 
     out.number(prepare.holdMillis());
     out.part(prepare.part());
+    if (prepare.portion() > 0) {
+      out.number(prepare.portion());
+    }
     return out.finish();
   }
 

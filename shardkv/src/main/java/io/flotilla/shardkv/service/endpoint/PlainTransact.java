@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
@@ -80,7 +81,8 @@ final class PlainTransact {
     CompletableFuture<TransactionResult> outcome =
         forCaller
             .withDeadline(Duration.ofNanos(nanos))
-            .transactWithin(new Transaction(RequestChecks.added(request)), read::raiseTo);
+            .transactWithin(
+                new Transaction(RequestChecks.added(request)), read::raiseTo, Code.BUSY);
     reply.bytes().onCancelled(() -> outcome.cancel(false));
     var unused =
         outcome.whenComplete(

@@ -121,7 +121,8 @@ public final class Refusals {
               Refusal.Code.BUSY,
               "the table of sessions and leases is full, or a leased key is locked");
       case TRANSACTIONS_FULL -> of(Refusal.Code.BUSY, "too many transactions are unfinished");
-      case READ_LIMIT -> invalid(TransactionLimits.READS_TOO_LARGE);
+      case READ_LIMIT -> readsTooMuch();
+      case LOCK_GONE -> TransactionAnswers.LOCKED;
       case STALE -> of(Refusal.Code.STALE, "seq is below first_incomplete");
       case SESSION_EXPIRED -> of(Refusal.Code.SESSION_EXPIRED, "the session has expired");
       case REQUEST_EXPIRED ->
@@ -130,6 +131,11 @@ public final class Refusals {
           invalid("the operation id was refused before, or is the id of another write");
       case MALFORMED -> invalid("the operation is malformed");
     };
+  }
+
+  private static Outcome readsTooMuch() {
+    Refusal refusal = invalid(TransactionLimits.READS_TOO_LARGE).getRefusal();
+    return Outcome.newBuilder().setRefusal(refusal.toBuilder().setReadsTooMuch(true)).build();
   }
 
   private static Outcome of(Refusal.Code code, String message) {

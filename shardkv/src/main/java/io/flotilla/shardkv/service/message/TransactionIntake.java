@@ -136,8 +136,13 @@ public final class TransactionIntake {
     if (prepare.getHoldMillis() < 1 || prepare.getHoldMillis() > holdMax) {
       return Optional.of("hold_millis is 1 to " + holdMax);
     }
+    int portionMax = prepare.getPart().getIsOfLarge() ? Limits.PORTION_MAX : 0;
+    // SAFETY portions-wait-for-the-level: only the mark of a large transaction makes them wait
+    if (prepare.getPortion() < 0 || prepare.getPortion() > portionMax) {
+      return Optional.of("portion is at most " + portionMax);
+    }
     List<ByteString> keys = TransactionLimits.keys(prepare.getPart());
-    return !keys.isEmpty()
+    return (!keys.isEmpty() || prepare.getPortion() > KvCommand.Prepare.OUTLINE)
             && Iterables.all(
                 keys, key -> KeySlot.shard(key, operation.getShardCount()) == operation.getShard())
         ? Optional.empty()
@@ -169,7 +174,8 @@ public final class TransactionIntake {
         prepare.getHome(),
         id(prepare.getTransaction()),
         prepare.getHoldMillis(),
-        part(operation, now, level));
+        part(operation, now, level),
+        prepare.getPortion());
   }
 
   public static KvCommand.Decide decide(

@@ -28,6 +28,17 @@ final class TransactionIntakeTest {
         .isInstanceOf(Part.SumWithin.class);
   }
 
+  @Test
+  void aPortionNeedsTheMarkThatOlderNodesRefuse() {
+    Operation.Builder call = Operation.newBuilder().setShardCount(1);
+    call.getPrepareBuilder().setHoldMillis(1).setPortion(1).getPartBuilder().addReads(KEY);
+    call.getPrepareBuilder().getTransactionBuilder().setSession(1).setSeq(1).setFirstIncomplete(1);
+    assertThat(TransactionIntake.problemOf(call.build())).contains("portion is at most 0");
+
+    call.getPrepareBuilder().getPartBuilder().setIsOfLarge(true);
+    assertThat(TransactionIntake.problemOf(call.build())).isEmpty();
+  }
+
   private static Part partOf(Write write, int level) {
     DecideRequest.Builder decide =
         DecideRequest.newBuilder().setPart(Transaction.always().then(write).request());

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
@@ -106,14 +105,14 @@ final class Shortcuts {
     };
   }
 
-  /**
-   * Leaves values of over 1 MiB in all to the rule, which counts their memory and locks nothing.
-   */
+  /** Leaves values of over 1 MiB in all to the rule, which counts their memory. */
   private static CompletableFuture<Reply> snapshot(Store store, Job job) {
     return store
         .client()
-        .transactWithin(Transaction.always().read(job.keys()), bytes -> false)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(invalidIfFull(failure)))
+        .transactWithin(
+            Transaction.always().read(job.keys()),
+            bytes -> false,
+            FlotillaException.Code.INVALID_ARGUMENT)
         .thenApply(
             result -> {
               if (result.rows().stream().anyMatch(KeyValue::getCollection)) {
@@ -125,12 +124,6 @@ final class Shortcuts {
               Stream<ByteString> keys = job.request().words().stream().skip(1);
               return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
             });
-  }
-
-  private static Throwable invalidIfFull(Throwable failure) {
-    return failure.toString().contains(CallerMemory.FULL.message())
-        ? new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, "the values are large")
-        : failure;
   }
 
   private static Optional<CompletableFuture<Reply>> touch(Store store, Request request) {

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 
 /** Turns what commands have left in their {@link Rows} into writes of the store. Pure. */
 public record RowWrites(Rows rows) {
-  /** So many heads with two full roots fit into one shard of a transaction. */
+  /** So many heads with two full roots fit into a transaction at any feature level. */
   private static final int SAFE_HEADS = 100;
 
   private static final int NEW_KEY_BYTES_MAX = 256;
@@ -130,9 +130,7 @@ public record RowWrites(Rows rows) {
             .filter(entry -> entry.filter(Entry::isCollection).isPresent())
             .count();
     return heads > SAFE_HEADS
-        ? "; each changed collection counts with up to 8 KiB, so in one shard change at most "
-            + SAFE_HEADS
-            + " at once"
+        ? "; each changed collection counts with up to 8 KiB, so change fewer at once"
         : "";
   }
 

@@ -61,6 +61,7 @@ public final class WideCalls implements Activity {
   private final List<ByteString> first = new ArrayList<>();
   private final List<ByteString> second = new ArrayList<>();
   private final ByteString deleted;
+  private final boolean hasCrowdedShard;
   private Optional<SimProcess> process = Optional.empty();
   private boolean wasUnknown;
 
@@ -73,6 +74,7 @@ public final class WideCalls implements Activity {
     IntStream.range(tagged, random.nextInt(4) == 0 ? ATOMIC_KEYS_MAX : ATOMIC_KEYS_MAX + 150)
         .forEach(number -> second.add(copyFromUtf8(TAGGED + number)));
     this.deleted = copyFromUtf8(random.nextBoolean() ? PREFIX : TAGGED);
+    this.hasCrowdedShard = random.nextBoolean();
   }
 
   /** A shard of a thousand keys would hardly move in smaller pieces. */
@@ -89,24 +91,34 @@ public final class WideCalls implements Activity {
     program.start(
         () -> {
           program.pause(Duration.ofNanos(random.nextLong(nanos / 2)));
-          collide(run, program, client);
+          int round = 0;
+          while (!collide(run, program, client, "wide-collision/" + round + "/")) {
+            round++;
+            program.pause(Duration.ofSeconds(1));
+          }
           work(run, program, client);
         },
         () -> Application.requireSuccess(program));
   }
 
-  /** One of the two exceeds 1 MiB. Its locks store both branches, but the store does not grow. */
-  private void collide(Run run, SimProcess program, FlotillaClient client) {
+  /**
+   * One of the two exceeds 1 MiB, in every other run within one shard. Its locks store the padding,
+   * but the store does not grow. Returns whether that one has committed.
+   */
+  private boolean collide(Run run, SimProcess program, FlotillaClient client, String prefix) {
+    int crowded = hasCrowdedShard ? COLLIDING_KEYS / 2 : 0;
     List<ByteString> keys =
         IntStream.range(0, COLLIDING_KEYS)
-            .mapToObj(i -> copyFromUtf8("wide-collision/" + i))
+            .mapToObj(i -> copyFromUtf8(prefix + (i < crowded ? "{crowd}" : "") + i))
             .toList();
     Function<String, List<Write>> appends =
         text -> keys.stream().map(key -> Transaction.append(key, copyFromUtf8(text))).toList();
     String padding = "x".repeat(TransactionLimits.BYTES_MAX / COLLIDING_KEYS + 1);
     Transaction small = Transaction.always().then(appends.apply("s"));
     Transaction large =
-        Transaction.always().then(appends.apply("l")).otherwise(appends.apply(padding));
+        hasCrowdedShard
+            ? padded(appends.apply("l"), crowded)
+            : Transaction.always().then(appends.apply("l")).otherwise(appends.apply(padding));
     repeat(run, program, () -> client.get(PROGRESS));
     List<String> possible = List.of("sl", "ls");
     try {
@@ -126,7 +138,21 @@ public final class WideCalls implements Activity {
         values.size() == 1 && possible.containsAll(values),
         "wide calls: two transactions have left the values %s",
         values);
-    run.reached("transaction of over 1 MiB", values.get(0).contains("l") ? 1 : 0);
+    boolean hasCommitted = values.get(0).contains("l");
+    run.reached("transaction of over 1 MiB", hasCommitted ? 1 : 0);
+    run.reached("transaction in portions", hasCommitted && hasCrowdedShard ? 1 : 0);
+    return hasCommitted;
+  }
+
+  /** Follows each of the first writes with a key that comes and goes, so they need two portions. */
+  private static Transaction padded(List<Write> writes, int count) {
+    ByteString padding = copyFromUtf8("x".repeat(TransactionLimits.BYTES_MAX / (count - 2)));
+    Transaction padded = Transaction.always().then(writes.subList(count, writes.size()));
+    for (Write write : writes.subList(0, count)) {
+      ByteString key = write.getKey().concat(copyFromUtf8("-padding"));
+      padded = padded.then(write, Transaction.put(key, padding), Transaction.delete(key));
+    }
+    return padded;
   }
 
   private void work(Run run, SimProcess program, FlotillaClient client) {

@@ -13,14 +13,23 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class LargeTransactionTest {
   private static final String KIB = "x".repeat(1_024);
+  private static final ByteString HALF = bytes(KIB.repeat(600));
   private static final Transaction LARGEST = puts(0, TOTAL_KEYS_MAX, KIB);
 
   @ParameterizedTest
@@ -73,18 +83,78 @@ final class LargeTransactionTest {
   }
 
   @Test
+  void largeValuesOfOneShardAreWrittenComparedAndRead() {
+    WideScene world = new WideScene(4);
+    FlotillaClient client = world.client("client");
+    List<ByteString> keys = halves(13).stream().map(Write::getKey).toList();
+    ByteString count = bytes("{tag}count");
+    Transaction create =
+        Transaction.when(Transaction.absent(count))
+            .then(Transaction.increment(count, 1))
+            .then(halves(13))
+            .then(Transaction.increment(count, 1))
+            .otherwise(Transaction.append(count, bytes("!")));
+
+    // Only one of two rivals finds the key absent.
+    world.await(
+        client.transact(create).thenCombine(world.client("rival").transact(create), List::of));
+    assertThat(world.await(client.get(count))).contains(bytes("2!"));
+
+    TransactionResult read = world.await(client.transact(puts(0, 9, "").read(keys)));
+    assertThat(read.rows().stream().map(KeyValue::getKey)).isEqualTo(keys);
+    assertThat(read.rows().stream().map(KeyValue::getVersion)).isSorted();
+    Transaction remove =
+        Transaction.when(keys.stream().map(key -> Transaction.value(key, HALF)).toList())
+            .then(keys.stream().map(Transaction::delete).toList());
+    assertThat(world.await(client.transact(remove)).succeeded()).isTrue();
+    assertThat(world.await(client.transact(remove)).succeeded()).isFalse();
+  }
+
+  @Test
+  void aLargeReadTakesNoLock() {
+    WideScene world = new WideScene(1);
+    FlotillaClient client = world.client("client");
+    Transaction write = puts(0, 2_000, KIB).then(halves(4));
+    world.await(client.transact(write));
+    world.simulation.runFor(SECOND);
+    TransactionRows rows = world.groups().get(0).machine().transactions();
+    world.simulation.afterEveryEvent(() -> Check.that(rows.isEmpty(), "the read has a lock"));
+
+    Transaction read = always().read(TransactionLimits.keys(write.request()));
+    assertThat(world.await(client.transact(read)).rows().size()).isEqualTo(2_004);
+  }
+
+  @Test
+  void aWatchGetsALargeTransactionInBatchesThatFitAMessage() {
+    WideScene world = new WideScene(1);
+    FlotillaClient client = world.client("client");
+    var watch = world.await(client.watch(WatchSpec.prefix(bytes("{tag}"))));
+    world.await(client.transact(always().then(halves(13))));
+
+    for (int seen = 0; seen < 13; ) {
+      int changes = world.await(watch.next()).size();
+      assertThat(changes * HALF.size()).isLessThan(4 << 20);
+      seen += changes;
+    }
+  }
+
+  @Test
   void aRefusalNamesItsLimitAndHasNoEffect() {
     WideScene world = new WideScene(4);
     FlotillaClient client = world.client("client");
-    ByteString half = bytes(KIB.repeat(600));
+
+    TransactRequest.Builder reporting = always().then(halves(2)).request().toBuilder();
+    reporting.getThenBuilder(0).setReport(true);
+    reporting.getOpBuilder().setSession(1).setSeq(1).setFirstIncomplete(1);
     Map.of(
-            "at most 16384 keys", puts(0, TOTAL_KEYS_MAX + 1, ""),
-            "at most 16777216 bytes", puts(0, TOTAL_KEYS_MAX, KIB + "x"),
-            "{tag}a",
-                puts(0, 2, KIB)
-                    .then(
-                        Transaction.put(bytes("{tag}a"), half),
-                        Transaction.put(bytes("{tag}b"), half)))
+            "at most 16384 keys",
+            puts(0, TOTAL_KEYS_MAX + 1, ""),
+            "at most 16777216 bytes",
+            puts(0, TOTAL_KEYS_MAX, KIB + "x"),
+            "{tag}0",
+            puts(0, 2, KIB).then(halves(14)),
+            "reports and an operation id",
+            new Transaction(reporting.build()))
         .forEach(
             (reason, refused) ->
                 assertThatThrownBy(() -> world.await(client.transact(refused)))
@@ -95,7 +165,7 @@ final class LargeTransactionTest {
     world.await(client.transact(puts(0, 2_000, KIB.repeat(3))));
     assertThat(valuesOf(world, client, 2_000).values()).containsExactly(2_000L);
     Transaction read = always().read(keys(0, 2_000));
-    assertThatThrownBy(() -> world.await(client.transactWithin(read, bytes -> false)))
+    assertThatThrownBy(() -> world.await(client.transactWithin(read, bytes -> false, Code.BUSY)))
         .hasMessageContaining("no more room");
     assertThatThrownBy(
             () -> world.await(client.transact(read.read(keys(0, 2_000)).read(keys(0, 2_000)))))
@@ -110,8 +180,11 @@ final class LargeTransactionTest {
     old.restart(3);
     old.begin();
     old.cluster().awaitLevel(6);
-    assertThatThrownBy(() -> old.await(old.operator().transact(puts(0, 2_000, KIB))))
-        .hasMessageContaining("UNSUPPORTED");
+    for (Transaction large : List.of(puts(0, 2_000, KIB), always().then(halves(2)))) {
+      CompletableFuture<?> refused = old.operator().transact(large);
+      old.pass(3 * SECOND);
+      assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("UNSUPPORTED");
+    }
 
     KvMachine machine =
         old.cluster().nodes().get(0).state().orElseThrow().group(1).orElseThrow().machine();
@@ -120,6 +193,13 @@ final class LargeTransactionTest {
         old.operator().transactIf(puts(0, 100, ""), () -> CompletableFuture.completedFuture(true)));
     old.pass(SECOND);
     assertThat(machine.applied().index() - before).isGreaterThan(machine.servedShards().length);
+  }
+
+  /** Puts in one shard, of which no two fit one call. */
+  private static List<Write> halves(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> Transaction.put(bytes("{tag}" + i), HALF))
+        .toList();
   }
 
   /** How many keys have each value. */

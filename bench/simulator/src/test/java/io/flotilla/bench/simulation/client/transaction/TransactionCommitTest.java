@@ -33,6 +33,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -136,15 +137,15 @@ final class TransactionCommitTest {
 
   @Test
   void theFramingOfVeryManyWritesCountsTowardsTheSize() {
-    ByteString value = bytes("x".repeat(TransactionLimits.BYTES_MAX / TransactionLimits.KEYS_MAX));
+    String prefix = "{k}" + "x".repeat(500);
 
     refused(
         always()
             .then(
-                IntStream.range(0, TransactionLimits.KEYS_MAX)
-                    .mapToObj(i -> put(bytes("{k}" + i), value))
+                IntStream.range(0, 2 * TransactionLimits.KEYS_MAX)
+                    .mapToObj(i -> delete(bytes(prefix + i)))
                     .toList()),
-        "at most 1048576 bytes");
+        "the keys of a transaction have at most 1048576 bytes");
   }
 
   @ParameterizedTest
@@ -169,11 +170,11 @@ final class TransactionCommitTest {
     String large = "x".repeat(600_000);
     world.run(appendTo(large, A));
     world.run(appendTo(large, D));
-    refused(appendTo(large, B, B.concat(B), C), "at most 1048576 bytes, this one has");
+    refused(appendTo(large, B, B, C), "have at most 1048576 bytes");
     refused(always().then(append(A, bytes(large)), put(B, B), put(C, C)), "a value has at most");
     refused(always().then(put(B, B), put(C, C), append(D, bytes(large))), "a value has at most");
-    refused(appendTo("x", B, C).read(A, A, D), "reads at most");
-    refused(always().read(A, A, D), "reads at most");
+    refused(appendTo("x", B, C).read(Collections.nCopies(28, A)), "reads at most");
+    refused(always().read(Collections.nCopies(28, A)), "reads at most");
     refused(appendTo("x", B, ByteString.EMPTY), "a key has 1 to");
     refused(
         when(Compare.newBuilder().setKey(A).build()).then(put(B, B)),

@@ -57,15 +57,19 @@ class RedisLargeCommandsTest {
   @Test
   void aChangeOfTooManyCollectionsSaysWhyItIsTooLarge() {
     String loop = "EVAL `for i = %d, %d do redis.call('RPUSH', '{t}' .. i, %s) end` 0";
-    paged.ask(1, String.format(Locale.ROOT, loop, 0, 149, "string.rep('x', 3900)"));
-    paged.ask(1, String.format(Locale.ROOT, loop, 150, 299, "string.rep('x', 3900)"));
+    for (int i = 0; i < 2_200; i += 200) {
+      paged.ask(1, String.format(Locale.ROOT, loop, i, i + 199, "string.rep('x', 3900)"));
+    }
     String pushes =
-        IntStream.range(0, 300).mapToObj(i -> "RPUSH {t}" + i + " y; ").collect(joining());
+        IntStream.range(0, 2_200).mapToObj(i -> "RPUSH {t}" + i + " y; ").collect(joining());
 
-    assertThat(paged.ask(1, "MULTI; " + pushes + "EXEC")).endsWith("change at most 100 at once");
-    assertThat(paged.ask(1, String.format(Locale.ROOT, loop, 0, 299, "'y'")))
-        .contains("change at most 100 at once");
+    assertThat(paged.ask(1, "MULTI; " + pushes + "EXEC")).endsWith("change fewer at once");
+    assertThat(paged.ask(1, String.format(Locale.ROOT, loop, 0, 2_199, "'y'")))
+        .contains("change fewer at once");
     assertThat(paged.ask(1, "LLEN {t}0")).isEqualTo("1");
+
+    paged.ask(1, String.format(Locale.ROOT, loop, 0, 999, "'y'"));
+    assertThat(paged.ask(1, "LLEN {t}0; LLEN {t}999")).isEqualTo("2; 2");
   }
 
   @Test

@@ -36,11 +36,11 @@ class RedisRefusalsTest {
         List.of(
             "MULTI; " + repeat(16_385, "SET key# v") + "; EXEC",
             "MULTI; " + repeat(57, "RPUSH jobs " + HALF) + "; EXEC",
-            "MSET a " + HALF + " {a}b " + HALF,
+            "MSET a v " + repeat(14, "{a}# " + HALF).replace(";", ""),
             "SET a " + HALF.repeat(18),
             "APPEND half " + HALF.repeat(17),
             "RPUSH jobs " + "x".repeat(1_000_000),
-            "EVAL `redis.call('mset', 'a', ARGV[1], '{a}b', ARGV[1])` 0 " + HALF,
+            "EVAL `for i = 1, 14 do redis.call('mset', 'a', 1, '{a}' .. i, ARGV[1]) end` 0 " + HALF,
             "EVAL `for i = 1, 2 do redis.call('publish', 'c', ARGV[1]) end` 0 " + HALF,
             "EVAL " + "-".repeat(65_537) + " 0",
             "EVAL `string.rep('x', 4e7)` 0",

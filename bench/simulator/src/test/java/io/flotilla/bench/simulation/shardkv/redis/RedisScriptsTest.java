@@ -195,7 +195,7 @@ class RedisScriptsTest {
           local t = {} for i = 1, 60 do t = {t, t} end return t              | no effect
           for i = 1, 16385 do redis.call('set', i, i) end                    | 16384 keys
           local s = ('x'):rep(6e5) for i = 1, 36 do redis.call('set', i, s) end | wrote more
-          for i = 1, 2 do redis.call('set', '{t}' .. i, ('x'):rep(6e5)) end  | in the shard of
+          for i = 1, 9 do redis.call('set', '{t}' .. i, ('x'):rep(1e6)) end  | in the shard of
           """)
   void aBadScriptIsNamedAndHasNoEffect(String script, String cause) {
     assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
