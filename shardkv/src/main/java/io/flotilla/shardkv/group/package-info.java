@@ -10,6 +10,7 @@
  * ├ StoreRows                         the store as the rules see it
  * ├ TalliedRows                       tells the store how much of it is live
  * ├ ShardReads, ScanPage              read keys, pages and pieces
+ * ├ ServedShards                      the shards that a scan covers
  * ├ PinnedGroup, ReplayedRows         a fixed state; rows changed after it
  * ├ DamageGuard                       stops the machine when the store is damaged
  * └ MachineListeners                  those who observe the machine
