@@ -14,7 +14,7 @@ record ForkPairs(List<Double> current, List<Double> previous) {
   /** Fewer pairs agree by chance too often. */
   private static final int PAIRS_MIN = 4;
 
-  private static final int WARMUPS_MAX = 4;
+  private static final int WARMUPS_MAX = 8;
 
   /** One build's benchmark. */
   interface Build {
@@ -41,7 +41,7 @@ record ForkPairs(List<Double> current, List<Double> previous) {
         pairs.current.add((isCurrentFirst ? first : second).rate());
         pairs.previous.add((isCurrentFirst ? second : first).rate());
       } else {
-        warmups = Math.min(warmups + 1, WARMUPS_MAX);
+        warmups = Math.min(2 * warmups, WARMUPS_MAX);
       }
     }
     return pairs;

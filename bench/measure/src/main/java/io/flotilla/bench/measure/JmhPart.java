@@ -62,7 +62,9 @@ final class JmhPart {
   private static final Effort CLUSTER = new Effort(40, 10, 12);
 
   /** The table has only one fork of a benchmark, so it can give a short one more time. */
-  private static final double TABLE_SECONDS_MIN = 2.5;
+  private static final double TABLE_SECONDS_MIN = 2;
+
+  private static final double TABLE_WARMUP_SECONDS_MIN = 5;
 
   private JmhPart() {}
 
@@ -97,7 +99,7 @@ final class JmhPart {
           jar.fork(
               testbed.scope(),
               row,
-              scale * Math.max(TABLE_SECONDS_MIN, row.effort().warmupSeconds()),
+              scale * Math.max(TABLE_WARMUP_SECONDS_MIN, row.effort().warmupSeconds()),
               scale * Math.max(TABLE_SECONDS_MIN, row.effort().seconds()));
       Text.say("%s: %s", row.benchmark(), score);
       table.row(row.name(), row.operation(), score.rate(), score.error());
