@@ -38,9 +38,6 @@ public final class ParityFiles {
 
   private static final int TURN_BYTES = 512 << 10;
 
-  /** A piece stays in the processor's cache for its two checksums and its XOR. */
-  private static final int PIECE_BYTES = 64 << 10;
-
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
   private final Consumer<StoreDamage> onDamage;
@@ -150,7 +147,8 @@ public final class ParityFiles {
     if (!left.isEmpty()) {
       FileEntry file = left.remove();
       FileCheck check = new FileCheck(directory.path(), file);
-      seams.fileLoop().execute(() -> turn(file, check, new Parity(file.bytes())));
+      ByteBuffer piece = ByteBuffer.allocate((int) Math.min(TURN_BYTES, file.bytes()));
+      seams.fileLoop().execute(() -> turn(file, check, new Parity(file.bytes()), piece));
       return;
     }
     isRunning = false;
@@ -159,13 +157,13 @@ public final class ParityFiles {
     }
   }
 
-  private void turn(FileEntry file, FileCheck check, Parity parity) {
+  private void turn(FileEntry file, FileCheck check, Parity parity, ByteBuffer piece) {
     if (directory.isClosed()) {
       return;
     }
     try {
-      if (directory.keeps(file) && !addPieces(file, check, parity)) {
-        seams.fileLoop().execute(() -> turn(file, check, parity));
+      if (directory.keeps(file) && !addPiece(file, check, parity, piece)) {
+        seams.fileLoop().execute(() -> turn(file, check, parity, piece));
         return;
       }
     } catch (DiskException failure) {
@@ -177,20 +175,16 @@ public final class ParityFiles {
   }
 
   /** Returns true when it has written the parity. */
-  private boolean addPieces(FileEntry file, FileCheck check, Parity parity)
+  private boolean addPiece(FileEntry file, FileCheck check, Parity parity, ByteBuffer piece)
       throws DiskException, StoreDamage {
-    long end = Math.min(check.position() + TURN_BYTES, file.bytes());
-    ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    int length = (int) Math.min(TURN_BYTES, file.bytes() - check.position());
     try (DiskFile open = seams.disk().open(directory.path() + "/" + file.name())) {
-      while (check.position() < end) {
-        int length = (int) Math.min(PIECE_BYTES, end - check.position());
-        if (open.read(check.position(), piece.clear().limit(length)) < length) {
-          throw new StoreDamage(directory.path() + "/" + file.name(), "ends early");
-        }
-        parity.add(piece.flip());
-        check.take(piece);
+      if (open.read(check.position(), piece.clear().limit(length)) < length) {
+        throw new StoreDamage(directory.path() + "/" + file.name(), "ends early");
       }
     }
+    parity.add(piece.flip());
+    check.take(piece);
     if (check.isDone()) {
       directory.checkFreeSpace(parity.toBytes().length);
       new SealedFile(seams.disk(), directory.path(), nameOf(file)).write(parity.toBytes());
