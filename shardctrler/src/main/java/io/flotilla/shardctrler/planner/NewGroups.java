@@ -2,12 +2,17 @@ package io.flotilla.shardctrler.planner;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** Creates the first groups, and more as the cluster or its data grows. */
 final class NewGroups {
-  /** Divides evenly over 1, 2, 3, 4 and 6 nodes: a small cluster grows without shard moves. */
-  private static final int FIRST_GROUPS = 12;
+  /**
+   * The share of three nodes, so that a smaller cluster grows to three without shard moves. More
+   * groups would split the same writes into smaller batches, and so make each of them dearer.
+   */
+  private static final int FIRST_GROUPS = 6;
 
   private static final int GROUPS_PER_NODE = 2;
 
@@ -25,17 +30,42 @@ final class NewGroups {
     if (facts.processes(nodes.stream()) < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
       return;
     }
-    int missing = wanted(facts, nodes.size()) - facts.groupsMade();
-    for (int i = 0; i < missing; i++) {
-      List<Integer> left = new ArrayList<>(nodes);
-      List<Integer> chosen = new ArrayList<>();
-      while (chosen.size() < facts.replicas() && !left.isEmpty()) {
-        Integer best = Collections.min(left, layout.preference(chosen, 0));
-        left.removeIf(node -> facts.node(node).process() == facts.node(best).process());
-        chosen.add(best);
+    int wanted = wanted(facts, nodes.size());
+    long shareBytes =
+        facts.dataGroups().stream().mapToLong(GroupFacts::fileBytes).sum() / Math.max(1, wanted);
+    for (int i = 0; i < wanted - facts.groupsMade(); i++) {
+      List<Integer> chosen = members(facts, layout, nodes, shareBytes);
+      if (chosen.isEmpty()) {
+        return;
       }
-      layout.create(facts.nextGid() + i, chosen.stream().sorted().toList());
+      chosen.forEach(node -> layout.reserve(node, shareBytes));
+      layout.create(facts.nextGid() + i, chosen);
     }
+  }
+
+  /**
+   * The nodes of one more group; empty if its best spread lacks space. A node gets the group's
+   * shards before it frees their old copies, which would fill a disk that a new node should
+   * relieve.
+   */
+  private static List<Integer> members(
+      ClusterFacts facts, PlannedPlacement layout, List<Integer> nodes, long shareBytes) {
+    IntPredicate lacksSpace = node -> shareBytes > 0 && !layout.fitsEasily(shareBytes, node);
+    List<Integer> left = new ArrayList<>(nodes);
+    List<Integer> chosen = new ArrayList<>();
+    Comparator<Integer> preference =
+        Comparator.<Integer>comparingInt(node -> layout.overlap(chosen, 0, node))
+            .thenComparing(lacksSpace::test)
+            .thenComparing(layout.preference(chosen, 0));
+    while (chosen.size() < facts.replicas() && !left.isEmpty()) {
+      int best = Collections.min(left, preference);
+      if (lacksSpace.test(best)) {
+        return List.of();
+      }
+      left.removeIf(node -> facts.node(node).process() == facts.node(best).process());
+      chosen.add(best);
+    }
+    return chosen.stream().sorted().toList();
   }
 
   private static int wanted(ClusterFacts facts, int nodes) {

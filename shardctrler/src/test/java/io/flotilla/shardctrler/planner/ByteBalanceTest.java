@@ -26,7 +26,7 @@ final class ByteBalanceTest {
 
   @Test
   void sixLargeGroupsOfTwelveAreSpreadOverThreeNodes() {
-    ModelCluster cluster = cluster(1, 1, 3);
+    ModelCluster cluster = cluster(1, 1, 3).withTwelveGroups();
     cluster.wantedGroupBytes = 16 * MIB;
     for (int node = 1; node <= 3; node++) {
       groupsOn(cluster, node).limit(node).forEach(group -> group.moreBytes = 20 * MIB);
@@ -43,7 +43,7 @@ final class ByteBalanceTest {
 
   @Test
   void aNodeWithAHugeGroupHoldsFewerReplicasWithoutAWarning() {
-    ModelCluster cluster = cluster(1, 1, 3);
+    ModelCluster cluster = cluster(1, 1, 3).withTwelveGroups();
     cluster.groups.values().forEach(group -> group.moreBytes = 2 * GIB);
     groupsOn(cluster, 1).limit(1).forEach(group -> group.moreBytes = 20 * GIB);
 

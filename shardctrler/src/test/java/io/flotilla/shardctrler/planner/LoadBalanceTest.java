@@ -49,7 +49,7 @@ final class LoadBalanceTest {
 
   @Test
   void leadersMoveOnceTheLoadHasLastedAndNothingIsCopiedIfThatIsEnough() {
-    LoadModel model = new LoadModel(3, 1);
+    LoadModel model = new LoadModel(3, 1).withTwelveGroups();
     model.heat(3, 5_000, group -> group.leader == 1);
 
     assertThat(model.run(100)).isEmpty();
@@ -143,7 +143,7 @@ final class LoadBalanceTest {
 
   @Test
   void aTagThatIsTheLimitIsNamedAndLosesItsNeighbours() {
-    LoadModel model = new LoadModel(3, 1);
+    LoadModel model = new LoadModel(3, 1).withTwelveGroups();
     model.heat(4, 2_000, model.groupOf(0)::equals);
     model.calls[0] = 20_000;
 
@@ -195,7 +195,7 @@ final class LoadBalanceTest {
 
   @Test
   void noShardIsMovedToItsOwnGroup() {
-    LoadModel model = new LoadModel(4, 99);
+    LoadModel model = new LoadModel(4, 99).withTwelveGroups();
     model.writtenPart = 0.99;
     model.zipf(40, 1);
 

@@ -43,6 +43,13 @@ final class LoadModel {
     IntStream.range(0, SHARDS).forEach(shard -> owners.add(1 + shard % cluster.groups.size()));
   }
 
+  /** See {@link ModelCluster#withTwelveGroups}. */
+  LoadModel withTwelveGroups() {
+    int groups = cluster.withTwelveGroups().groups.size();
+    IntStream.range(0, SHARDS).forEach(shard -> owners.set(shard, 1 + shard % groups));
+    return this;
+  }
+
   void addNode() {
     int number = cluster.machines.size();
     cluster.add("z" + number % 3, "h" + number).diskBytes = 1L << 40;

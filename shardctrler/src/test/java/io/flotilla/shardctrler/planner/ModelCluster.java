@@ -81,6 +81,14 @@ final class ModelCluster {
     return cluster;
   }
 
+  /** Adds groups up to the twelve with which releases up to 0.6 began, and balances them. */
+  ModelCluster withTwelveGroups() {
+    IntStream.range(0, 12).forEach(shard -> shardBytes.put(shard, wantedGroupBytes));
+    converge();
+    shardBytes.clear();
+    return this;
+  }
+
   Machine add(String zone, String host) {
     Machine machine = new Machine();
     machine.domain = new FailureDomain(zone, host);

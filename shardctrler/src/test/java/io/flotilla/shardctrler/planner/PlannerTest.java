@@ -79,7 +79,7 @@ final class PlannerTest {
           .isNotEmpty()
           .allMatch(step -> step.target() == added);
       long groups = cluster.groups.size();
-      assertThat(groups).isEqualTo(Math.max(12, 2 * node));
+      assertThat(groups).isEqualTo(2 * node);
       assertThat(cluster.replicasOn(node)).isEqualTo(3 * groups / node);
       for (int each : cluster.machines.keySet()) {
         assertThat(cluster.replicasOn(each))
@@ -87,6 +87,39 @@ final class PlannerTest {
         assertThat(cluster.leadersOn(each)).isBetween(groups / node, (groups + node - 1) / node);
       }
     }
+  }
+
+  @Test
+  void aClusterBeginsWithTwoGroupsForEachNodeAndAtLeastSix() {
+    assertThat(IntStream.of(1, 3, 4, 6).map(nodes -> ModelCluster.of(nodes).groups.size()))
+        .containsExactly(6, 6, 8, 12);
+  }
+
+  @Test
+  void anOlderClusterKeepsItsTwelveGroupsUpToSixNodes() {
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
+    assertThat(cluster.converge()).isEmpty();
+
+    IntStream.range(4, 7).forEach(node -> cluster.add("", "new" + node));
+    cluster.converge();
+    assertThat(cluster.groups).hasSize(12);
+  }
+
+  @Test
+  void newGroupsWaitForSpaceInEachZone() {
+    ModelCluster cluster = new ModelCluster(1);
+    List.of("a", "b", "c").forEach(zone -> cluster.add(zone, zone));
+    cluster.converge();
+    cluster.machines.get(3).diskBytes = 15 * ModelCluster.GROUP_BYTES;
+
+    cluster.add("a", "new");
+    cluster.converge();
+    assertThat(cluster.groups).hasSize(6);
+    assertThat(cluster.replicasOn(4)).isEqualTo(3);
+
+    cluster.machines.get(3).diskBytes *= 2;
+    cluster.converge();
+    assertThat(cluster.groups.values()).hasSize(8).allMatch(group -> group.nodes.contains(3));
   }
 
   @Test
@@ -220,7 +253,7 @@ final class PlannerTest {
 
   @Test
   void nodesAboveTheirQuotaUseATightFitEvenWhileShardsMove() {
-    ModelCluster cluster = ModelCluster.of(3);
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     long full = 2 * ModelCluster.GROUP_BYTES * cluster.replicasOn(1);
     cluster.machines.values().forEach(machine -> machine.diskBytes = full);
     cluster.add("", "new").diskBytes = 7 * ModelCluster.GROUP_BYTES;
@@ -260,7 +293,7 @@ final class PlannerTest {
 
   @Test
   void aSlowNodeIsNamedAndGetsNoLeadershipUntilItIsWell() {
-    ModelCluster cluster = ModelCluster.of(3);
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     cluster.machines.get(3).slowPart = "the disk of node 3";
     cluster.groups.values().stream()
         .filter(group -> group.leader == 3)
@@ -297,7 +330,7 @@ final class PlannerTest {
 
   @Test
   void groupsAreAddedAsTheDataGrowsButNotForOneLargeShard() {
-    ModelCluster cluster = ModelCluster.of(3);
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     cluster.wantedGroupBytes = 8_000;
     IntStream.range(0, 256).forEach(shard -> cluster.shardBytes.put(shard, 300L));
     cluster.shardBytes.put(7, 1_000_000L);
@@ -313,7 +346,7 @@ final class PlannerTest {
 
   @Test
   void largeShardsGroupsAndNodesAreReported() {
-    ModelCluster cluster = ModelCluster.of(3);
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     cluster.machines.values().forEach(machine -> machine.diskBytes = 1L << 50);
     cluster.shardBytes.put(7, 16L << 30);
     cluster.groupBytes = 32L << 30;

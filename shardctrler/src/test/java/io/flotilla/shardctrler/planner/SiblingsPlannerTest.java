@@ -57,7 +57,7 @@ final class SiblingsPlannerTest {
 
     cluster.converge();
 
-    assertThat(cluster.groups.values()).hasSize(12).allMatch(group -> group.nodes.size() == 1);
+    assertThat(cluster.groups.values()).hasSize(8).allMatch(group -> group.nodes.size() == 1);
     assertThat(Warnings.of(cluster.facts(), true))
         .singleElement()
         .asString()

@@ -123,7 +123,7 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
     return new DrillGround(layout, withCuts ? nodesMax : 0, progress);
   }
 
-  /** The same for three nodes with as many groups as a new cluster has. */
+  /** The same for three nodes with as many groups as a large store has. */
   public static DrillGround withManyGroups(Path dir, int basePort, Consumer<String> progress)
       throws IOException {
     return new DrillGround(layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, ""), false, progress);

@@ -32,6 +32,10 @@ public final class PlacedCluster {
   }
 
   public PlacedCluster(long seed, PlacementConfig placement) {
+    this(seed, placement, ClusterConfig.smallest().shards());
+  }
+
+  public PlacedCluster(long seed, PlacementConfig placement, int shards) {
     ClusterConfig base = ClusterConfig.smallest();
     scene =
         new Scene(
@@ -40,7 +44,7 @@ public final class PlacedCluster {
                 6,
                 0,
                 3,
-                base.shards(),
+                shards,
                 base.raft(),
                 base.wal(),
                 base.controller().with(placement),

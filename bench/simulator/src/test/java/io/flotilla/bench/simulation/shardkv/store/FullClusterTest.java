@@ -19,6 +19,7 @@ import io.flotilla.client.View;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.RaftHost;
+import io.flotilla.shardctrler.placement.PlacementConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +96,24 @@ final class FullClusterTest {
     writeMore(stored.size() / 10);
   }
 
+  /** With so many shards, a fourth node brings new groups, which lie on the old nodes too. */
+  @Test
+  void addingANodeInTimeFillsNoDisk() {
+    start(1, new PlacedCluster(1, new PlacementConfig(true, PlacedCluster.REPLACE_AFTER, ""), 64));
+    while (nextKey < 260) {
+      write(CALLS_AT_ONCE);
+      scene.pass(SECOND / 2);
+    }
+    scene.pass(STAYS_FULL_NANOS);
+
+    cluster.start(4);
+    for (int look = 0; look < 150; look++) {
+      scene.pass(SECOND / 2);
+      assertThat(hosts()).allMatch(host -> host.space().state() == DiskState.ROOM);
+    }
+    assertThat(cluster.replicasOn(4)).isGreaterThanOrEqualTo(3);
+  }
+
   @Test
   void aFullClusterGivesAViewAndABackupAndEndsThemForTheirSpace() {
     start(1);
@@ -120,7 +139,11 @@ final class FullClusterTest {
   }
 
   private void start(long seed) {
-    cluster = new PlacedCluster(seed, true);
+    start(seed, new PlacedCluster(seed, true));
+  }
+
+  private void start(long seed, PlacedCluster placed) {
+    cluster = placed;
     scene = cluster.scene;
     random = scene.simulation().random("full cluster");
     for (ClusterNode node : scene.cluster().nodes()) {
