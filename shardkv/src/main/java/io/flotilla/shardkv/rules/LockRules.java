@@ -69,7 +69,7 @@ final class LockRules {
     if (lock.prepare().portion() != KvCommand.Prepare.OUTLINE || place > lock.portions().size()) {
       return new KvResult.Refused(KvResult.Reason.LOCK_GONE);
     }
-    // SAFETY portions-count-once: a repeated command would append or increment again
+    // SAFETY portions-count-once: a repeated command must get its vote, and add no writes
     if (place < lock.portions().size()) {
       return repeat(lock.portions().get(place), portion, lock.ticket(), vote);
     }
