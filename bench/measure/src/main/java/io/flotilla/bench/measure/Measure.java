@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The command: it runs the parts in their order, and prints each part's tables when it ends. */
 @Command(
@@ -60,8 +61,8 @@ public final class Measure implements Callable<Integer> {
 
   int run(String... arguments) {
     return new CommandLine(this)
-        .registerConverter(Part.class, Part::named)
-        .setParameterExceptionHandler((wrong, given) -> fail(USAGE, wrong))
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setParameterExceptionHandler((wrong, given) -> refuse(wrong))
         .setExecutionExceptionHandler((failure, command, parsed) -> fail(FAILED, failure))
         .execute(arguments);
   }
@@ -135,6 +136,15 @@ public final class Measure implements Callable<Integer> {
       }
       return false;
     }
+  }
+
+  private static int refuse(Exception wrong) {
+    if (wrong instanceof UnmatchedArgumentException words && !words.isUnknownOption()) {
+      String name = words.getUnmatched().get(0);
+      Text.say("bench/run: there is no part %s; use %s", name, Part.replacementOf(name));
+      return USAGE;
+    }
+    return fail(USAGE, wrong);
   }
 
   private static int fail(int exit, Exception failure) {

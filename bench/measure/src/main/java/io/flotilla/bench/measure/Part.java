@@ -4,7 +4,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * The parts, in the order in which they run. The cold start comes first, so that its client is cold
@@ -29,17 +28,8 @@ enum Part {
     return EnumSet.complementOf(EnumSet.of(LARGE, JMH));
   }
 
-  static Part named(String name) {
-    for (Part part : values()) {
-      if (part.toString().equalsIgnoreCase(name.replace('_', '-'))) {
-        return part;
-      }
-    }
-    throw new TypeConversionException("there is no part " + name + "; use " + replacementOf(name));
-  }
-
   /** What answers the question of a part that earlier releases had. */
-  private static String replacementOf(String name) {
+  static String replacementOf(String name) {
     return switch (name) {
       case "peers" -> "`bench/run millions redis`";
       case "transactions" -> "`bench/run millions`";

@@ -3,7 +3,10 @@ package io.flotilla.bench.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,8 +41,16 @@ final class MeasureTest {
 
   @Test
   void aRemovedPartNamesWhatReplacesIt() {
-    assertThatThrownBy(() -> Part.named("release"))
-        .hasMessage("there is no part release; use `bench/run millions --previous DIR`");
+    PrintStream usual = System.err;
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
+    try {
+      assertThat(new Measure(root).run("scale-out", "release", "--longer", "2")).isEqualTo(2);
+    } finally {
+      System.setErr(usual);
+    }
+    assertThat(said.toString(StandardCharsets.UTF_8))
+        .contains("there is no part release; use `bench/run millions --previous DIR`");
   }
 
   @Test
