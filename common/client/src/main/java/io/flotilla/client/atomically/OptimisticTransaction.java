@@ -90,6 +90,7 @@ public final class OptimisticTransaction<T> {
       CurrentRun.get()
           .map(run -> new Throwable("a transaction of another client was started here"));
 
+  private volatile boolean hasRun;
   private volatile long shortestRunNanos = Long.MAX_VALUE;
 
   /** The key or prefix of the last conflict whose answer has named one. */
@@ -152,7 +153,8 @@ public final class OptimisticTransaction<T> {
       this.conflicts = conflicts;
       this.priorities = priorities;
       // A replaced leader would give each further run the same outdated rows.
-      this.reads = new StoredReads(store, /* asksUnconfirmed= */ conflicts == 0);
+      this.reads = new StoredReads(store, /* asksUnconfirmed= */ !hasRun);
+      hasRun = true;
       this.keys = new RunKeys(reads, setting, Optional.empty());
     }
 
@@ -233,7 +235,8 @@ public final class OptimisticTransaction<T> {
                     } else if (isCurrent) {
                       done.run();
                     } else {
-                      conflicted(Optional.of(read.getKey()));
+                      // This counts as no conflict, so that a slow reader never ends with BUSY.
+                      next(conflicts, reads.usedWith(List.of(), lost));
                     }
                   });
     }

@@ -50,6 +50,21 @@ final class DeposedLeaderTest {
   }
 
   @Test
+  void aSingleReadNeverLosesHoweverSlowItsFunctionIs() {
+    CompletableFuture<Boolean> work = new CompletableFuture<>();
+    CompletableFuture<String> call =
+        client
+            .withDeadline(Duration.ofSeconds(2))
+            .atomically(
+                tx -> tx.get(bytes(KEY)).thenCombine(work, (row, any) -> see(row.orElseThrow())));
+    healSoon();
+    scene.pass(3 * SECOND);
+    work.complete(true);
+    assertThat(scene.await(call)).isEqualTo("new");
+    assertThat(seen).containsExactly("old", "new");
+  }
+
+  @Test
   void severalReadsAreConfirmed() {
     assertRunsAgain((tx, value) -> tx.get("other"));
   }
@@ -102,9 +117,13 @@ final class DeposedLeaderTest {
 
   private void run(Function<TransactionScope, CompletableFuture<Void>> function) {
     CompletableFuture<Void> call = client.atomically(function);
+    healSoon();
+    scene.await(call);
+  }
+
+  private void healSoon() {
     scene.pass(SECOND / 2);
     scene.node(deposed).clockRate(0);
     scene.simulation().network().heal();
-    scene.await(call);
   }
 }
