@@ -133,6 +133,10 @@ final class LockRules {
       return;
     }
     table.free(lock.get());
+    // SAFETY only-whole-locks-write: a forced recovery may have lost some of the portions
+    if (!lock.get().isWhole()) {
+      return;
+    }
     // SAFETY only-the-voting-lock-writes: a late duplicate of the prepare must not write again
     if (lock.get().ticket() == resolve.verdict().ticket()) {
       parts.apply(lock.get(), resolve.verdict().branch());

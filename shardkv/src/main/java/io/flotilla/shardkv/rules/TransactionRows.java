@@ -153,16 +153,24 @@ public final class TransactionRows {
     }
   }
 
+  /** The largest lock in portions does not count, or it would keep all others from its shard. */
   boolean hasRoomForLock(int shard) {
-    return lockBytes.getOrDefault(shard, 0L) < Limits.LOCK_BYTES_MAX;
+    return room(shard) > 0
+        || locks.inShard(shard).stream()
+            .anyMatch(lock -> !lock.portions().isEmpty() && room(shard) + bytesOf(lock.id()) > 0);
+  }
+
+  private long room(int shard) {
+    return Limits.LOCK_BYTES_MAX - lockBytes.getOrDefault(shard, 0L);
   }
 
   /** The largest lock may still grow in a full shard, or several could wait for each other. */
   boolean hasRoomForPortion(Lock.Id id) {
-    return hasRoomForLock(id.shard())
+    return room(id.shard()) > 0
         || (bytesOf(id) < Limits.PORTIONED_LOCK_BYTES_MAX
             && locks.inShard(id.shard()).stream()
-                .allMatch(other -> bytesOf(other.id()) <= bytesOf(id)));
+                .allMatch(
+                    other -> other.portions().isEmpty() || bytesOf(other.id()) <= bytesOf(id)));
   }
 
   /** Stores a new lock, or the next portion of one. */

@@ -98,7 +98,9 @@ public final class DamagedReplay {
   /** Ends the replay. A lock with a shifted ticket would ignore the decision that it waits for. */
   public void finish() throws StoreDamage {
     for (Lock lock : rules.transactions().locks()) {
-      if (doubts(lock.id().shard()).isShifted()) {
+      if (doubts(lock.id().shard()).lacksSessions && !lock.isWhole()) {
+        doubts(lock.id().shard()).add(ShardDoubts.ALL);
+      } else if (doubts(lock.id().shard()).isShifted()) {
         for (Part.Write write : Footprint.of(lock.prepare()).writes()) {
           state.doubt(Footprint.claimOf(write));
         }
@@ -189,7 +191,7 @@ public final class DamagedReplay {
       if (doubtfulLocks.contains(id)) {
         miscount(id.shard(), CHANGES_MAX);
       } else if (doubts(id.shard()).lacksSessions
-          && state.lock(id).isEmpty()
+          && state.lock(id).filter(Lock::isWhole).isEmpty()
           && !state.resolved.contains(id)) {
         // Only the lost row of the lock said which keys the transaction writes.
         doubts(id.shard()).add(ShardDoubts.ALL);

@@ -108,6 +108,7 @@ final class LockRulesTest {
 
     assertThat(other.apply(portion(1, 3, append("b")))).isInstanceOf(KvResult.Prepared.class);
     assertThat(other.apply(portion(1, 2, append("a")))).isInstanceOf(KvResult.Prepared.class);
+    other.apply(portion(1, 4, Part.EMPTY));
     assertThat(other.apply(outline)).isInstanceOf(KvResult.Prepared.class);
     other.apply(decide(1, Branch.THEN, new Decision.Participant(SHARD, ticket)));
 
@@ -116,6 +117,16 @@ final class LockRulesTest {
     assertThat(other.apply(portion(1, 2, append("a"))))
         .isEqualTo(TestGroup.refused(KvResult.Reason.LOCK_GONE));
     move(other, group, 3);
+    assertThat(group.transactions().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aLockThatHasLostItsLastPortionsWritesNothing() {
+    long ticket = ((KvResult.Prepared) group.apply(outline(1, "a", "b"))).ticket();
+    group.apply(portion(1, 2, append("a")));
+    group.apply(decide(1, Branch.THEN, new Decision.Participant(SHARD, ticket)));
+
+    assertThat(group.value("a")).isEmpty();
     assertThat(group.transactions().isEmpty()).isTrue();
   }
 
@@ -144,6 +155,7 @@ final class LockRulesTest {
 
     assertThat(group.apply(portion(1, 14, put(key("k14"))))).isEqualTo(full);
     assertThat(group.apply(portion(2, 2, put(KEY)))).isEqualTo(full);
+    assertThat(group.apply(prepare(3, append("other")))).isInstanceOf(KvResult.Prepared.class);
     group.apply(decide(1, Branch.NONE, new Decision.Participant(SHARD, 0)));
     assertThat(group.apply(portion(2, 2, put(KEY)))).isInstanceOf(KvResult.Prepared.class);
   }

@@ -254,8 +254,11 @@ final class CommitTry {
     }
     if (locked.isEmpty()) {
       int last = toPrepare.get(asked - 1);
-      sendPortions(
-          last, portioned.get(last) ? Portions.of(parts.in(last)) : List.of(), OUTLINE + 1);
+      if (portioned.get(last)) {
+        sendPortions(last, Portions.of(parts.in(last)), OUTLINE + 1);
+      } else {
+        prepareNext();
+      }
     } else if (mayRepeat(locked.get(0)) && outcomes.stream().allMatch(Outcome::hasPrepare)) {
       run.after(REPEAT_NANOS << repeats++, () -> ask(locked));
     } else {
@@ -263,29 +266,30 @@ final class CommitTry {
     }
   }
 
+  /** Sends them one by one, and then one without keys, which tells the shard that it has all. */
   private void sendPortions(int shard, List<TransactRequest> portions, int number) {
-    if (portions.isEmpty()) {
-      prepareNext();
-      return;
-    }
     List<TransactRequest> rest = new ArrayList<>(portions);
-    TransactRequest.Builder next = rest.remove(0).toBuilder();
     if (decide.getVotes() != TransactionOutcome.TOOK_THEN) {
-      next.clearThen();
+      rest.replaceAll(portion -> portion.toBuilder().clearThen().build());
+      rest.removeIf(portion -> TransactionLimits.items(portion) == 0);
     }
+    boolean isLast = rest.isEmpty();
+    TransactRequest next = isLast ? Portions.LAST : rest.remove(0);
     run.askAll(
         parts,
-        List.of(prepare(shard, next.build(), number)),
+        List.of(prepare(shard, next, number)),
         outcomes -> {
           Outcome outcome = outcomes.get(0);
           if (outcome.hasRefusal()) {
-            rest.addAll(0, run.halve(next.build()));
+            rest.addAll(0, run.halve(next));
             sendPortions(shard, rest, number);
-          } else if (outcome.getPrepare().hasVote()) {
+          } else if (!outcome.getPrepare().hasVote()) {
+            loseAt(shard);
+          } else if (isLast) {
+            prepareNext();
+          } else {
             count(outcome.getPrepare().getVote());
             sendPortions(shard, rest, number + 1);
-          } else {
-            loseAt(shard);
           }
         });
   }

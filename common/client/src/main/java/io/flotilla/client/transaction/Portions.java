@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * at once, so the <i>portions</i> that follow never wait for a lock. Pure.
  */
 final class Portions {
+  static final TransactRequest LAST = newPortion().build();
+
   private Portions() {}
 
   /** It names the written keys in {@code otherwise}, which is locked whatever the vote is. */

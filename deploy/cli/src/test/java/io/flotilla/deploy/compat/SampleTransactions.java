@@ -103,8 +103,8 @@ final class SampleTransactions {
         keys.stream().collect(Collectors.groupingBy(calls::shardOf)).values()) {
       boolean isOutline = hasPortions && locks.isEmpty();
       locks.add(prepare(calls, ofShard, LONG_HOLD_MILLIS, isOutline ? 1 : 0));
-      for (int i = 0; isOutline && i < ofShard.size(); i++) {
-        prepare(calls, List.of(ofShard.get(i)), LONG_HOLD_MILLIS, 2 + i);
+      for (int i = 0; isOutline && i <= ofShard.size(); i++) {
+        prepare(calls, ofShard, LONG_HOLD_MILLIS, 2 + i);
       }
     }
     calls.map.groups().values().stream()
@@ -120,7 +120,8 @@ final class SampleTransactions {
   private static DecideRequest.Participant prepare(
       SampleSession calls, List<String> keys, int holdMillis, int portion) throws IOException {
     TransactRequest.Builder part = TransactRequest.newBuilder();
-    for (String name : keys) {
+    // Each portion after the outline has one key, and the last has none.
+    for (String name : portion < 2 ? keys : keys.stream().skip(portion - 2L).limit(1).toList()) {
       ByteString key = copyFromUtf8(name);
       part.addCompares(Transaction.absent(key))
           .addThen(Transaction.put(key, copyFromUtf8("locked")))

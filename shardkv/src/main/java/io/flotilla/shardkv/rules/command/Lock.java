@@ -36,6 +36,16 @@ public record Lock(KvCommand.Prepare prepare, long ticket, List<KvCommand.Prepar
     return new Lock(prepare, ticket, Stream.concat(portions.stream(), Stream.of(portion)).toList());
   }
 
+  /** Whether no portion is missing. The last one has no keys. */
+  public boolean isWhole() {
+    if (portions.isEmpty()) {
+      return prepare.portion() == 0;
+    }
+    KvCommand.Prepare last = portions.get(portions.size() - 1);
+    return last.part().equals(Part.EMPTY)
+        && last.portion() == KvCommand.Prepare.OUTLINE + portions.size();
+  }
+
   /** What it writes if the transaction takes {@code branch}. */
   public List<Part.Write> writes(Branch branch) {
     // SAFETY outlines-write-nothing: their deletes only name the keys of the portions
