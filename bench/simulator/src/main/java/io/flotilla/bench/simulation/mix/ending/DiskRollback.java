@@ -103,9 +103,7 @@ public final class DiskRollback {
     return writes;
   }
 
-  /**
-   * docs/run/standby.md: the file "lacks a delete if the other cluster has changed the same key".
-   */
+  /** The mirror cannot prove a lost delete if the other cluster has changed the same key. */
   private void judgeLosses(Map<String, Optional<String>> writes, Map<String, String> copied) {
     Map<String, String> now = site.rows();
     mirror.requireSaved(
