@@ -100,7 +100,7 @@ final class RedisClients implements Activity {
         () -> run.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
     run.cluster.awaitLatestLevel();
     workers.orElseThrow().finish();
-    load.orElseThrow().finish(run.exclusions.clients());
+    load.orElseThrow().finish(run.exclusions.clients(), () -> StagedCommits.awaitEnd(run));
     messages.orElseThrow().finish();
   }
 

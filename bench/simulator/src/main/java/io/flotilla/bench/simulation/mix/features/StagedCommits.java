@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix.features;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.Ledger.Change;
@@ -12,11 +13,13 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Counts the commits of the Redis port whose pages went ahead. No reply shows that, but the applied
- * changes do: one entry writes a head, and then ends the guard that an earlier one has written.
+ * Follows the commits of the Redis port whose pages went ahead. No reply shows that, but the
+ * applied changes do: one entry writes a head, and then ends the guard that an earlier one has
+ * written.
  */
 final class StagedCommits {
   private static final String WRITE = "redis staged write";
@@ -26,6 +29,12 @@ final class StagedCommits {
 
   /** No pop of the workload removes so many elements. */
   private static final int TRIMMED_MIN = 4;
+
+  /** Between two of its batches, a large write reads its pages or waits for its priority. */
+  private static final long PAUSE_NANOS_MAX = 3_000_000_000L;
+
+  /** redis-commands.md: it "may take a minute longer than the usual timeout". Two may be queued. */
+  private static final long END_NANOS_MAX = 2 * 70_000_000_000L;
 
   /** The last change of a key. */
   private record Step(int entry, Optional<Head> before, Optional<Head> after) {}
@@ -43,6 +52,27 @@ final class StagedCommits {
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       run.applied.ledger().of(shard).forEach(new StagedCommits(run)::follow);
     }
+  }
+
+  /**
+   * With tiny pages between distant zones, a large write goes on long after its caller has left.
+   */
+  static void awaitEnd(Run run) {
+    long endNanos = run.simulation.now() + END_NANOS_MAX;
+    long before;
+    do {
+      Check.that(run.simulation.now() < endNanos, "liveness: a large Redis write does not end");
+      before = writtenPages(run);
+      run.simulation.runFor(PAUSE_NANOS_MAX);
+    } while (writtenPages(run) > before);
+  }
+
+  private static long writtenPages(Run run) {
+    return IntStream.range(0, run.cluster.config().shards())
+        .boxed()
+        .flatMap(shard -> run.applied.ledger().of(shard).stream())
+        .filter(change -> change.row().isPresent() && PageKey.is(change.key()))
+        .count();
   }
 
   private void follow(Change change) {

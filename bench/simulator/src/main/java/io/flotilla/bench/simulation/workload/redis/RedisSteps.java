@@ -113,6 +113,17 @@ final class RedisSteps {
     return List.of(Request.of("CLIENT", "REPLY", "SKIP"), append(append));
   }
 
+  /** A key that was absent comes and goes before the EXEC of {@code command}. */
+  static List<Request> watchOfPassingKey(String key, String value, String command) {
+    return List.of(
+        Request.of("WATCH", key),
+        Request.of("SET", key, value),
+        Request.of("DEL", key),
+        Request.of("MULTI"),
+        Request.of(command, "{" + key + "}done"),
+        Request.of("EXEC"));
+  }
+
   private static Request append(Effect.Append append) {
     return Request.of("APPEND", append.key(), append.element() + "\n");
   }

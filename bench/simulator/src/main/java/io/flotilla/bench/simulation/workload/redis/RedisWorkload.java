@@ -145,11 +145,14 @@ public final class RedisWorkload {
   /**
    * On a healthy cluster at the latest feature level: lets the callers meet a few more times, reads
    * all keys, and judges the history.
+   *
+   * @param awaitLargeWrites waits for those that have outlasted the patience of their callers
    */
-  public void finish(int callersMax) {
+  public void finish(int callersMax, Runnable awaitLargeWrites) {
     await(() -> busy == 0);
     start(CALM_BEATS * BEAT_NANOS, callersMax);
     await(() -> busy == 0);
+    awaitLargeWrites.run();
     // A call that begins at the very end of another counts as concurrent with it.
     simulation.runFor(MILLI);
     List<Step> last =
@@ -362,17 +365,10 @@ public final class RedisWorkload {
           });
     }
 
-    /** A key that was absent comes and goes before EXEC. */
     private void watchPassingKey() {
       String key = "redis-passing" + random.nextInt(4);
       ask(
-          List.of(
-              Request.of("WATCH", key),
-              Request.of("SET", key, name),
-              Request.of("DEL", key),
-              Request.of("MULTI"),
-              Request.of(random.nextBoolean() ? "INCR" : "GET", "{" + key + "}done"),
-              Request.of("EXEC")),
+          RedisSteps.watchOfPassingKey(key, name, random.nextBoolean() ? "INCR" : "GET"),
           replies -> {
             if (areAnswers(replies)) {
               Check.that(replies.contains(Reply.NIL_ARRAY), "redis: WATCH has missed %s", key);
