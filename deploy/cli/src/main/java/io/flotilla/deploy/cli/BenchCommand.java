@@ -101,7 +101,7 @@ final class BenchCommand extends EndpointsCommand {
       paramLabel = "DURATION",
       description =
           "Find the highest rate that keeps this p99, in up to 13 trials of --seconds each."
-              + " Exit code 1 if none does.")
+              + " Exit code 1 if none does, and 5 if the trials are too short.")
   private Optional<Duration> p99Max = Optional.empty();
 
   @Option(
