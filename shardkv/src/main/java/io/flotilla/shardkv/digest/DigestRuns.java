@@ -1,13 +1,16 @@
 package io.flotilla.shardkv.digest;
 
+import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
-import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.DirectoryVerdicts;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** This replica's most recent digest runs. On the group's loop. */
 public final class DigestRuns {
@@ -21,10 +24,15 @@ public final class DigestRuns {
   }
 
   public KvResult.Digested step(
-      ShardStates states, KvStore store, KvCommand.Digest step, long index) throws StoreDamage {
+      ShardStates states,
+      ShardRows rows,
+      BiConsumer<List<RowKey>, DirectoryVerdicts> directory,
+      KvCommand.Digest step,
+      long index)
+      throws StoreDamage {
     DigestRun run = find(step.run()).orElseGet(() -> begin(step.run()));
-    KvResult.Digested result = run.step(states, store::scan, step.from(), index);
-    run.checkDirectory(store);
+    KvResult.Digested result = run.step(states, rows, step.from(), index);
+    run.checkDirectory(directory);
     return result;
   }
 

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.rules.command;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A prepared part. Its keys cannot change until home has decided.
@@ -33,7 +33,9 @@ public record Lock(KvCommand.Prepare prepare, long ticket, List<KvCommand.Prepar
   }
 
   public Lock with(KvCommand.Prepare portion) {
-    return new Lock(prepare, ticket, Stream.concat(portions.stream(), Stream.of(portion)).toList());
+    List<KvCommand.Prepare> all = new ArrayList<>(portions);
+    all.add(portion);
+    return new Lock(prepare, ticket, List.copyOf(all));
   }
 
   /** Whether no portion is missing. The last one has no keys. */

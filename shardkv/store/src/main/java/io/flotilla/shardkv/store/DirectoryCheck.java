@@ -5,6 +5,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
+import io.flotilla.shardkv.store.row.DirectoryVerdicts;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -51,7 +52,7 @@ final class DirectoryCheck {
   }
 
   /** See {@link KvStore#checkDirectory}. */
-  void check(List<RowKey> rows, KvStore.DirectoryVerdicts verdicts) {
+  void check(List<RowKey> rows, DirectoryVerdicts verdicts) {
     for (List<RowKey> some : Lists.partition(rows, TASK_KEYS)) {
       if (directory.isComplete()) {
         checkSome(some, verdicts);
@@ -61,7 +62,7 @@ final class DirectoryCheck {
     }
   }
 
-  private void checkSome(List<RowKey> rows, KvStore.DirectoryVerdicts verdicts) {
+  private void checkSome(List<RowKey> rows, DirectoryVerdicts verdicts) {
     BooleanSupplier lasts = directory.lasts();
     Consumer<Boolean> ended =
         areListed -> {

@@ -9,6 +9,7 @@ import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.row.DirectoryVerdicts;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -210,12 +211,6 @@ public interface KvStore {
    * directory of keys. A damaged or closed store may never answer.
    */
   void checkDirectory(List<RowKey> rows, DirectoryVerdicts verdicts);
-
-  /** Receives the results of a check in parts, on the loop and possibly immediately. */
-  interface DirectoryVerdicts {
-    /** So many more rows were checked. */
-    void checked(int rows, boolean areListed);
-  }
 
   /** Removes all rows of a namespace immediately. The next checkpoint frees their space. */
   void dropNamespace(Namespace namespace);

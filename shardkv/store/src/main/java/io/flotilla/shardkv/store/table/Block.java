@@ -37,7 +37,7 @@ final class Block {
   /** Appends a record to the unpacked bytes of a new block. */
   static void append(ByteBuffer block, byte[] key, ByteBuffer record) {
     block.putChar((char) key.length).putChar((char) record.remaining()).put(key);
-    block.put(record.array(), record.position(), record.remaining());
+    block.put(record.array(), record.arrayOffset() + record.position(), record.remaining());
   }
 
   /** The value in the map of a block with these {@linkplain Compression packed} records. */

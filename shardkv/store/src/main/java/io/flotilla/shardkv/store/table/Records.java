@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store.table;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** The verified records in a table's MapDB map, in one of the two layouts. Any loop. */
@@ -22,9 +21,7 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
 
     /** The same with bytes of its own. */
     Pair copy() {
-      return new Pair(
-          key,
-          ByteBuffer.wrap(Arrays.copyOfRange(record.array(), record.position(), record.limit())));
+      return new Pair(key, ByteBuffer.allocate(record.remaining()).put(record.duplicate()).flip());
     }
   }
 

@@ -118,7 +118,9 @@ record TableRecord(Slot slot, Optional<Place> large) {
         (flags & TOMBSTONE) != 0
             ? Row.tombstone(counter)
             : Row.of(
-                ByteString.copyFrom(in.array(), in.position(), in.remaining()), counter, lifetime);
+                ByteString.copyFrom(in.array(), in.arrayOffset() + in.position(), in.remaining()),
+                counter,
+                lifetime);
     return new TableRecord(Slot.of(row), Optional.empty());
   }
 }
