@@ -5,7 +5,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.ShardState;
-import io.flotilla.shardkv.store.row.DirectoryVerdicts;
+import io.flotilla.shardkv.store.row.CheckedDirectory;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * One replica's digest of a whole group, computed in steps that go through the log. Every replica
@@ -108,9 +107,9 @@ public final class DigestRun {
   }
 
   /** Has the store compare its directory of keys with the rows of the step that has just run. */
-  void checkDirectory(BiConsumer<List<RowKey>, DirectoryVerdicts> directory) {
+  void checkDirectory(CheckedDirectory directory) {
     uncheckedRows += live.size();
-    directory.accept(
+    directory.checkDirectory(
         List.copyOf(live),
         (checked, areListed) -> {
           uncheckedRows -= checked;

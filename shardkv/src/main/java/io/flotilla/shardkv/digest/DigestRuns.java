@@ -4,13 +4,11 @@ import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
-import io.flotilla.shardkv.store.row.DirectoryVerdicts;
-import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.CheckedDirectory;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /** This replica's most recent digest runs. On the group's loop. */
 public final class DigestRuns {
@@ -26,7 +24,7 @@ public final class DigestRuns {
   public KvResult.Digested step(
       ShardStates states,
       ShardRows rows,
-      BiConsumer<List<RowKey>, DirectoryVerdicts> directory,
+      CheckedDirectory directory,
       KvCommand.Digest step,
       long index)
       throws StoreDamage {

@@ -13,7 +13,6 @@ import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
-import io.flotilla.raft.StateMachine.CheckpointDone;
 import io.flotilla.raft.StateMachine.Room;
 import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.digest.ChainMarks;
@@ -146,7 +145,7 @@ public final class KvMachine implements StateMachine<KvResult> {
       return new KvResult.Refused(KvResult.Reason.MALFORMED);
     }
     if (command.get().bare() instanceof KvCommand.Digest step) {
-      return digests.step(states, rows, store::checkDirectory, step, entry.index());
+      return digests.step(states, rows, store, step, entry.index());
     }
     if (command.get() instanceof KvCommand.Piece piece) {
       return applyPiece(piece);

@@ -9,7 +9,7 @@ import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
-import io.flotilla.shardkv.store.row.DirectoryVerdicts;
+import io.flotilla.shardkv.store.row.CheckedDirectory;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  *
  * <p>A data key must have rows in only one namespace at a time, or pages may leave it out.
  */
-public interface KvStore {
+public interface KvStore extends CheckedDirectory {
   /** Longest key. */
   int KEY_BYTES_MAX = KeyLimits.STORED_KEY_BYTES_MAX;
 
@@ -205,12 +205,6 @@ public interface KvStore {
     /** Reads from {@code files}, which is valid only during this call. */
     void read(RowSource files) throws StoreDamage;
   }
-
-  /**
-   * Checks that pages find these data rows, which must be live now. If not, the store rebuilds its
-   * directory of keys. A damaged or closed store may never answer.
-   */
-  void checkDirectory(List<RowKey> rows, DirectoryVerdicts verdicts);
 
   /** Removes all rows of a namespace immediately. The next checkpoint frees their space. */
   void dropNamespace(Namespace namespace);

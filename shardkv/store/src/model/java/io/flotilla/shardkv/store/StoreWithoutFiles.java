@@ -5,8 +5,6 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.StateMachine;
-import io.flotilla.shardkv.store.KvStore.LiveRows;
-import io.flotilla.shardkv.store.row.DirectoryVerdicts;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;

@@ -6,7 +6,7 @@
  * Row, RowKey, KeyRange  a row, its full key, a range of keys
  * KeyPrefixes            the prefixes of a key that filters know
  * DirectoryEntries       the rows of a store's directory of keys
- * DirectoryVerdicts      receives the results of its check
+ * CheckedDirectory       compares those with the rows that they list
  * RowHead                a row without its value
  * HeadHint               the leader's copy of that, for other replicas
  * Lifetime               when a row ends
