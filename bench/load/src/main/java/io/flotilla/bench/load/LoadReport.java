@@ -133,7 +133,7 @@ public record LoadReport(
   private String behind() {
     return String.format(
         Locale.ROOT,
-        "the load fell behind at %.1f ops/s: %d operations that were due were never begun%n",
+        "the load reached only %.1f ops/s: since the start of its warm-up, %d operations that were due were never begun%n",
         opsPerSecond(),
         missed);
   }

@@ -5,6 +5,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.load.Baseline;
 import io.flotilla.bench.stats.Verdict;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.TextFiles;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options of {@code flotilla bench} that save a result and compare with a saved one. */
@@ -34,6 +36,7 @@ final class BaselineOptions {
 
   @Option(
       names = "--max-regression",
+      converter = Converters.Percent.class,
       paramLabel = "PERCENT",
       description = "How much of the baseline's rate may be lost (default 10).")
   private Optional<Double> percent = Optional.empty();
@@ -48,6 +51,10 @@ final class BaselineOptions {
     return target.isPresent();
   }
 
+  Stream<Path> files() {
+    return Stream.concat(files.stream(), target.stream());
+  }
+
   /** Refuses unfit files before the loads take their time. */
   void prepare(List<ObjectNode> loads) {
     if (percent.isPresent() && !compares()) {
@@ -59,13 +66,10 @@ final class BaselineOptions {
     for (Path file : files) {
       try (InputStream saved = Files.newInputStream(file)) {
         baseline.read(saved, loads);
-        if (target.filter(Files::exists).isPresent() && Files.isSameFile(file, target.get())) {
-          throw CommandFailure.usage("--save would overwrite the --baseline");
-        }
       } catch (IOException unreadable) {
         throw CommandFailure.usage("cannot read --baseline: %s", Reasons.of(unreadable));
       } catch (IllegalArgumentException unfit) {
-        throw CommandFailure.usage("--baseline %s: %s", file, unfit.getMessage());
+        throw CommandFailure.usage("--baseline %s: %s", file, Reasons.of(unfit));
       }
     }
     target.ifPresent(BaselineOptions::requireWritable);

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.Plural;
@@ -16,12 +17,14 @@ import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.RateSearch;
 import io.flotilla.bench.load.ResultJson;
+import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Trial;
 import io.flotilla.bench.load.WarmUp;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.bench.stats.Verdict;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
@@ -34,13 +37,17 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -184,10 +191,10 @@ final class BenchCommand extends EndpointsCommand {
     List<LoadConfig> loads = loads();
     ResultJson results = new ResultJson(protocol(), connections);
     baseline.prepare(loads.stream().map(results::load).toList());
-    try (Crowd clients = new Crowd(connections, protocol(), configIn(zone));
-        Writer sink = sink()) {
+    try (Crowd clients = new Crowd(connections, protocol(), configIn(zone))) {
+      checkFiles();
       clients.onWarning(this::warnOfClient);
-      return conclude(run(clients, loads), results, sink);
+      return conclude(run(clients, loads), results);
     } catch (IOException refused) {
       throw unwritable("--report", refused);
     } catch (InterruptedException stop) {
@@ -196,7 +203,7 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  private int conclude(Findings measured, ResultJson format, Writer sink) throws IOException {
+  private int conclude(Findings measured, ResultJson format) throws IOException {
     Origin origin = origin();
     List<ObjectNode> results =
         measured.trials().stream().map(trial -> format.of(trial, origin)).toList();
@@ -205,11 +212,12 @@ final class BenchCommand extends EndpointsCommand {
     String lines = lines(findings, results);
     shell().out().print(json ? lines : findings.table());
     shell().out().flush();
-    LoadPage.write(origin, findings, sink);
-    sink.flush();
-    if (cleans) {
-      clean();
+    if (page.isPresent()) {
+      try (Writer sink = Files.newBufferedWriter(page.get())) {
+        LoadPage.write(origin, findings, sink);
+      }
     }
+    Optional<FlotillaException> uncleaned = cleans ? clean() : Optional.empty();
     judge(findings);
     findings.answers().forEach((json ? shell().err() : shell().out())::println);
     findings.warnings().forEach(shell()::warn);
@@ -218,7 +226,11 @@ final class BenchCommand extends EndpointsCommand {
       shell()
           .say("the keys that start with %s stay for --no-preload%s", KeyNames.PREFIX, removal());
     }
-    return exitCode(findings);
+    int exit = exitCode(findings);
+    if (exit == Exit.DONE && uncleaned.isPresent()) {
+      throw uncleaned.get();
+    }
+    return exit;
   }
 
   private static String lines(Findings findings, List<ObjectNode> results) {
@@ -256,13 +268,18 @@ final class BenchCommand extends EndpointsCommand {
         asks ? Origins.cluster(config()) : "at " + String.join(",", config().endpoints()));
   }
 
-  private void clean() {
+  /** Returns its failure, which must not hide the verdict. */
+  private Optional<FlotillaException> clean() {
     try (FlotillaClient client = FlotillaClient.connect(config())) {
       long count = Await.end(client.deleteRange(Range.prefix(KeyNames.PREFIX)));
       shell()
           .say(
               "removed %s with %s",
               Plural.of(count, "key that starts", "keys that start"), KeyNames.PREFIX);
+      return Optional.empty();
+    } catch (FlotillaException failure) {
+      shell().warn("--clean has failed, so keys that start with " + KeyNames.PREFIX + " may stay");
+      return Optional.of(failure);
     }
   }
 
@@ -286,7 +303,9 @@ final class BenchCommand extends EndpointsCommand {
   private Findings run(Crowd clients, List<LoadConfig> loads) throws InterruptedException {
     try (Watcher watcher = new Watcher();
         LoadRun run = new LoadRun(clients.targets(), loads.get(0), watcher)) {
-      if (!skipsPreload) {
+      if (skipsPreload) {
+        warnOfAbsentKeys(clients.targets().get(0));
+      } else {
         run.preload(loads.get(0));
       }
       List<Trial> trials = new ArrayList<>();
@@ -304,6 +323,20 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
+  /** It does not wait, because the load itself reports a cluster that does not answer. */
+  private void warnOfAbsentKeys(Target target) {
+    var unused =
+        target
+            .get(new KeyNames(keyBytes).key(keys - 1L))
+            .thenAccept(
+                last -> {
+                  if (last.isEmpty()) {
+                    shell()
+                        .warn("keys are absent, which makes reads cheaper; leave out --no-preload");
+                  }
+                });
+  }
+
   /** A file that cannot be opened is bad input. A later failure means truncated output. */
   private static CommandFailure unwritable(String option, IOException refused) {
     int exit = refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
@@ -318,16 +351,29 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  /** Opened before the load, so that an unwritable report fails early. */
-  private Writer sink() {
-    if (page.isEmpty()) {
-      return Writer.nullWriter();
+  /** An unwritable report fails before the load, and an earlier one stays until its end. */
+  private void checkFiles() throws IOException {
+    Set<Path> seen = new HashSet<>();
+    for (Path file : Streams.concat(baseline.files(), page.stream(), history.stream()).toList()) {
+      if (!isDeviceOrPipe(file)
+          && !seen.add(
+              Files.exists(file) ? file.toRealPath() : file.toAbsolutePath().normalize())) {
+        throw CommandFailure.usage(
+            "%s is named twice, which would overwrite it or count it twice", file);
+      }
     }
-    try {
-      return Files.newBufferedWriter(page.get());
-    } catch (IOException unusable) {
-      throw unwritable("--report", unusable);
+    if (page.isPresent() && !isDeviceOrPipe(page.get())) {
+      boolean isNew = Files.notExists(page.get(), LinkOption.NOFOLLOW_LINKS);
+      Files.newOutputStream(page.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+          .close();
+      if (isNew) {
+        Files.delete(page.get());
+      }
     }
+  }
+
+  private static boolean isDeviceOrPipe(Path file) {
+    return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
   }
 
   private List<LoadConfig> loads() {

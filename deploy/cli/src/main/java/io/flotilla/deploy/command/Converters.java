@@ -1,8 +1,10 @@
 package io.flotilla.deploy.command;
 
+import com.google.common.primitives.Doubles;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.deploy.config.Sizes;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -26,6 +28,15 @@ public final class Converters {
       return text.matches("[-+0-9.eE]*[0-9.]")
           ? Double.parseDouble(text)
           : new Span().convert(text).toNanos() / 1e9;
+    }
+  }
+
+  /** A number, with or without a percent sign. */
+  public static final class Percent implements ITypeConverter<Double> {
+    @Override
+    public Double convert(String text) {
+      return Optional.ofNullable(Doubles.tryParse(text.replaceFirst(" ?%$", "")))
+          .orElseThrow(() -> new TypeConversionException("write a percentage such as 10"));
     }
   }
 

@@ -33,7 +33,10 @@ final class BenchBaselineTest {
 
   @Test
   void theExitCodeIsTheVerdict() throws IOException {
-    assertThat(bench(edited("slices_ops_s", "[0.001,0.001]")).succeeded().out())
+    assertThat(
+            bench(edited("slices_ops_s", "[0.001,0.001]") + " --max-regression=10%")
+                .succeeded()
+                .out())
         .contains("times the baseline's: not more than 10 % slower");
 
     CommandResult slower = bench(edited("slices_ops_s", "[1e9,1e9]") + " --json");
@@ -65,6 +68,9 @@ final class BenchBaselineTest {
     bench("--max-regression=NaN --baseline=" + saved).refused("below 100");
     bench("--rate=5 --baseline=" + saved).refused("closed loops");
     bench("--save=" + saved + " --baseline=" + saved).refused("overwrite");
+    bench("--report=" + saved + " --baseline=" + saved).refused("named twice");
+    bench("--baseline=" + saved + " --baseline=" + temp + "/./saved.jsonl").refused("named twice");
+    bench("--report=" + temp.resolve("absent/file")).refused("cannot write --report");
     bench("--save=" + temp).refused("not a regular file");
     bench("--save=" + temp.resolve("absent/file")).refused("cannot write --save");
     bench("--max-p99=5ms --rate=5").refused("no --rate");
@@ -78,6 +84,21 @@ final class BenchBaselineTest {
     // The node does not speak this protocol, so every call fails.
     assertThat(bench("--protocol=etcd --no-preload --timeout=1s --save=" + saved).exit()).isOne();
     assertThat(saved).hasContent(before);
+  }
+
+  @Test
+  void aRunThatCannotBeginKeepsTheEarlierReport() throws IOException {
+    Path report = Files.writeString(temp.resolve("report.html"), "earlier");
+
+    bench("--report=" + report + " --history=" + temp.resolve("absent/file")).refused("--history");
+
+    assertThat(report).hasContent("earlier");
+  }
+
+  @Test
+  void absentKeysGiveAWarning() {
+    assertThat(bench("--no-preload --key-bytes=20").succeeded().err()).contains("keys are absent");
+    assertThat(bench("--no-preload").succeeded().err()).doesNotContain("keys are absent");
   }
 
   private static String edited(String field, String value) throws IOException {

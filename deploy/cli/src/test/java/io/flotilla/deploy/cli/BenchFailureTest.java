@@ -30,6 +30,14 @@ final class BenchFailureTest {
         .contains("warning", "operations failed");
   }
 
+  @Test
+  void aFailedCleanUpDoesNotHideTheFailedLoad() throws IOException {
+    CommandResult result = bench("--seconds=1 --warmup=0 --timeout=200ms --clean");
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.err()).contains("--clean has failed", "the measurement is not valid");
+  }
+
   private static CommandResult bench(String options) throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String line =
