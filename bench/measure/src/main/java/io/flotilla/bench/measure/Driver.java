@@ -87,10 +87,15 @@ final class Driver {
     Text.say("The turns take up to about %.0f s", scaled.limit());
     List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
-      List<String> rates = all.get(i).all().stream().map(turn -> Text.of(turn.rate())).toList();
+      List<String> rates = all.get(i).all().stream().map(Driver::describe).toList();
       Text.say("%s: %s", sides.get(i).name(), String.join("  ", rates));
     }
     return all;
+  }
+
+  private static String describe(Turn turn) {
+    String rate = Text.of(turn.rate());
+    return turn.weight() == 1 ? rate : rate + " (" + Text.of(turn.calls()) + " without late work)";
   }
 
   /**

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 /**
  * The headline: Flotilla, RheaKV, etcd and any previous release, with far more rows than a heap
  * keeps. Each store is filled once for all kinds of calls, and one that fails loses only its own
- * figures.
+ * figures. The turns are long, because one merge or garbage collection of so large a store takes
+ * seconds.
  */
 final class MillionsPart {
   private static final int HEAP_MIB = 512;
@@ -102,15 +103,15 @@ final class MillionsPart {
       throw new IOException("Flotilla has not taken its keys");
     }
     Store unary = servers.unary();
-    compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 1, 140));
+    compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 5, 280));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 0.5, 50));
+    compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 2, 80));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     compareScans();
-    TurnSchedule single = new TurnSchedule(30, 0.25, 20);
+    TurnSchedule single = new TurnSchedule(30, 1, 35);
     compare("get, one at a time", stores(), overAll(Load.GET_ONE), single);
     compare("put, one at a time", stores(), overAll(Load.PUT_ONE), single);
     Table held = footprints();
@@ -122,12 +123,12 @@ final class MillionsPart {
         "transfer between 1,000 accounts",
         transactional,
         Load.TRANSFERS,
-        new TurnSchedule(90, 1, 50));
+        new TurnSchedule(90, 4, 100));
     compare(
         "put of a new key",
         stores().stream().map(NewKeys::of).toList(),
         overAll(Load.PUT_MANY),
-        new TurnSchedule(30, 1, 90));
+        new TurnSchedule(30, 5, 170));
     write(section, memory, held);
   }
 
@@ -240,7 +241,7 @@ final class MillionsPart {
           "scan of " + IntMath.pow(10, digits) + " rows",
           readers,
           scans(),
-          new TurnSchedule(40, 0.5, 35));
+          new TurnSchedule(40, 2, 65));
     }
   }
 

@@ -7,9 +7,12 @@ import java.util.function.ToDoubleFunction;
 
 /** The turns of one load on one store, in their order. Without any, all figures are undefined. */
 record Turns(List<Turn> all) {
-  /** The mean, because a median would leave out the turns with a checkpoint or a merge. */
+  /**
+   * All calls divided by all time. A median would leave out the turns with a merge, and a plain
+   * mean would count a long merge no more than a short turn.
+   */
   double rate() {
-    return mean(Turn::rate);
+    return mean(Turn::calls) / mean(Turn::weight);
   }
 
   double p50Millis() {
@@ -26,7 +29,7 @@ record Turns(List<Turn> all) {
   }
 
   double serverMicros() {
-    return mean(turn -> turn.serverMicros() * turn.rate()) / rate();
+    return mean(turn -> turn.serverMicros() * turn.calls()) / mean(Turn::calls);
   }
 
   long failed() {
@@ -35,7 +38,17 @@ record Turns(List<Turn> all) {
 
   /** This rate, divided by that of another side of the same {@link Comparison}. */
   Ratio over(Turns other) {
-    return Ratio.of(values(Turn::rate), other.values(Turn::rate));
+    return Ratio.of(contributions(), other.contributions());
+  }
+
+  /**
+   * One value for each turn, such that their mean is {@link #rate} and has its variance. This is
+   * the delta method for a quotient of two sums. Turns of equal weight keep their own rates.
+   */
+  private double[] contributions() {
+    double rate = rate();
+    double weight = mean(Turn::weight);
+    return values(turn -> rate + (turn.rate() - rate) * turn.weight() / weight);
   }
 
   private double mean(ToDoubleFunction<Turn> figure) {

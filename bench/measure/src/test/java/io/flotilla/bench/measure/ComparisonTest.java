@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import com.google.common.collect.Iterators;
 import io.flotilla.bench.stats.Ratio;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -201,6 +203,24 @@ final class ComparisonTest {
       assertThat(turns.get(0).rate()).isCloseTo(100 / (1 + deferred), withinPercentage(5));
       assertThat(turns.get(1).rate()).isCloseTo(100, withinPercentage(5));
     }
+  }
+
+  /** Both stores do the same work, but one of them saves it up for every third turn. */
+  @Test
+  void rareLongMergesCostAsMuchAsFrequentShortOnes() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+    machine.drift = 0;
+    Iterator<Integer> deferred = Iterators.cycle(0, 0, 3);
+    Side rare =
+        new Side(
+            "0",
+            List.of(0L),
+            seconds -> machine.store(0, 100, deferred.next()).step().run(seconds));
+
+    List<Turns> turns = machine.compare(new TurnSchedule(0, 1, 0), rare, machine.store(1, 100, 1));
+
+    assertThat(turns.get(0).rate()).isCloseTo(50, withinPercentage(2));
+    assertThat(turns.get(0).over(turns.get(1)).value()).isCloseTo(1, withinPercentage(2));
   }
 
   private static List<Ratio> ratios(double truth, double noise) throws InterruptedException {
