@@ -182,6 +182,9 @@ final class CommandReferenceTest {
       return Stream.of(custom);
     }
     List<String> words = new ArrayList<>(List.of(command.qualifiedName(), "[OPTIONS]"));
+    if (command.options().stream().anyMatch(CommandReferenceTest::isUsualOutput)) {
+      words.add("[-o|--output json]");
+    }
     command.options().stream().filter(ArgSpec::required).forEach(each -> words.add(label(each)));
     command.positionalParameters().forEach(each -> words.add(inSynopsis(each)));
     String own = String.join(" ", words);
@@ -201,7 +204,7 @@ final class CommandReferenceTest {
   private static String options(CommandSpec command, Optional<String> list) {
     List<List<String>> rows =
         Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
-            .filter(each -> sharedList(each).equals(list) && !each.hidden())
+            .filter(each -> sharedList(each).equals(list) && !each.hidden() && !isUsualOutput(each))
             .filter(each -> each.isOption() || each.description().length > 0)
             .map(
                 each ->
@@ -209,6 +212,11 @@ final class CommandReferenceTest {
                         "`" + label(each) + "`", markdown(String.join(" ", each.description()))))
             .toList();
     return rows.isEmpty() ? "" : GeneratedParts.table(List.of("argument", "meaning"), rows);
+  }
+
+  /** Many commands have this option, so the page explains it once. */
+  private static boolean isUsualOutput(ArgSpec argument) {
+    return List.of(argument.description()).equals(List.of("How to print (default table)."));
   }
 
   private static Optional<String> sharedList(ArgSpec argument) {
