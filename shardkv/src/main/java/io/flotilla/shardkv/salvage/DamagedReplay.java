@@ -97,6 +97,7 @@ public final class DamagedReplay {
 
   /** Ends the replay. A lock with a shifted ticket would ignore the decision that it waits for. */
   public void finish() throws StoreDamage {
+    rules.transactions().load();
     for (Lock lock : rules.transactions().locks()) {
       if (doubts(lock.id().shard()).lacksSessions && !lock.isWhole()) {
         doubts(lock.id().shard()).add(ShardDoubts.ALL);
@@ -240,12 +241,7 @@ public final class DamagedReplay {
   /** Notes a command whose outcome is unknown. */
   private void doubt(KvCommand bare, Footprint print, List<Lock> locks) throws StoreDamage {
     if (bare instanceof KvCommand.Prepare portion && portion.followsOutline()) {
-      // If the replay refuses this portion, it refuses the later ones too.
-      for (Lock lock : state.lock(portion.lock()).stream().toList()) {
-        for (Part.Claim claim : lock.prepare().part().claims()) {
-          state.doubt(claim);
-        }
-      }
+      doubtOtherPortions(portion.lock());
     }
     for (Part.Claim claim : print.claims()) {
       if (claim.isWrite() || bare instanceof KvCommand.Prepare) {
@@ -268,6 +264,20 @@ public final class DamagedReplay {
       doubts(decide.shard())
           .undecided
           .put(TransactionId.of(decide.shard(), decide.id()), elsewhere);
+    }
+  }
+
+  /** If the replay refuses one portion, the lock writes none of them. */
+  private void doubtOtherPortions(Lock.Id id) throws StoreDamage {
+    Optional<KvCommand.Prepare> outline =
+        state.lock(id).map(Lock::prepare).filter(first -> !first.followsOutline());
+    if (outline.isPresent()) {
+      for (Part.Claim claim : outline.get().part().claims()) {
+        state.doubt(claim);
+      }
+    } else if (doubts(id.shard()).lacksSessions) {
+      // SAFETY lost-outlines-are-named: no other row lists the keys of the earlier portions
+      doubts(id.shard()).add(ShardDoubts.ALL);
     }
   }
 
