@@ -196,8 +196,10 @@ final class CompactionScheduler {
    */
   private final class Merge extends Writing {
     private List<Layer> inputs;
-    private boolean isAtLargeDirectory;
     private Optional<Namespace> next = Optional.empty();
+
+    /** The size of the present step if that is a large directory of keys, and otherwise 0. */
+    private long directoryBytes;
 
     Merge(List<Layer> inputs, Consumer<Optional<DiskException>> ended) {
       super("flotilla_store_merge", ended);
@@ -212,7 +214,7 @@ final class CompactionScheduler {
       MergeRules.Step step =
           MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
       next = step.next();
-      isAtLargeDirectory = step.isLargeDirectory(tableBytes);
+      directoryBytes = step.isLargeDirectory(tableBytes) ? step.bytes() : 0;
       CheckpointWriter.begin(
           directory,
           seams,
@@ -231,13 +233,22 @@ final class CompactionScheduler {
     }
 
     @Override
-    void end(Optional<DiskException> failure) {
-      boolean isCurrent = merges.remove(this) && !files.isClosed();
-      if (isCurrent
-          && isAtLargeDirectory
-          && failure.filter(DiskException.Full.class::isInstance).isPresent()) {
+    public void failed(DiskException failure) {
+      if (failure instanceof DiskException.Full && seams.space().lacksEvenAlone(directoryBytes)) {
+        seams.loop().execute(this::giveUpDirectory);
+      }
+      super.failed(failure);
+    }
+
+    private void giveUpDirectory() {
+      if (merges.contains(this) && !files.isClosed()) {
         onLargeDirectory.run();
       }
+    }
+
+    @Override
+    void end(Optional<DiskException> failure) {
+      merges.remove(this);
       super.end(failure);
     }
   }

@@ -149,6 +149,20 @@ final class KeyDirectoryTest {
   }
 
   @Test
+  void aSliceThatACheckpointHasOvertakenIsReadAgain() throws Exception {
+    ScannedStore scene = filled(SIXTH, 100);
+    scene.world.level = SEVENTH;
+    scene.await(() -> scene.store.checkpointsBegun() == 1);
+    scene.world.node.occupy(scene.world.readLoop, 3 * SECOND);
+    scene.world.simulation.runFor(SECOND);
+    scene.leaveAndReturn(0);
+    scene.checkpoint();
+
+    scene.await(() -> scene.built() == 1);
+    scene.compareAll();
+  }
+
+  @Test
   void writesBeforeTheLevelIsKnownAreListed() throws Exception {
     ScannedStore scene = filled(SEVENTH, 100);
     scene.world.level = FeatureLevel.FIRST;
@@ -227,6 +241,37 @@ final class KeyDirectoryTest {
     scene.checkpoint();
     scene.world.settle();
     assertThat(scene.filedEntries()).isEqualTo(200 + 1);
+  }
+
+  @Test
+  void aViewFromBeforeTheBuildingWalksTheShards() throws Exception {
+    ScannedStore scene = filled(SIXTH, 100);
+    PinnedRows.Page right = scene.expected(scene.shards, 0, FORWARD);
+    try (PinnedRows view = scene.store.pin()) {
+      assertThat(view.page(scene.shards, tenFrom(0, FORWARD))).isEqualTo(right);
+      scene.world.level = SEVENTH;
+      scene.await(() -> scene.built() == 1);
+      assertThat(view.page(scene.shards, tenFrom(0, FORWARD))).isEqualTo(right);
+    }
+  }
+
+  @Test
+  void aDirectoryStaysWhileOtherMergesHoldTheSpace() throws Exception {
+    ScannedStore scene = new ScannedStore(1, SEVENTH, 32, SMALL);
+    scene.fill(20_000);
+    IntStream.range(0, 20_000).forEach(scene::put);
+    scene.checkpoint();
+    scene.seams.space().spareBytesFrom(() -> 0);
+    scene.seams.space().promise(30_000_000);
+
+    scene.await(
+        () -> {
+          scene.world.disk().capacity(scene.world.disk().used() + 40_800_000);
+          return scene.world.simulation.meter().counted("flotilla_store_merge_failures_total") > 0;
+        });
+    scene.world.simulation.runFor(5 * SECOND);
+
+    assertThat(scene.filedEntries()).isGreaterThan(20_000);
   }
 
   @Test

@@ -23,6 +23,15 @@ public final class MergeSpace {
     return disk.freeSpace() / 4 * 3 - promised;
   }
 
+  /** Whether so many bytes would lack room even if the other writers gave back all of theirs. */
+  public boolean lacksEvenAlone(long bytes) {
+    try {
+      return bytes > (disk.freeSpace() / 4 + promised / 4) * 3;
+    } catch (DiskException unknown) {
+      return false;
+    }
+  }
+
   /** Accounts for a writer that starts, or with a negative amount for one that has ended. */
   public void promise(long bytes) {
     promised += bytes;
