@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.PlacementCommand;
@@ -17,6 +18,8 @@ import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ResizeRequest;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +27,9 @@ import java.util.function.Supplier;
  * copy of the state, and plans from there. Owned by the loop.
  */
 final class ResizeService {
+  private static final String DIFFER =
+      " differ, and a shrink might keep a wrong one; start its nodes and run 'ctl verify --wait'";
+
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
   private final LevelService levels;
@@ -49,10 +55,7 @@ final class ResizeService {
     if (request.hasShrinkReplicas()) {
       CtrlCommand shrink = new PlacementCommand.Shrink(request.getShrinkReplicas()).entry();
       levels.require(
-          FeatureLevel.SEVENTH,
-          "a shrink needs",
-          reply,
-          () -> run(List.of(), shrink, isDry, reply));
+          FeatureLevel.SEVENTH, "a shrink needs", reply, () -> shrink(shrink, isDry, reply));
     } else if (request.hasEnableReplicas()) {
       CtrlCommand enable = new PlacementCommand.Enable(request.getEnableReplicas(), false).entry();
       levels.require(
@@ -71,6 +74,21 @@ final class ResizeService {
 
   void drain(DrainRequest request, Reply<ChangeResponse> reply) {
     drain(new CtrlCommand.Drain(request.getNode(), !request.getUndo()), false, reply);
+  }
+
+  /** Of replicas that differ, the planner might remove the only right one. */
+  private void shrink(CtrlCommand shrink, boolean isDry, Reply<ChangeResponse> reply) {
+    Consumer<SortedMap<Integer, ReplicasResponse>> then =
+        answers ->
+            answers.values().stream()
+                .flatMap(node -> node.getReplicasList().stream())
+                .filter(replica -> replica.getDivergedCount() > 0)
+                .findFirst()
+                .map(replica -> "the replicas of group " + replica.getGid() + DIFFER)
+                .ifPresentOrElse(
+                    reason -> reply.fail(Failures.invalid(reason)),
+                    () -> run(List.of(), shrink, isDry, reply));
+    survey.before(reply.call()).replicas(state.get().nodes().values(), then);
   }
 
   /** With placement on, the planner chooses the targets, and it knows their disks. */

@@ -1,8 +1,10 @@
 package io.flotilla.bench.simulation.shardkv.divergence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -14,6 +16,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +80,26 @@ final class DivergedReplicaTest {
     untilDiverged(List.of());
     assertThat(counted("flotilla_shard_checkpoints_damaged_total")).isEqualTo(1);
     assertThat(chains()).hasSize(1);
+  }
+
+  @Test
+  void aShrinkDoesNotChooseBetweenReplicasThatDiffer() {
+    FlotillaClient client = begin();
+    cluster.awaitLatestLevel();
+    AdminClient admin = cluster.operator().admin();
+    await(admin.resize(ResizeRequest.newBuilder().setEnableReplicas(3).build()));
+    await(admin.pin(KeySlot.shard(KEY, cluster.config().shards())));
+    ClusterNode victim = replica(false);
+    cluster.nodes().stream()
+        .filter(node -> node != victim && !leads(node))
+        .forEach(absent -> absent.process().crash(false));
+    flip(victim);
+    await(client.append(KEY, MORE));
+    untilDiverged(List.of(replica(true).id(), victim.id()));
+
+    assertThatThrownBy(
+            () -> await(admin.resize(ResizeRequest.newBuilder().setShrinkReplicas(1).build())))
+        .hasMessageContaining("the replicas of group 1 differ");
   }
 
   @Test
