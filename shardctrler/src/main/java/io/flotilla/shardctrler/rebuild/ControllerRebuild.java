@@ -142,14 +142,17 @@ public final class ControllerRebuild {
   }
 
   private CompletableFuture<List<SeatsResponse>> fence(RebuiltState state) {
-    SeatsRequest fence =
+    SeatsRequest.Builder fence =
         seatsOf(state)
             .clearNodes()
             .clearReplicas()
             .setVersion(Seats.firstNumber(state.seats().members().incarnation()))
-            .setRebuild(random.nextLong() | 1)
-            .build();
-    return tell(state.reached().stream().map(CtrlCommand.Register::node), fence);
+            .setRebuild(random.nextLong() | 1);
+    if (state.orders().getMapVersion() > 0) {
+      // The fence deletes the replicas that knew the orders, and this run may stop after it.
+      fence.setState(state.encode());
+    }
+    return tell(state.reached().stream().map(CtrlCommand.Register::node), fence.build());
   }
 
   /** The new leader tells the other nodes. */

@@ -58,7 +58,11 @@ public final class SeatReportService {
             .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(NodeMessages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
-    state.get().map(OperatorSettings::of).ifPresent(report::setOrders);
+    state
+        .get()
+        .map(OperatorSettings::of)
+        .or(() -> OperatorSettings.leftIn(seat.fence()))
+        .ifPresent(report::setOrders);
     reply.answer(report.build());
   }
 }

@@ -113,6 +113,11 @@ public final class LocalSeat {
     return known;
   }
 
+  /** The fence of a rebuild that has not reached this node again, or else an empty request. */
+  public SeatsRequest fence() {
+    return current.getRebuild() != 0 ? current : SeatsRequest.getDefaultInstance();
+  }
+
   /** Whether a replica is being opened or deleted. */
   public boolean isBusy() {
     return isBusy;

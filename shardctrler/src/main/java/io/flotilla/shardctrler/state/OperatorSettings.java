@@ -3,7 +3,9 @@ package io.flotilla.shardctrler.state;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.OrdersReport;
+import io.flotilla.internal.v1.SeatsRequest;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Carries automatic placement, pins, drains and other sites from a lost controller to the rebuilt
@@ -40,6 +42,13 @@ public final class OperatorSettings {
           .addAllManualGroups(manual);
     }
     return orders.build();
+  }
+
+  /** What an interrupted rebuild has taken over from a survivor, and left in its fence. */
+  public static Optional<OrdersReport> leftIn(SeatsRequest fence) {
+    return fence.getState().isEmpty()
+        ? Optional.empty()
+        : Optional.of(of(StateCodec.decode(fence.getState(), fence.getShards())));
   }
 
   static void restore(OrdersReport orders, ControllerState state) {

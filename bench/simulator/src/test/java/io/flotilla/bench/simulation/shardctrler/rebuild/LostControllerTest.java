@@ -35,6 +35,7 @@ import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ResizeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -170,6 +171,35 @@ final class LostControllerTest {
 
     end();
     assertThat(state().group(4).orElseThrow().nodeIds()).hasSize(3).contains(3, 6);
+  }
+
+  @Test
+  void pinsAndDrainsOutlastRebuildsThatStopAfterTheirFence() {
+    begin(1);
+    scene.await(leader().pin(shard));
+    scene.await(
+        leader()
+            .resize(
+                ResizeRequest.newBuilder()
+                    .setDrain(ResizeRequest.Drain.newBuilder().addNodes(4))
+                    .build()));
+    scene.settle();
+    scene.pass(SECOND);
+    kill(LOST);
+    for (int run = 0; run < 2; run++) {
+      SimNode machine = scene.simulation().node("killed" + run);
+      CutRpc rpc = new CutRpc(scene.simulation().network().rpc(machine), 5);
+      var unused = tool(machine, rpc).run(silentNodes(), line -> {});
+      scene.until("all five nodes get the fence", rpc::isCut);
+      scene.pass(SECOND);
+      machine.crash(false);
+      forgetMaps();
+    }
+
+    rebuild(silentNodes());
+
+    assertThat(state().pinned()).containsExactly(shard);
+    assertThat(state().replacements().drained()).containsExactly(4);
   }
 
   @Test
@@ -387,6 +417,11 @@ final class LostControllerTest {
             state().rebuilds() > 0
                 && scene.watch().leader(scene.truth().controllerGroup()).isPresent());
     return plan;
+  }
+
+  /** A node that has restarted may no longer know a lost one. */
+  private List<Integer> silentNodes() {
+    return scene.await(tool().plan()).orElseThrow().lostNodes();
   }
 
   private ControllerRebuild tool() {
