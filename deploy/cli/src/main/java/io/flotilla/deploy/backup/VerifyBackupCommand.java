@@ -1,19 +1,24 @@
 package io.flotilla.deploy.backup;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Plural;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.archive.Replay;
+import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.BackupVerifier;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.collections.BrokenCollections;
+import io.flotilla.copies.restore.ArchivedCollections;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -49,21 +54,36 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
+      Set<ByteString> broken = new LinkedHashSet<>(contents.broken());
       if (Replay.isPossible(place)) {
-        print(verification.survey(place));
+        ArchiveSurvey survey = verification.survey(place);
+        print(survey);
+        addBrokenAtEnd(survey, place, broken);
       }
-      if (!contents.broken().isEmpty()) {
+      if (!broken.isEmpty()) {
         throw CommandFailure.of(
             Exit.NO,
             "%s: can be restored, but has %s; %s",
-            backup,
-            BrokenCollections.count(contents.broken()),
+            contents.broken().isEmpty() ? place : backup,
+            BrokenCollections.count(broken),
             BrokenCollections.REMEDY);
       }
     } catch (IOException failure) {
       throw Failures.ofReader(failure);
     }
     return Exit.DONE;
+  }
+
+  private void addBrokenAtEnd(ArchiveSurvey survey, Place series, Set<ByteString> broken)
+      throws IOException {
+    List<ArchiveSurvey.Span> spans = survey.spans();
+    // After a clock went back, the last time may not name the end.
+    if (!spans.isEmpty() && survey.stepsBack().isEmpty()) {
+      RestorePoint end = new RestorePoint(spans.get(spans.size() - 1).last());
+      Set<ByteString> later = ArchivedCollections.brokenAt(end, series);
+      BrokenCollections.name(later, "the archive", shell()::warn);
+      broken.addAll(later);
+    }
   }
 
   private void print(SavedBackup backup, BackupVerifier.Contents contents) {

@@ -6,11 +6,9 @@ import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.collections.BrokenCollections;
-import io.flotilla.copies.collections.PageWalk;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Keeps the collections that are broken at the restored moment away from live keys. An empty
@@ -34,7 +32,8 @@ final class BrokenCollectionFilter {
       BrokenCollections.name(brokenIn(backup), backup, seams::warn);
       return;
     }
-    Set<ByteString> broken = brokenAfter(backup, sequel);
+    Set<ByteString> broken =
+        ArchivedCollections.brokenAfter(backup, brokenIn(backup), sequel, options::chooses);
     if (broken.isEmpty()) {
       return;
     }
@@ -60,32 +59,5 @@ final class BrokenCollectionFilter {
     Set<ByteString> broken = backup.broken(seams);
     broken.removeIf(key -> !options.chooses(key));
     return broken;
-  }
-
-  /** It reads the backup's records only if the archive changes a large collection. */
-  private Set<ByteString> brokenAfter(SavedBackup backup, Restore.Sequel sequel)
-      throws IOException {
-    Set<ByteString> broken = brokenIn(backup);
-    AtomicBoolean changesPages = new AtomicBoolean();
-    sequel.write(
-        change -> {
-          broken.remove(change.key());
-          if ((change.pagesId() != 0 || PageKey.is(change.key()))
-              && options.chooses(change.key())) {
-            changesPages.set(true);
-          }
-        });
-    if (!changesPages.get()) {
-      return broken;
-    }
-    PageWalk walk = PageWalk.ofChanges();
-    Restore.whole(backup, sequel)
-        .write(
-            change -> {
-              if (options.chooses(change.key())) {
-                walk.write(change);
-              }
-            });
-    return walk.broken();
   }
 }

@@ -7,6 +7,7 @@
  * ├ RemainingKeySearch      whether any key is left, if those changes do not fit in memory
  * ├ LostHistoryCheck        notices that the archive ends in a lost history
  * ├ BrokenCollectionFilter  keeps broken collections away from live keys
+ * │ └ ArchivedCollections   finds those that the archive breaks, also for a check of the series
  * ├ LiveDeadlines           what the keys with a sliding TTL keep
  * └ BatchSender             sends the records to a destination
  * Destination               where the records go

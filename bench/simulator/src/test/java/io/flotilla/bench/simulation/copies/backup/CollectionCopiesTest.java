@@ -26,6 +26,7 @@ import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.restore.ArchivedCollections;
 import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.restore.Restore.Mode;
 import io.flotilla.copies.restore.RestoreRisk;
@@ -291,6 +292,10 @@ final class CollectionCopiesTest {
     archiver.kill();
     write(page);
 
+    scene.run(
+        (job, series) ->
+            assertThat(ArchivedCollections.brokenAt(RestorePoint.LATEST, series))
+                .containsExactly(LIST));
     assertLiveListIsSpared(Optional.of(RestorePoint.LATEST));
   }
 
