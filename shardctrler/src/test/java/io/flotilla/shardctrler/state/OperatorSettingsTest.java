@@ -26,6 +26,16 @@ final class OperatorSettingsTest {
   }
 
   @Test
+  void aSurvivorHandsOnNoShrinkBecauseItMayHaveMissedItsEnd() {
+    lost.changed(new PlacementCommand.Enable(3, false).entry());
+    lost.changed(new PlacementCommand.Shrink(1).entry());
+
+    OperatorSettings.restore(OperatorSettings.of(lost.state()), rebuilt.state());
+
+    assertThat(ReplicaGoals.of(rebuilt.state()).isShrinking()).isFalse();
+  }
+
+  @Test
   void withoutASurvivorPlacementIsOnIfItHasMadeAGroup() {
     lost.join(1);
     assertThat(OperatorSettings.guess(lost.state().map()).getPlacement().getEnabled()).isFalse();

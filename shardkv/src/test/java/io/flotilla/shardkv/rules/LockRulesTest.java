@@ -15,8 +15,10 @@ import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.RequestedLifetime;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -128,6 +130,21 @@ final class LockRulesTest {
 
     assertThat(group.value("a")).isEmpty();
     assertThat(group.transactions().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aPutInAPortionKeepsItsLease() {
+    TimeBounds now = new TimeBounds(5, 6);
+    KvResult granted =
+        group.apply(0, 0, 0, "k", new Change.Grant(now, RequestedLifetime.ofTtl(100)));
+    RequestedLifetime lease =
+        RequestedLifetime.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
+    Part.Write put = new Part.Write(key("a"), new Change.PutWith(now, lease, bytes("v")));
+    group.apply(outline(1, "a"));
+    group.apply(portion(1, 2, new Part(List.of(), List.of(put), List.of(), List.of())));
+
+    assertThat(group.apply(0, 0, 0, "k", new Change.Revoke(now, lease)))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
   }
 
   @Test
