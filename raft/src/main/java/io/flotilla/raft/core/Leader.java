@@ -111,6 +111,10 @@ final class Leader implements Role {
     if (changes.target() != 0) {
       return new ProposeOutcome.NotLeader(ReplicaNumber.node(changes.target()));
     }
+    // It resigns when its removal commits, and would never learn the outcome of a later entry.
+    if (!replica.membership().isVoter(replica.self())) {
+      return new ProposeOutcome.NotLeader(0);
+    }
     // Unapplied entries count too, or the apply backlog would grow without bound under overload.
     // The command's own size does not count, or small commands would starve large ones.
     if (log.unsettledBytes() >= replica.config().maxUnappliedBytes()) {

@@ -101,8 +101,7 @@ final class LeaderChanges {
 
   /**
    * Steps down with the least disruption: all peers have been sent the commit index, and a voter
-   * that was sent the whole log is asked to campaign at once (thesis 4.2.2). Over a long link, the
-   * last entries of a busy group are never acknowledged by then.
+   * that was sent the whole log is asked to campaign at once (thesis 4.2.2).
    */
   void resign() {
     long last = replica.log().lastIndex();

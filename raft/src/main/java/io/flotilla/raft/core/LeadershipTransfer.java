@@ -75,9 +75,13 @@ final class LeadershipTransfer {
     return settledAt;
   }
 
-  /** Tells the target to campaign, once it has all of the log. */
+  /**
+   * Tells the target to campaign, once it has all of the log. That must be committed too, or the
+   * last proposals would end with an unknown outcome.
+   */
   void advance() {
-    if (isUnderWay() && !isTold && hasWholeLog()) {
+    boolean isCommitted = replica.log().commitIndex() == replica.log().lastIndex();
+    if (isUnderWay() && !isTold && isCommitted && hasWholeLog()) {
       isTold = true;
       tell(replica, target);
     }

@@ -34,6 +34,20 @@ class TransferTest {
         .containsExactly(new TimeoutNow(1, new LogPosition(1, 2)));
   }
 
+  @Test // the proposer would never learn its outcome
+  void targetIsNotToldBeforeTheLastProposalIsCommitted() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.propose("a");
+    one.ready();
+    one.core().transferTo(2);
+
+    one.step(2, AppendReply.accepted(1, 2));
+    assertThat(sentTo(2, one.ready(), TimeoutNow.class)).isEmpty();
+
+    one.step(3, AppendReply.accepted(1, 2));
+    assertThat(sentTo(2, one.ready(), TimeoutNow.class)).hasSize(1);
+  }
+
   @Test // otherwise the target would never catch up
   void proposalsAreRefusedMeanwhileWithTheTargetAsTheHint() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
