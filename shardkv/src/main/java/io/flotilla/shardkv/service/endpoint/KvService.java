@@ -38,8 +38,8 @@ import java.util.function.Supplier;
  * The entry point for client calls: batched streams for groups led by this node, and unary calls
  * for any key, which are forwarded one hop if another node leads. Owned by the loop.
  *
- * <p>A forwarded call is sent at most once. Without a response it may have been executed, so the
- * caller gets an unknown outcome and never a refusal.
+ * <p>A forwarded call is sent again only after a refusal. Without a response it may have been
+ * executed, so the caller gets an unknown outcome and never a refusal.
  */
 public final class KvService {
   /** Forwarded calls outlive their callers, and queue up while their leader does not answer. */
@@ -56,6 +56,7 @@ public final class KvService {
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
   private final Backlogs backlogs;
+  private final Handovers handovers;
   private final StepObserver observer;
   private final LeaderCache leaders = new LeaderCache();
   private long forwardedBytes;
@@ -81,6 +82,7 @@ public final class KvService {
     this.nodeState = operations.nodeState();
     this.scans = scans;
     this.forwarding = new Forwarding(loop, rpc, operations);
+    this.handovers = new Handovers(loop, this::start);
     this.backlogs = new Backlogs(loop, nodeState.room(), forwarding);
   }
 
@@ -92,7 +94,7 @@ public final class KvService {
         (kind, method) ->
             server.bind(
                 method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
-    new UnaryBatches(loop, unary.keySet(), this::start).bind(server);
+    new UnaryBatches(loop, unary.keySet(), handovers::start).bind(server);
     new PlainScan(loop, scans, nodeState.room()).bind(server);
     new PlainTransact(loop, scans, nodeState).bind(server);
     new PlainDeleteRange(loop, scans, nodeState).bind(server);
@@ -113,7 +115,7 @@ public final class KvService {
     reply.call().access().overQuota().ifPresent(operation::setOverQuota);
     // The transport has counted the request already.
     if (reply.bytes().memory().hasRoom(0)) {
-      start(operation, reply.call().remainingNanos(), caller);
+      handovers.start(operation, reply.call().remainingNanos(), caller);
     } else {
       refuse(Refusals.busy(), caller);
     }
@@ -211,12 +213,17 @@ public final class KvService {
       int leader = here.get().raft().status().leader();
       if (leader != 0) {
         leaders.led(members, leader);
-      } else if (!guessBehindDeadLink(members)) {
-        refuse(Refusals.unavailable("this node knows no leader of the shard's group"), caller);
+      } else if (isVoter(here.get()) && !guessBehindDeadLink(members)) {
+        refuse(Handovers.NO_LEADER, caller);
         return;
       }
     }
     forward(operation, members, leaders.guess(members), remainingNanos, caller);
+  }
+
+  /** A removed replica stays open for a while, and never hears of the next leader. */
+  private static boolean isVoter(OpenGroup group) {
+    return group.raft().status().membership().isVoter(group.raft().replica());
   }
 
   /** A replica never hears of a leader behind a dead link, so such a member is worth a try. */

@@ -388,6 +388,24 @@ class KvServiceTest {
   }
 
   @Test
+  void aPlainCallWaitsForALeaderUnlessItsGroupHasLongHadNone() {
+    elsewhere(11, Optional.of(Refusals.notLeader(0)));
+    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
+    groups.put(2, new GroupMembers(2, 1, List.of(member(11))));
+    operations.mapChanged(new ShardMap(2, List.of(new ShardEntry(2, 2, 2)), groups));
+    PutRequest put = PutRequest.newBuilder().setKey(bytes("key")).build();
+
+    ask("Put", put);
+    assertThat(failures).isEmpty();
+    simulation.runFor(2 * SECOND);
+    ask("Put", put);
+
+    assertThat(failures)
+        .extracting(RpcFailure::code)
+        .containsExactly(RpcFailure.Code.UNAVAILABLE, RpcFailure.Code.UNAVAILABLE);
+  }
+
+  @Test
   void aForwardedWriteIsRefusedOnlyIfItCannotHaveBeenExecuted() {
     elsewhere(11, Optional.empty());
     elsewhere(12, Optional.of(Refusals.notLeader(11)));
