@@ -31,7 +31,7 @@ abstract class WaitingCommand extends ClientCommand {
   /** Prints the map version and, with --wait, waits until the affected shards have moved. */
   final int changed(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
     tell(version);
-    settle(client, version, "shards moved", () -> shards(client, version, isSettled));
+    settleShards(client, version, isSettled);
     return Exit.DONE;
   }
 
@@ -42,6 +42,7 @@ abstract class WaitingCommand extends ClientCommand {
         client,
         version,
         what,
+        0,
         () -> {
           long rest = left.getAsLong();
           return new Rest(rest, rest == 0);
@@ -50,8 +51,7 @@ abstract class WaitingCommand extends ClientCommand {
 
   /** With --wait, waits until every shard is at its target. */
   final void spread(FlotillaClient client, long version) {
-    settle(
-        client, version, "shards moved", () -> shards(client, version, WaitingCommand::isSpread));
+    settleShards(client, version, WaitingCommand::isSpread);
   }
 
   final boolean isWaiting() {
@@ -68,14 +68,29 @@ abstract class WaitingCommand extends ClientCommand {
     shell().out().flush();
   }
 
+  private void settleShards(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
+    if (wait.isGiven()) {
+      // Shards may arrive before the first look. The wait does not depend on this count.
+      long planned =
+          await(
+              client
+                  .admin()
+                  .query(version)
+                  .thenApply(WaitingCommand::onTheirWay)
+                  .exceptionally(failure -> 0L));
+      settle(client, version, "shards moved", planned, () -> shards(client, version, isSettled));
+    }
+  }
+
   private Rest shards(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
     ShardMap map = await(client.admin().query(-1));
     return new Rest(onTheirWay(map), map.version() >= version && isSettled.test(map));
   }
 
-  private void settle(FlotillaClient client, long version, String what, Supplier<Rest> rest) {
+  private void settle(
+      FlotillaClient client, long version, String what, long planned, Supplier<Rest> rest) {
     if (wait.isGiven()) {
-      Settling settling = new Settling(client, version, what, rest);
+      Settling settling = new Settling(client, version, what, planned, rest);
       wait.until(settling::isOver);
       settling.end();
     }
@@ -90,9 +105,10 @@ abstract class WaitingCommand extends ClientCommand {
     private final StallReporter stalls;
     private long most;
 
-    Settling(FlotillaClient client, long version, String what, Supplier<Rest> rest) {
+    Settling(FlotillaClient client, long version, String what, long planned, Supplier<Rest> rest) {
       this.client = client;
       this.version = version;
+      this.most = planned;
       this.rest = rest;
       this.progress = new Progress(shell(), what);
       this.stalls = new StallReporter(shell(), client.admin());
