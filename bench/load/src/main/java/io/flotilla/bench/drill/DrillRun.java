@@ -58,7 +58,7 @@ public final class DrillRun {
 
   private static final String JSON = "report.json";
   private static final String PAGE = "report.html";
-  private static final String JUNIT = "junit.xml";
+  public static final String JUNIT = "junit.xml";
 
   private final DrillScript drill;
   private final DrillSite site;

@@ -27,8 +27,10 @@ import io.flotilla.deploy.playground.ServerUse;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -66,6 +68,9 @@ public final class DrillCommand extends TlsCommand {
   private static final int PORTS_TRIED_MAX = 100;
   private static final double SECONDS_MAX = 86_400;
   private static final double GIGABYTES_MAX = 2_000;
+
+  /** So much of a refused plan is searched for its name. */
+  private static final int BEGINNING_BYTES = 64 << 10;
 
   /** Three compressed replicas and room for their merges, and then the three logs. */
   private static final double DISK_FACTOR = 0.75;
@@ -155,13 +160,19 @@ public final class DrillCommand extends TlsCommand {
   @Override
   public Integer call() throws IOException {
     checkName();
+    Optional<Plan> own = file.isPresent() ? Optional.of(readPlan()) : Optional.empty();
+    if (own.isEmpty() && !printsPlan) {
+      for (String word : name.equals(ALL) ? partsOfAll() : List.of(name)) {
+        clearVerdict(word);
+      }
+    }
     checkOptions();
     if (printsPlan) {
       shell().out().print(BuiltInPlans.text(name, seconds));
       return Exit.DONE;
     }
     if (simulatedSeeds.isPresent()) {
-      return simulate(simulatedSeeds.get());
+      return simulate(own, simulatedSeeds.get());
     }
     long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
     return DrillRunner.exit(
@@ -170,7 +181,7 @@ public final class DrillCommand extends TlsCommand {
           case DrillScript.MANUAL -> List.of(manual(drawn));
           case Soak.NAME -> List.of(soak(drawn));
           case DrillScript.LARGE -> List.of(large(drawn));
-          case PLAN -> List.of(play(readPlan(), drawn, openHome()));
+          case PLAN -> List.of(play(own.orElseThrow(), drawn, openHome()));
           default -> builtIn(drawn);
         });
   }
@@ -286,16 +297,34 @@ public final class DrillCommand extends TlsCommand {
   /** A plan for a running cluster is checked against that one later. */
   private Plan readPlan() throws IOException {
     InputFile input = new InputFile(file.orElseThrow());
-    try (InputStream in = input.open(shell())) {
-      Plan plan = PlanFile.read(input.toString(), in);
-      if (endpoints.isEmpty()) {
-        PlanState.check(plan);
-      }
-      return plan;
+    String beginning = "";
+    Plan plan;
+    try (InputStream in = new BufferedInputStream(input.open(shell()))) {
+      in.mark(BEGINNING_BYTES);
+      beginning = new String(in.readNBytes(BEGINNING_BYTES), StandardCharsets.UTF_8);
+      in.reset();
+      plan = PlanFile.read(input.toString(), in);
+    } catch (CommandFailure refused) {
+      clearVerdict(PlanFile.apparentName(input.toString(), beginning));
+      throw refused;
+    }
+    clearVerdict(plan.name());
+    if (endpoints.isEmpty()) {
+      PlanState.check(plan);
+    }
+    return plan;
+  }
+
+  /** After a refusal or an interruption, a build server must not find an earlier run's verdict. */
+  private void clearVerdict(String drill) throws IOException {
+    String folder = simulatedSeeds.isPresent() ? drill + PlanSimulation.SUFFIX : drill;
+    Optional<Path> junit = report.map(home -> home.resolve(folder).resolve(DrillRun.JUNIT));
+    if (junit.filter(Files::exists).isPresent()) {
+      Files.delete(junit.get());
     }
   }
 
-  private int simulate(int count) throws IOException {
+  private int simulate(Optional<Plan> own, int count) throws IOException {
     if (!name.equals(PLAN) && !BuiltInPlans.NAMES.contains(name)) {
       throw CommandFailure.usage(
           "drill %s is not a plan; --simulate takes plan FILE, %s",
@@ -305,7 +334,7 @@ public final class DrillCommand extends TlsCommand {
       throw CommandFailure.usage("--simulate takes from 0 to %d seeds", SEEDS_MAX);
     }
     // The seeds repeat a built-in plan anyway, so one round of it is enough.
-    Plan plan = name.equals(PLAN) ? readPlan() : BuiltInPlans.read(name, isTimed() ? seconds : 1);
+    Plan plan = own.isPresent() ? own.get() : BuiltInPlans.read(name, isTimed() ? seconds : 1);
     Setup setup =
         endpoints.isEmpty()
             ? SimulatedSetup.ofOwn(plan)

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 
@@ -27,6 +29,9 @@ public final class PlanFile {
 
   /** The name becomes a folder, and a part of each key. */
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+
+  private static final Pattern NAME_LINE =
+      Pattern.compile("(?m)^name: +[\"']?(" + NAME + ")[\"']? *(#.*)?$");
 
   /** An outage must not pass only because its plan says nothing about budgets. */
   private static final Budget NO_FAILED_CALL =
@@ -60,12 +65,22 @@ public final class PlanFile {
     }
   }
 
-  private static String name(YamlSection top, String file) throws TextException {
+  /** The name of a plan that may be no valid YAML: that of its line "name:", or of its file. */
+  public static String apparentName(String file, String text) {
+    Matcher line = NAME_LINE.matcher(text);
+    return line.find() ? line.group(1) : stemOf(file);
+  }
+
+  private static String stemOf(String file) {
     String stem =
         file.substring(file.lastIndexOf('/') + 1)
             .replaceFirst("\\.ya?ml$", "")
             .replaceAll("[^\\w.-]+", "-");
-    String name = top.text("name").orElse(stem.matches(NAME) ? stem : "plan");
+    return stem.matches(NAME) ? stem : "plan";
+  }
+
+  private static String name(YamlSection top, String file) throws TextException {
+    String name = top.text("name").orElse(stemOf(file));
     if (!name.matches(NAME)) {
       throw top.wrong(
           "name", "names a folder, so it takes at most 64 ASCII letters, digits, dots and dashes");

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Printable;
+import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.bench.drill.report.JunitXml;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.bench.simulation.plan.Outcome;
@@ -43,6 +44,9 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param spec the command as it was typed
  */
 public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget, CommandSpec spec) {
+  /** Follows the name of the plan in that of its folder. */
+  public static final String SUFFIX = "-simulated";
+
   /** How long a signal waits for the report of the seeds so far. */
   private static final Duration REPORT_MAX = Duration.ofSeconds(15);
 
@@ -78,9 +82,7 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
             setup.shards());
     Origin origin = Origins.of(spec, List.of(), cluster);
     Path junit =
-        Files.createDirectories(home.resolve(plan.name() + "-simulated")).resolve("junit.xml");
-    // An interrupted run must not leave the verdict of an earlier one.
-    Files.deleteIfExists(junit);
+        Files.createDirectories(home.resolve(plan.name() + SUFFIX)).resolve(DrillRun.JUNIT);
     shell.say("drill %s: playing the plan as written on %s", plan.name(), cluster);
     PlanSeeds seeds = new PlanSeeds(setup, plan.steps());
     SeedVerdict asWritten = judge(seeds.asWritten(), "--simulate 0", count == 0);

@@ -8,6 +8,7 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -149,6 +150,44 @@ final class PlanSimulationTest {
     simulate(steps, "--simulate=200").refused("change.yaml:2: ", why);
 
     assertThat(temp.resolve("change-simulated")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      [kill: 4] | --simulate=1 | change-simulated
+      [kill: 4] | --seed=1 | change
+      [wait: 1s] | --seconds=0 | change
+      [kill: 4];name: own | --seed=1 | own
+      [kill: 1;name: "own" # no YAML | --seed=1 | own
+      """)
+  void refusedPlanRemovesOnlyItsOwnEarlierVerdict(String lines, String option, String own)
+      throws IOException {
+    List<String> folders = List.of("change", "change-simulated", "own");
+    for (String folder : folders) {
+      Files.createFile(Files.createDirectory(temp.resolve(folder)).resolve("junit.xml"));
+    }
+
+    assertThat(simulate(lines.replace(';', '\n'), option).exit()).isEqualTo(Exit.USAGE);
+
+    assertThat(folders)
+        .filteredOn(folder -> Files.notExists(temp.resolve(folder + "/junit.xml")))
+        .containsExactly(own);
+  }
+
+  @Test
+  void missingPlanAndRefusedBuiltInDrillRemoveTheirEarlierVerdict() throws IOException {
+    Path junit = Files.createDirectory(temp.resolve("transfers")).resolve("junit.xml");
+    Files.createFile(junit);
+    CommandResult.run("drill", "all", "--seconds=0", "--report=" + temp).refused("--seconds");
+    assertThat(junit).doesNotExist();
+
+    Files.createFile(junit);
+    CommandResult.run("drill", "plan", temp + "/transfers.yaml", "--report=" + temp)
+        .refused("transfers.yaml");
+    assertThat(junit).doesNotExist();
   }
 
   @Test
