@@ -3,6 +3,7 @@ package io.flotilla.client.atomically;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
@@ -63,6 +64,10 @@ final class StoredReads {
 
   /** Asks the store once for each key. */
   CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
+    if (!(store instanceof FlotillaClient)) {
+      // An application's wrapper may map keys or decode values in this method.
+      return gets.computeIfAbsent(key, any -> own(() -> store.getVersioned(key)));
+    }
     Supplier<Operation.Builder> get =
         () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(asksUnconfirmed);
     return gets.computeIfAbsent(key, any -> own(() -> store.call(key, get, this::take)));
