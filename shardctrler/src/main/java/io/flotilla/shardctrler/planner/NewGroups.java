@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /** Creates the first groups, and more as the cluster or its data grows. */
@@ -21,36 +22,37 @@ final class NewGroups {
 
   private NewGroups() {}
 
-  static void plan(ClusterFacts facts, PlannedPlacement layout) {
+  /** Plans the groups that fit, and returns the node whose disk holds up the next one. */
+  static Optional<Integer> plan(ClusterFacts facts, PlannedPlacement layout) {
     List<Integer> nodes =
         facts.dataNodes().stream()
             .filter(node -> facts.groupsMade() == 0 || !layout.isAboveQuota(node))
             .toList();
     // Stored data must not move into a group with too few replicas.
     if (facts.processes(nodes.stream()) < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
-      return;
+      return Optional.empty();
     }
     int wanted = wanted(facts, nodes.size());
     long shareBytes =
         facts.dataGroups().stream().mapToLong(GroupFacts::fileBytes).sum() / Math.max(1, wanted);
+    // A node gets a group's shards before it frees their old copies, which would fill a disk that a
+    // new node should relieve.
+    IntPredicate lacksSpace = node -> shareBytes > 0 && !layout.fitsEasily(shareBytes, node);
     for (int i = 0; i < wanted - facts.groupsMade(); i++) {
-      List<Integer> chosen = members(facts, layout, nodes, shareBytes);
-      if (chosen.isEmpty()) {
-        return;
+      List<Integer> chosen = members(facts, layout, nodes, lacksSpace);
+      Optional<Integer> full = chosen.stream().filter(lacksSpace::test).findFirst();
+      if (full.isPresent()) {
+        return full;
       }
       chosen.forEach(node -> layout.reserve(node, shareBytes));
       layout.create(facts.nextGid() + i, chosen);
     }
+    return Optional.empty();
   }
 
-  /**
-   * The nodes of one more group; empty if its best spread lacks space. A node gets the group's
-   * shards before it frees their old copies, which would fill a disk that a new node should
-   * relieve.
-   */
+  /** The nodes of one more group. Their spread counts more than their space. */
   private static List<Integer> members(
-      ClusterFacts facts, PlannedPlacement layout, List<Integer> nodes, long shareBytes) {
-    IntPredicate lacksSpace = node -> shareBytes > 0 && !layout.fitsEasily(shareBytes, node);
+      ClusterFacts facts, PlannedPlacement layout, List<Integer> nodes, IntPredicate lacksSpace) {
     List<Integer> left = new ArrayList<>(nodes);
     List<Integer> chosen = new ArrayList<>();
     Comparator<Integer> preference =
@@ -59,9 +61,6 @@ final class NewGroups {
             .thenComparing(layout.preference(chosen, 0));
     while (chosen.size() < facts.replicas() && !left.isEmpty()) {
       int best = Collections.min(left, preference);
-      if (lacksSpace.test(best)) {
-        return List.of();
-      }
       left.removeIf(node -> facts.node(node).process() == facts.node(best).process());
       chosen.add(best);
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Describes the weaknesses of a placement. Each line names the cause and what to do next. */
@@ -32,14 +33,20 @@ public final class Warnings {
 
   /** The warnings; the advice depends on whether the controller carries out its plans. */
   public static List<String> of(ClusterFacts facts, boolean isAutomatic) {
+    return of(facts, isAutomatic, () -> Planner.plan(facts));
+  }
+
+  /** The same for a caller that may have the result of {@link Planner#plan} already. */
+  public static List<String> of(ClusterFacts facts, boolean isAutomatic, Supplier<Plan> plan) {
     Warnings warnings = new Warnings(facts, isAutomatic);
     facts.nodes().values().forEach(warnings::checkNode);
     warnings.checkGroups();
+    warnings.checkNewGroups();
     warnings.checkSurplus();
     warnings.checkZoneNames();
     warnings.lines.addAll(ZonedLeaders.warnings(facts));
     warnings.checkDomains();
-    warnings.checkBalance();
+    warnings.checkBalance(plan);
     warnings.lines.addAll(Sizes.warnings(facts, isAutomatic));
     return List.copyOf(warnings.lines);
   }
@@ -190,6 +197,18 @@ public final class Warnings {
         "fewer than " + facts.replicas() + " replicas; " + advice);
   }
 
+  private void checkNewGroups() {
+    if (isAutomatic && facts.isHealthy()) {
+      PlannedPlacement grown = new PlannedPlacement(facts);
+      NewGroups.plan(facts, grown)
+          .ifPresent(
+              node ->
+                  add(
+                      "new group %d waits for disk space on node %d; free some or add a node",
+                      facts.nextGid() + grown.steps().size(), node));
+    }
+  }
+
   private void checkSurplus() {
     String surplus = "more than " + facts.replicas() + " replicas; ";
     if (facts.goals().isShrinking()) {
@@ -249,7 +268,7 @@ public final class Warnings {
     }
   }
 
-  private void checkBalance() {
+  private void checkBalance(Supplier<Plan> plan) {
     List<Integer> nodes =
         facts.dataNodes().stream().sorted(Comparator.comparingInt(layout::replicasOn)).toList();
     // The counts are not final while replicas change.
@@ -258,7 +277,7 @@ public final class Warnings {
       int most = nodes.get(nodes.size() - 1);
       if (layout.replicasOn(most) - layout.replicasOn(least) > 1
           && !isIntended(most, least)
-          && !willEvenOut()) {
+          && !willEvenOut(plan)) {
         add(
             "replica counts are uneven: node %d holds %d and node %d holds %d; %s",
             most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
@@ -273,8 +292,8 @@ public final class Warnings {
         .noneMatch(group -> layout.allowsForCount(group, most, least));
   }
 
-  private boolean willEvenOut() {
-    return isAutomatic && (!facts.isHealthy() || !Planner.plan(facts).steps().isEmpty());
+  private boolean willEvenOut(Supplier<Plan> plan) {
+    return isAutomatic && (!facts.isHealthy() || !plan.get().steps().isEmpty());
   }
 
   private String balanceAdvice() {

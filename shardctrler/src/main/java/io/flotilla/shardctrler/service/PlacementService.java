@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import com.google.common.base.Suppliers;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.Scope;
@@ -191,11 +192,13 @@ final class PlacementService {
     ClusterFacts facts = factsOf(assumed, reports);
     List<Integer> pausing = driver.map(PlacementDriver::pausing).orElse(List.of());
     boolean isAutomatic = assumed.placement().isEnabled() && pausing.isEmpty();
-    Plan due = isAutomatic ? Planner.plan(facts) : Planner.planDrains(facts);
-    Plan shown = isAutomatic || isDry ? due : Planner.plan(facts);
+    Supplier<Plan> whole = Suppliers.memoize(() -> Planner.plan(facts));
+    Plan due = isAutomatic ? whole.get() : Planner.planDrains(facts);
+    Plan shown = isAutomatic || isDry ? due : whole.get();
     CopyTracker tracker = isDry ? new CopyTracker() : copies;
     IntPredicate isSteady = id -> driver.filter(running -> running.isSteady(id)).isPresent();
     return PlacementView.of(facts, shown, assumed.placement(), pausing, isSteady).toBuilder()
+        .addAllWarnings(Warnings.of(facts, assumed.placement().isEnabled(), whole))
         .setProgress(tracker.observe(assumed, reports, facts, due, node.seams().loop().nanoTime()))
         .build();
   }

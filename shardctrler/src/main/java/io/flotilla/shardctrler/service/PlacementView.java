@@ -8,7 +8,6 @@ import io.flotilla.shardctrler.planner.NodeFacts;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.Plan;
-import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.v1.PlacementResponse;
@@ -46,8 +45,7 @@ final class PlacementView {
             .addAllUnevenLoad(
                 LoadSkew.describe(
                     facts, plan, settings.isEnabled() && !settings.isPaused() && pausing.isEmpty()))
-            .addAllWaiting(plan.waiting())
-            .addAllWarnings(Warnings.of(facts, settings.isEnabled()));
+            .addAllWaiting(plan.waiting());
     facts.groups().stream()
         .filter(GroupFacts::isManual)
         .forEach(group -> response.addManualGroups(group.gid()));

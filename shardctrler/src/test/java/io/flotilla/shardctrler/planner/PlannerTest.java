@@ -116,8 +116,11 @@ final class PlannerTest {
     cluster.converge();
     assertThat(cluster.groups).hasSize(6);
     assertThat(cluster.replicasOn(4)).isEqualTo(3);
+    assertThat(warnings(cluster)).contains("new group 7 waits for disk space on node 3");
+    assertThat(Warnings.of(cluster.facts(), false)).noneMatch(line -> line.contains("new group"));
 
     cluster.machines.get(3).diskBytes *= 2;
+    assertThat(warnings(cluster)).doesNotContain("new group");
     cluster.converge();
     assertThat(cluster.groups.values()).hasSize(8).allMatch(group -> group.nodes.contains(3));
   }
