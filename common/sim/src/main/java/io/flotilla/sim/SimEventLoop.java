@@ -33,17 +33,18 @@ public final class SimEventLoop implements EventLoop {
 
   /** A delayed task. {@code cancelled} is checked again just before it runs. */
   private final class Timer extends Event implements Timeout {
-    private final Runnable task;
+    private Runnable task;
     private boolean cancelled;
 
     Timer(long timeNanos, Runnable task) {
-      super(timeNanos, simulation.nextSequence(), SimEventLoop.this.life, timerLabel, 0, task);
+      super(timeNanos, simulation.nextSequence(), SimEventLoop.this.life, timerLabel, 0, () -> {});
       this.task = task;
     }
 
     @Override
     public void cancel() {
       cancelled = true;
+      task = () -> {};
     }
 
     @Override

@@ -181,7 +181,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     private static final long serialVersionUID = 1;
 
     final long deadlineNanos;
-    final transient Runnable task;
+    transient Runnable task;
     long order;
     volatile boolean dead;
 
@@ -202,6 +202,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     @Override
     public void cancel() {
       if (compareAndSet(false, true)) {
+        // The timer may stay queued until its time, and must not keep what the task refers to.
+        task = () -> {};
         dead = true;
         cancelled.incrementAndGet();
       }

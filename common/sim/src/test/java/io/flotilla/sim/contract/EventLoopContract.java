@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -125,6 +126,24 @@ public abstract class EventLoopContract {
             });
     await(later::get);
     assertThat(ran).hasValue(0);
+  }
+
+  @Test
+  void aCancelledTimerReleasesItsTask() {
+    // An earlier timer keeps the cancelled one from the head of the queue.
+    loop().schedule(TimeUnit.HOURS.toNanos(1), () -> {});
+    WeakReference<Runnable> task = cancelledTask();
+    await(
+        () -> {
+          System.gc();
+          return task.refersTo(null);
+        });
+  }
+
+  private WeakReference<Runnable> cancelledTask() {
+    Runnable task = new AtomicInteger()::incrementAndGet;
+    loop().schedule(TimeUnit.DAYS.toNanos(1), task).cancel();
+    return new WeakReference<>(task);
   }
 
   @Test

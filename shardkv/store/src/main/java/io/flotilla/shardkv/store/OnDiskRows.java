@@ -54,6 +54,7 @@ final class OnDiskRows {
   private final FileReads reads;
   private final CompactionScheduler compactions;
   private final ReceivedFiles received;
+  private final Scrubber scrubber;
   private Optional<ParityFiles> parities = Optional.empty();
   private final AtomicReference<Optional<Checkpoint>> committed =
       new AtomicReference<>(Optional.empty());
@@ -80,6 +81,7 @@ final class OnDiskRows {
             directory,
             origin,
             restored -> committed.getAndSet(Optional.of(restored)).ifPresent(directory::release));
+    this.scrubber = new Scrubber(seams, directory, this::damaged);
     this.compactions = new CompactionScheduler(seams, directory, this);
   }
 
@@ -87,7 +89,7 @@ final class OnDiskRows {
   void onDamage(Consumer<StoreDamage> listener) {
     onDamage = listener;
     long pauseNanos = startPauseNanos();
-    new Scrubber(seams, directory, this::damaged).start(pauseNanos);
+    scrubber.start(pauseNanos);
     ParityFiles kept = new ParityFiles(seams, directory, this::damaged);
     parities = Optional.of(kept);
     seams.fileLoop().execute(() -> kept.updateAfter(pauseNanos));
@@ -369,7 +371,13 @@ final class OnDiskRows {
   void close() {
     isClosed = true;
     reads.close();
-    seams.fileLoop().execute(directory::close);
+    seams
+        .fileLoop()
+        .execute(
+            () -> {
+              scrubber.close();
+              directory.close();
+            });
   }
 
   /** Switches to a checkpoint that was committed and retained. */

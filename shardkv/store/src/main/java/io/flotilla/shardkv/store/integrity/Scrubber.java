@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.integrity;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
 import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.resources.StoreSeams;
@@ -33,6 +34,7 @@ public final class Scrubber {
   private final Consumer<StoreDamage> onDamage;
   private final ArrayDeque<FileEntry> left = new ArrayDeque<>();
   private Optional<FileCheck> check = Optional.empty();
+  private Timeout pause = () -> {};
   private long restNanos;
 
   /** {@code onDamage} runs on the group's loop. */
@@ -45,6 +47,11 @@ public final class Scrubber {
   /** Makes passes, after a pause, until the store is damaged or closed. Any loop. */
   public void start(long pauseNanos) {
     seams.fileLoop().schedule(pauseNanos, this::beginPass);
+  }
+
+  /** Cancels the pause between two passes, whose timer would keep a closed store in the heap. */
+  public void close() {
+    pause.cancel();
   }
 
   private void beginPass() {
@@ -75,7 +82,7 @@ public final class Scrubber {
       return;
     }
     if (left.isEmpty()) {
-      seams.fileLoop().schedule(PAUSE_NANOS, this::beginPass);
+      pause = seams.fileLoop().schedule(PAUSE_NANOS, this::beginPass);
     } else {
       seams.fileLoop().schedule(restNanos, this::turn);
     }

@@ -27,12 +27,14 @@ import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,24 @@ final class CheckpointDamageTest {
     assertThatThrownBy(() -> StoreScript.open(world, StoreScript.PATH))
         .isInstanceOf(StoreDamage.class)
         .hasMessageContaining("MANIFEST");
+  }
+
+  @Test
+  void theScrubberKeepsNoClosedStoreInTheHeap() throws Exception {
+    WeakReference<?> closed = closeBetweenPasses();
+    world.simulation.runFor(TimeUnit.SECONDS.toNanos(2));
+
+    System.gc();
+
+    assertThat(closed.get()).isNull();
+  }
+
+  private WeakReference<?> closeBetweenPasses() throws Exception {
+    SortedFileStore store = StoreScript.open(world, StoreScript.PATH);
+    store.onDamage(damage -> store.close());
+    world.simulation.runFor(TimeUnit.MINUTES.toNanos(1));
+    store.close();
+    return new WeakReference<>(store);
   }
 
   @Test
