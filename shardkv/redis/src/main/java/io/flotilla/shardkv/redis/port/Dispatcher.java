@@ -427,7 +427,13 @@ final class Dispatcher {
         call.command().kind() == Command.Kind.READ
             ? reply -> place.answerRead(call, reply, protocol)
             : reply -> port.channels().publish(reply, access, place, published);
-    data.execute(call.command(), call.request(), access, place, done);
+    port.traffic().running++;
+    data.execute(
+        call.command(),
+        call.request(),
+        access,
+        place,
+        done.andThen(reply -> port.traffic().running--));
     data.blocked().ifPresent(blocked -> await(over -> follow(blocked, over), () -> {}));
   }
 

@@ -154,6 +154,11 @@ public final class RedisRole implements NodeRole {
     }
   }
 
+  /** Whether each data command has ended or is blocked. One may outlive its connection. */
+  public boolean isIdle() {
+    return traffic.isIdle();
+  }
+
   @Override
   public void stop() {
     running.ifPresent(parts -> parts.single.channels().stop());

@@ -11,6 +11,9 @@ final class Traffic {
   /** The open connections, the oldest first. */
   final Set<RedisConnection> listed = new LinkedHashSet<>();
 
+  /** The data commands that have begun and have no reply yet, also of closed connections. */
+  int running;
+
   private long connections;
   private int open;
   private int blocked;
@@ -30,6 +33,10 @@ final class Traffic {
   int countBlocked(int change) {
     blocked += change;
     return blocked;
+  }
+
+  boolean isIdle() {
+    return running == blocked;
   }
 
   void countCommand() {

@@ -13,7 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,9 +29,6 @@ final class StagedCommits {
 
   /** No pop of the workload removes so many elements. */
   private static final int TRIMMED_MIN = 4;
-
-  /** Between two of its batches, a large write reads its pages or waits for its priority. */
-  private static final long PAUSE_NANOS_MAX = 3_000_000_000L;
 
   /** redis-commands.md: it "may take a minute longer than the usual timeout". Two may be queued. */
   private static final long END_NANOS_MAX = 2 * 70_000_000_000L;
@@ -58,21 +55,10 @@ final class StagedCommits {
    * With tiny pages between distant zones, a large write goes on long after its caller has left.
    */
   static void awaitEnd(Run run) {
-    long endNanos = run.simulation.now() + END_NANOS_MAX;
-    long before;
-    do {
-      Check.that(run.simulation.now() < endNanos, "liveness: a large Redis write does not end");
-      before = writtenPages(run);
-      run.simulation.runFor(PAUSE_NANOS_MAX);
-    } while (writtenPages(run) > before);
-  }
-
-  private static long writtenPages(Run run) {
-    return IntStream.range(0, run.cluster.config().shards())
-        .boxed()
-        .flatMap(shard -> run.applied.ledger().of(shard).stream())
-        .filter(change -> change.row().isPresent() && PageKey.is(change.key()))
-        .count();
+    BooleanSupplier areIdle =
+        () -> run.cluster.nodes().stream().allMatch(node -> node.redis().isIdle());
+    Check.that(
+        run.simulation.runUntil(areIdle, END_NANOS_MAX), "liveness: a Redis command does not end");
   }
 
   private void follow(Change change) {

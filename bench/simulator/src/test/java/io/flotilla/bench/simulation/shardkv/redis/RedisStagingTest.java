@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.redis.RedisLink;
+import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.sim.NetworkTiming;
@@ -58,6 +59,24 @@ class RedisStagingTest {
     scene.pass(SECOND);
     assertThat(added).isEqualTo(sent);
     assertWhole("k", MEMBERS / 2 + added);
+  }
+
+  @Test // the seeds wait for that before their last reads
+  void aPortIsIdleOnlyWhenAnAbandonedWriteHasEndedHoweverLongItStalls() {
+    fill();
+    RedisRole port = scene.cluster().nodes().get(3).redis();
+    RedisLink link = redis.connect(4);
+    redis.send(link, "RENAME k l");
+    scene.pass(200 * MILLI);
+    link.close();
+    redis.simulation.network().partition(List.of(scene.node(4)), scene.others(4));
+    scene.pass(4 * SECOND);
+    assertThat(port.isIdle()).isFalse();
+
+    redis.simulation.network().heal();
+    scene.until("the port is idle", port::isIdle);
+
+    assertThat(paged.ask(1, "EXISTS l")).endsWith("1");
   }
 
   @Test
