@@ -1,47 +1,14 @@
 package io.flotilla.deploy.command;
 
-import static io.flotilla.deploy.config.ClientVariables.CA;
-import static io.flotilla.deploy.config.ClientVariables.CERT;
-import static io.flotilla.deploy.config.ClientVariables.KEY;
-
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
-import io.flotilla.base.tls.TlsFileException;
-import io.flotilla.base.tls.TlsFiles;
-import io.flotilla.deploy.config.ClientVariables;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** A command with the options --ca, --cert and --key, and those for a login. */
 public abstract class TlsCommand extends FlotillaCommand {
-  @Option(
-      names = "--ca",
-      paramLabel = "FILE",
-      description = "For TLS: the cluster's CA; else " + CA + ".")
-  private Optional<Path> caFile = Optional.empty();
-
-  @Option(
-      names = "--cert",
-      paramLabel = "FILE",
-      description = "For TLS: your certificate; else " + CERT + ".")
-  private Optional<Path> certFile = Optional.empty();
-
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "For TLS: your private key; else " + KEY + ".")
-  private Optional<Path> keyFile = Optional.empty();
-
-  @Mixin private final LoginOptions login = new LoginOptions();
-
-  private Tls loaded = Tls.NONE;
+  @Mixin private final TlsOptions options = new TlsOptions();
 
   protected TlsCommand(Shell shell) {
     super(shell);
@@ -49,76 +16,26 @@ public abstract class TlsCommand extends FlotillaCommand {
 
   /** TLS and the login as the environment alone sets them, for a program without these options. */
   public static Tls tlsOfVariables(Shell shell) {
-    return new TlsCommand(shell) {
-      @Override
-      public Integer call() {
-        return Exit.DONE;
-      }
-    }.tls();
+    return new TlsOptions().load(shell);
   }
 
   /** TLS as the options and the environment set it. */
   protected final Tls tls() {
-    boolean hasCertificate = isGiven(certFile, CERT) || isGiven(keyFile, KEY);
-    boolean isWanted = isGiven(caFile, CA) || hasCertificate;
-    boolean hasLogin =
-        login.hasOption() || (isWanted && certFile.isEmpty() && LoginOptions.hasVariable(shell()));
-    if (hasLogin && !isGiven(caFile, CA)) {
-      throw CommandFailure.usage("a password or token needs TLS; give --ca or %s", CA);
-    }
-    if (isWanted && !loaded.isEnabled()) {
-      try {
-        Path ca = file(caFile, "--ca", CA);
-        Tls secured =
-            hasLogin && !hasCertificate
-                ? Tls.forClient(ca)
-                : Tls.forClient(
-                    new TlsFiles(ca, file(certFile, "--cert", CERT), file(keyFile, "--key", KEY)));
-        loaded = hasLogin ? secured.withAuthorization(login.header(shell())) : secured;
-        loaded.expiry().flatMap(end -> end.warning(Instant.now())).ifPresent(shell()::warn);
-      } catch (TlsFileException unusable) {
-        throw CommandFailure.usage("%s", Reasons.of(unusable));
-      }
-    }
-    return loaded;
+    return options.load(shell());
   }
 
   /** Makes this command use the login of the command that runs it. */
   public final void shareTls(Tls tls) {
-    loaded = tls;
+    options.share(tls);
   }
 
   /** The TLS files and the user that options name, as variables for another program. */
   protected final Map<String, String> tlsVariables() {
-    Map<String, String> variables = new TreeMap<>();
-    caFile.ifPresent(file -> variables.put(CA, file.toAbsolutePath().toString()));
-    certFile.ifPresent(file -> variables.put(CERT, file.toAbsolutePath().toString()));
-    keyFile.ifPresent(file -> variables.put(KEY, file.toAbsolutePath().toString()));
-    login.user().ifPresent(name -> variables.put(ClientVariables.USER, name));
-    return variables;
+    return options.variables();
   }
 
   /** Opens a transport with that TLS, for direct calls to nodes. The caller closes it. */
   protected final GrpcRpc openRpc() {
     return new GrpcRpc(RpcLimits.DEFAULT, tls());
-  }
-
-  private boolean isGiven(Optional<Path> option, String variable) {
-    return option.isPresent() || !shell().env().getOrDefault(variable, "").isBlank();
-  }
-
-  private Path file(Optional<Path> option, String name, String variable) {
-    if (!isGiven(option, variable)) {
-      throw CommandFailure.usage(
-          "TLS needs --ca, --cert and --key, or --ca with --user or --token-file; give %s or %s",
-          name, variable);
-    }
-    Path file =
-        option.orElseGet(() -> ByteText.path(shell().env().getOrDefault(variable, "").strip()));
-    // Later messages quote the path, which must not be a pasted key.
-    if (file.toString().isEmpty() || file.toString().contains("-----BEGIN")) {
-      throw CommandFailure.usage("%s and %s take the path of a file", name, variable);
-    }
-    return file;
   }
 }

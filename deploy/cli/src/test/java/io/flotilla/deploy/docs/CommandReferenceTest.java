@@ -39,7 +39,7 @@ final class CommandReferenceTest {
           "connection",
           "DataCommand",
           "data",
-          "TlsCommand",
+          "TlsOptions",
           "login",
           "LoginOptions",
           "login");
