@@ -71,7 +71,7 @@ final class ProcessConfigTest {
       node.siblings=2 | node 2 appears twice
       node.siblings=four | 'four' is not id or id=directory
       node.siblings=4=data | the directory of node 4 must be an absolute path
-      node.siblings=4=/tmp/x,5=/tmp/x/ | nodes 4 and 5 share the directory
+      node.siblings=4=DIR/x,5=DIR/x/ | nodes 4 and 5 share the directory
       node.count=2 listen.peer=127.0.0.1:7102 | 'listen.client' of node 1002 and 'listen.peer' share port 7102
       node.count=2 listen.peer=127.0.0.1:65535 | a port from 1 to 65535
       node.siblings=4 controllers=2=a:7101,4=a:7104 | node 4 has port 7102 in this process, not 7104
@@ -79,7 +79,7 @@ final class ProcessConfigTest {
       node.count=4 limits.disk=512MiB | must be at least 1024MiB
       """)
   void mistakesAreNamed(String settings, String message) {
-    assertThatThrownBy(() -> read(settings.split(" ")))
+    assertThatThrownBy(() -> read(settings.replace("DIR", dir.toString()).split(" ")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
