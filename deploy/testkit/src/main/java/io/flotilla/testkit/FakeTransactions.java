@@ -8,6 +8,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.WriteOptions;
 import io.flotilla.client.transaction.Votes;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.RangeState;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** Executes the fake's transactions. All limits are checked before the first write. */
 final class FakeTransactions {
@@ -124,6 +126,8 @@ final class FakeTransactions {
   }
 
   private void requirePossible(List<Write> writes) {
+    Map<Expiry, Long> alike =
+        writes.stream().collect(Collectors.groupingBy(Write::getExpiry, Collectors.counting()));
     Map<ByteString, KeyValue> planned = new HashMap<>();
     for (Write write : writes) {
       KeyValue before = planned.getOrDefault(write.getKey(), rows.get(write.getKey()));
@@ -131,9 +135,7 @@ final class FakeTransactions {
       FakeRows.requireValueSize(after.getValue().size());
       expiry.requireLease(write.getExpiry());
       expiry.requireRoom(
-          before.getLease(),
-          write.getExpiry(),
-          writes.stream().filter(each -> each.getExpiry().equals(write.getExpiry())).count());
+          before.getLease(), write.getExpiry(), alike.getOrDefault(write.getExpiry(), 0L));
       planned.put(write.getKey(), after);
     }
     // Only this finds the values that increments add to.
