@@ -129,7 +129,9 @@ final class FakeExpiry {
       Refusals.require(holder == 0, "the key already has another lease");
       Refusals.require(
           keysOf(lease).size() + joining <= ExpiryLimits.LEASE_KEYS_MAX,
-          "a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
+          "a lease has at most "
+              + ExpiryLimits.LEASE_KEYS_MAX
+              + " keys, counting those that it has and each put that names it");
     }
   }
 

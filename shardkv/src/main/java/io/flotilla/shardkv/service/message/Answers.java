@@ -47,7 +47,10 @@ public final class Answers {
       case NO_LEASE -> operation.hasLease() ? written(operation, answer) : Refusals.leaseExpired();
       case OTHER_LEASE -> Refusals.invalid("the key already has another lease");
       case LEASE_FULL ->
-          Refusals.invalid("a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
+          Refusals.invalid(
+              "a lease has at most "
+                  + ExpiryLimits.LEASE_KEYS_MAX
+                  + " keys, counting those that it has and each put that names it");
       case STANDBY ->
           Refusals.reserved(
               "this cluster is a standby; write to its primary, or run 'ctl promote' if that is lost");
