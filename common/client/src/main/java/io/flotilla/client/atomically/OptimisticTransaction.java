@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -119,16 +121,19 @@ public final class OptimisticTransaction<T> {
     if (!setting
         .schedule()
         .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
-      String last = contended.map(key -> ", at last " + KeyText.quoted(key)).orElse("");
-      fail(
-          FlotillaException.atKey(
-              Code.BUSY,
-              "other writers changed the keys that the transaction read, in all "
-                  + conflicts
-                  + " runs"
-                  + last,
-              contended));
+      fail(FlotillaException.atKey(Code.BUSY, whyLost(conflicts), contended));
     }
+  }
+
+  private String whyLost(int conflicts) {
+    int millis = TransactionLimits.PRIORITY_MILLIS_MAX;
+    boolean isSlow = conflicts > 1 && TimeUnit.NANOSECONDS.toMillis(shortestRunNanos) > millis;
+    return (isSlow
+            ? "each run took over " + millis + " ms, which is too long to keep priority: "
+            : "")
+        + "other writers changed the keys that the transaction read, "
+        + (conflicts == 1 ? "in its only run" : "in all " + conflicts + " runs")
+        + contended.map(key -> ", at last " + KeyText.quoted(key)).orElse("");
   }
 
   private void takePriorities(int conflicts, KeyPriorities.Used keys, long id) {

@@ -175,6 +175,7 @@ final class ContendedCostTest {
     assertThat(failure)
         .hasMessageEndingWith(
             "in all 2 runs, at last '" + keyIn(shard).toStringUtf8() + "<U+000A>'");
+    assertThat(failure).hasMessageStartingWith("each run took over 1000 ms");
     assertThat(failure.key()).contains(hot);
     assertThat(reports)
         .singleElement()
