@@ -11,7 +11,9 @@ import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.Written;
 import io.flotilla.client.blocking.BlockingStore;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +55,36 @@ interface KeptLifetimeContract {
     assertThat(deadline("keep/elsewhere")).isZero();
     assertInvalid(store().touch(copyFromUtf8("{keep}/timed"), KEEP));
     assertInvalid(store().compareAndSet(A, Optional.empty(), A, KEEP.ifAbsent()));
+  }
+
+  @Test
+  default void anIncrementKeepsTheDeadlineThatItsFunctionHasSetEvenIfThatHasPassed() {
+    BlockingStore<String, String> db = store().blocking();
+    db.put("keep/window", "0", PutOptions.ttl(HOUR));
+    long future = deadline("keep/window");
+
+    for (long end : List.of(future, 1L)) {
+      Written written =
+          db.atomically(
+              tx -> {
+                tx.put("keep/window", "10", PutOptions.expiresAt(Instant.ofEpochMilli(end)));
+                tx.runAtomically(inner -> inner.increment("keep/window", -1));
+                assertThat(tx.get("keep/window")).contains("9");
+                return tx.written("keep/window");
+              });
+
+      assertThat(written.sum()).isEqualTo(9);
+      assertThat(db.get("keep/window").orElse("gone")).isEqualTo(end == future ? "9" : "gone");
+      assertThat(deadline("keep/window")).isEqualTo(end == future ? future : 0);
+    }
+    assertInvalid(
+        store()
+            .atomically(
+                tx -> {
+                  tx.put("keep/window", "text", PutOptions.expiresAt(Instant.ofEpochMilli(future)));
+                  tx.increment("keep/window", 1);
+                  return CompletableFuture.completedFuture(true);
+                }));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,32 @@ record KeyWrites(List<Write> replaced, List<Write> writes) {
         Optional.of(key));
   }
 
-  /** The writes as the commit sends them. */
+  /**
+   * The writes as the commit sends them. A put whose deadline has passed removes its key, and an
+   * increment would then create it again, from 0 and for ever. So the put carries the sum.
+   */
+  List<Write> forCommit() {
+    return datedValue()
+        .map(value -> then(writes.get(0).toBuilder().setPut(value).build()))
+        .orElse(this)
+        .all();
+  }
+
+  /** Adds the sum of an increment that {@link #forCommit} has not sent. */
+  WriteReport withSum(WriteReport report) {
+    return datedValue()
+        .filter(any -> writes.get(writes.size() - 1).hasIncrement())
+        .map(value -> report.toBuilder().setSum(DecimalValue.parse(value).orElseThrow()).build())
+        .orElse(report);
+  }
+
+  /** The final value, if further writes follow a put with a fixed deadline. */
+  private Optional<ByteString> datedValue() {
+    return writes.size() > 1 && writes.get(0).getExpiry().hasAtMs()
+        ? after(Optional.empty())
+        : Optional.empty();
+  }
+
   List<Write> all() {
     return Stream.concat(replaced.stream(), writes.stream()).toList();
   }

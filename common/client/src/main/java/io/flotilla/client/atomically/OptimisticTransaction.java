@@ -173,9 +173,15 @@ public final class OptimisticTransaction<T> {
     }
 
     private void succeeded(T value) {
-      List<Write> writes = keys.writes();
+      List<Write> writes;
+      try {
+        writes = keys.writesForCommit();
+      } catch (FlotillaException invalid) {
+        failed(invalid);
+        return;
+      }
       Consumer<List<WriteReport>> done =
-          reports -> keys.afterCommit.run(reports, () -> result.complete(value));
+          reports -> keys.afterCommit.run(keys.withSums(reports), () -> result.complete(value));
       if (keys.outOfBounds().isPresent()) {
         failed(KeyWrites.outOfBounds(keys.outOfBounds().get()));
       } else if (writes.isEmpty()) {

@@ -16,6 +16,7 @@ import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
+import io.flotilla.v1.WriteReport;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -149,6 +150,15 @@ public final class RunKeys {
 
   List<Write> writes() {
     return writes.values().stream().flatMap(each -> each.all().stream()).toList();
+  }
+
+  /** Throws INVALID_ARGUMENT if an increment that the client works out cannot add. */
+  List<Write> writesForCommit() {
+    return writes.values().stream().flatMap(each -> each.forCommit().stream()).toList();
+  }
+
+  List<WriteReport> withSums(List<WriteReport> reports) {
+    return reports.stream().map(report -> writesOf(report.getKey()).withSum(report)).toList();
   }
 
   /** Reads {@code key} as the earlier writes of this run left it. */
