@@ -424,9 +424,14 @@ final class Dispatcher {
     Place place = call.place();
     Consumer<Reply> published = reply -> answerWrite(call.command(), reply, place, protocol);
     Consumer<Reply> done =
-        call.command().kind() == Command.Kind.READ
-            ? reply -> place.answerRead(call, reply, protocol)
-            : reply -> port.channels().publish(reply, access, place, published);
+        reply -> {
+          if (call.command().kind() == Command.Kind.READ
+              || RefusedReads.isRefusedCopy(call.command(), reply)) {
+            place.answerRead(call, reply, protocol);
+          } else {
+            port.channels().publish(reply, access, place, published);
+          }
+        };
     port.traffic().running++;
     data.execute(
         call.command(),

@@ -52,12 +52,24 @@ final class RefusedReads {
     return taken;
   }
 
-  /** Takes the reply of a read. Damage is no limit, and its error advises the removal. */
+  /** Whether a write has had no effect, and a program may believe that it has copied its keys. */
+  static boolean isRefusedCopy(Command command, Reply reply) {
+    return isLimit(reply)
+        && (command.has(Command.Flag.STORES)
+            || command.has(Command.Flag.SCRIPT)
+            || command.name().equals("copy"));
+  }
+
+  /** Damage is no limit, and its error advises the removal. */
+  private static boolean isLimit(Reply reply) {
+    return reply instanceof Reply.Failure failure
+        && (failure.refusal().filter(cause -> cause != Refusal.DAMAGE).isPresent()
+            || reply.equals(NO_ROOM));
+  }
+
+  /** Takes the reply of a read, or of a refused copy. */
   void note(Command command, Request request, Reply reply) {
-    boolean isLimit =
-        reply instanceof Reply.Failure failure
-            && failure.refusal().filter(cause -> cause != Refusal.DAMAGE).isPresent();
-    if (isLimit || reply.equals(NO_ROOM)) {
+    if (isLimit(reply)) {
       for (ByteString key : command.keys(request)) {
         ends.remove(key);
         ends.put(key, arrived);

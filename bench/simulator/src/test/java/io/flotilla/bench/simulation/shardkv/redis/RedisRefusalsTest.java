@@ -136,6 +136,25 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aPipelineRemovesNothingThatItWasRefusedToCopy() {
+    RedisScene small = new RedisScene(node -> node.limitRedisWork(new WorkLimit(1 << 20)));
+    small.ask(small.connect(1), repeat(40, "SADD set #" + "x".repeat(40_000)));
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      RedisLink user = small.connect(node);
+      for (String copy :
+          List.of(
+              "SUNIONSTORE to set",
+              "COPY set to",
+              "COPY set set2 DB 1",
+              "EVAL `return redis.call('smembers', KEYS[1])` 1 set")) {
+        assertThat(small.ask(user, copy + "; DEL set; SCARD set"))
+            .as(copy)
+            .matches("ERR .* so nothing is removed; 40");
+      }
+    }
+  }
+
+  @Test
   void aRefusedCommandUndoesTheOnesBeforeIt() {
     String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
     redis.ask(link, "HSET profile name old");
