@@ -58,7 +58,7 @@ public final class Commit {
 
   public Commit(Store store, List<Job> given, CommitListener listener) {
     this.store = store;
-    this.jobs = new CommitJobs(store, given, listener.isOfSlot());
+    this.jobs = new CommitJobs(store, given, listener.isOfQueue());
     this.listener = listener;
     this.priorities = new KeyPriorities(store.client(), store.client()::groupOf, 0);
     this.end = new CommitEnd(store, jobs, listener, this::release);

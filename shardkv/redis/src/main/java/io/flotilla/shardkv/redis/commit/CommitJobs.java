@@ -24,7 +24,7 @@ final class CommitJobs {
   final List<Job> all;
   final HeldValues held;
   private final Store store;
-  private final boolean isOfSlot;
+  private final boolean isOfQueue;
   private final List<ByteString> lost = new ArrayList<>(0);
   private List<ByteString> keys;
   private boolean isLarge;
@@ -32,11 +32,11 @@ final class CommitJobs {
 
   /**
    * @param all those of one queue, or those of one connection. A job with absent keys is alone.
-   * @param isOfSlot whether they come from the queue of a slot, and so stay together after a
-   *     conflict
+   * @param isOfQueue whether they come from the queue of a key or slot, and so stay together after
+   *     a conflict
    */
-  CommitJobs(Store store, List<Job> all, boolean isOfSlot) {
-    this.isOfSlot = isOfSlot;
+  CommitJobs(Store store, List<Job> all, boolean isOfQueue) {
+    this.isOfQueue = isOfQueue;
     this.store = store;
     this.all = all;
     this.keys = Job.keysOf(all);
@@ -81,7 +81,7 @@ final class CommitJobs {
    * one user, whose rate counts those keys, and must stay together after a conflict.
    */
   List<ByteString> sharedPrefixes() {
-    if (!isOfSlot || all.size() == 1) {
+    if (!isOfQueue || all.size() == 1) {
       return List.of();
     }
     Access first = first().caller().access();
@@ -112,7 +112,7 @@ final class CommitJobs {
 
   /** Whether these are several commands of one connection, which need not be atomic. */
   boolean isPipeline() {
-    return !isOfSlot && all.size() > 1 && keys.size() > 1;
+    return !isOfQueue && all.size() > 1 && keys.size() > 1;
   }
 
   /** Whether one is of another node, which must agree to each write. */

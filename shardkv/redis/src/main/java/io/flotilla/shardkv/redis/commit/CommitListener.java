@@ -27,8 +27,8 @@ public interface CommitListener {
   /** Other writers have changed a row, and these declared keys have led there. */
   default void conflicted(List<ByteString> keys) {}
 
-  /** Whether its jobs come from the queue of a slot. */
-  default boolean isOfSlot() {
+  /** Whether its jobs come from the queue of a key or slot. */
+  default boolean isOfQueue() {
     return false;
   }
 

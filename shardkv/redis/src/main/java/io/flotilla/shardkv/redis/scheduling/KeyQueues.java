@@ -267,8 +267,8 @@ public final class KeyQueues {
     }
 
     @Override
-    public boolean isOfSlot() {
-      return isOfSlot;
+    public boolean isOfQueue() {
+      return true;
     }
 
     @Override

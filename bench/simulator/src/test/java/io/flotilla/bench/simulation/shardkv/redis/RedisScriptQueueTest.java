@@ -77,6 +77,20 @@ class RedisScriptQueueTest {
     assertThat(redis.ask(link, "LLEN " + prefix + "wait")).isEqualTo("500");
   }
 
+  /** GroupMQ declares only its prefix. A commit for each script would outlast their deadline. */
+  @Test
+  void scriptsThatDeclareOneKeyShareTheirCommits() {
+    redis.simulation.network().jitterCalls(20 * RedisScene.MILLI);
+    String add =
+        "EVAL `local id = redis.call('incr', KEYS[1] .. ':id')"
+            + " redis.call('hset', KEYS[1] .. ':job:' .. id, 'data', id)"
+            + " redis.call('zadd', KEYS[1] .. ':ready', id, id) return id` 1 queue";
+    RedisLink link = redis.connect(1);
+
+    assertThat(redis.ask(link, times(600, add))).isEqualTo(numbers(1, 600));
+    assertThat(redis.ask(link, "ZCARD queue:ready; HGET queue:job:600 data")).isEqualTo("600; 600");
+  }
+
   /** A contended key of their slot makes the queue of the scripts dissolve when it cools down. */
   @Test
   void pipelinedScriptsKeepTheirOrderWhenTheirQueueDissolves() {

@@ -373,12 +373,12 @@ class RedisScriptsTest {
   }
 
   @Test
-  void aScriptWithAnUndeclaredKeyCommitsAlone() {
+  void scriptsOfOneKeyShareACommitWithTheirUndeclaredKeys() {
     String script = "EVAL `return redis.call('incr', 'other')` 1 k";
     long before = redis.entries();
 
     assertThat(ask(String.join("; ", Collections.nCopies(30, script)))).endsWith("29; 30");
-    assertThat(redis.entries() - before).isGreaterThanOrEqualTo(30);
+    assertThat(redis.entries() - before).isLessThan(10);
   }
 
   @Test
@@ -390,7 +390,7 @@ class RedisScriptsTest {
     takeTurns(other, modest);
 
     assertThat(modest.charged).isZero();
-    assertThat(other.charged).isGreaterThanOrEqualTo(20);
+    assertThat(other.charged).isGreaterThanOrEqualTo(40);
   }
 
   /** A user's older connection may not have learned yet that its grants have changed. */
@@ -401,15 +401,17 @@ class RedisScriptsTest {
     assertThat(ask("GET other")).isEqualTo("nil");
   }
 
-  /** Scripts on the keys of one structure share a commit, whose first has only declared keys. */
+  /** Scripts on one key or one structure share a commit, whose first has only declared keys. */
   private void takeTurns(Access withOtherKey, Access without) {
-    String end = "return redis.call('incr', KEYS[1])` 6 q:a q:b q:c q:d q:e q:f";
-    List<Caller> pair =
-        List.of(
-            new Caller(request("EVAL `" + end), without),
-            new Caller(request("EVAL `redis.call('incr', 'other') " + end), withOtherKey));
-    List<Caller> all = Collections.nCopies(20, pair).stream().flatMap(List::stream).toList();
-    redis.executeAtOnce(all, 0, CallerMemory.UNLIMITED);
+    for (String keys : List.of("1 q:a", "6 q:a q:b q:c q:d q:e q:f")) {
+      String end = "return redis.call('incr', KEYS[1])` " + keys;
+      List<Caller> pair =
+          List.of(
+              new Caller(request("EVAL `" + end), without),
+              new Caller(request("EVAL `redis.call('incr', 'other') " + end), withOtherKey));
+      List<Caller> all = Collections.nCopies(20, pair).stream().flatMap(List::stream).toList();
+      redis.executeAtOnce(all, 0, CallerMemory.UNLIMITED);
+    }
   }
 
   @Test
