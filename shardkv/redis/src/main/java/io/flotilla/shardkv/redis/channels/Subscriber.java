@@ -47,6 +47,9 @@ public final class Subscriber {
 
     boolean hasRoom(long bytes);
 
+    /** Whether it has ended. Its subscriptions are cleared a moment later. */
+    boolean isClosed();
+
     /** Queues a message. Returns false if the client has left too many unread. */
     boolean push(ByteString message);
 
@@ -177,7 +180,9 @@ public final class Subscriber {
 
   /** Returns whether the message with these encoded items is on its way to the client. */
   boolean receive(ChannelMessage message, List<ByteString> items) {
-    if (!isSubscribed() || !meets(message.getDatabase(), message.getSpansDatabases())) {
+    if (!isSubscribed()
+        || connection.isClosed()
+        || !meets(message.getDatabase(), message.getSpansDatabases())) {
       return false;
     }
     ByteString key = Databases.prefix(connection.database()).concat(message.getChannel());

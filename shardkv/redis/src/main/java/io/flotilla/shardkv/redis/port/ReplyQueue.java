@@ -275,6 +275,14 @@ final class ReplyQueue {
     return isDiscarded;
   }
 
+  /** Returns whether it is discarded. A socket's account ends before its connection learns that. */
+  boolean discardIfClosed() {
+    if (!isDiscarded && !stream.isWritable() && !memory.add(0)) {
+      discard();
+    }
+    return isDiscarded;
+  }
+
   /** Counts the bytes that have been read and are not yet a command. */
   void holdInput(long backlog, long other) {
     backlogBytes = backlog;

@@ -147,6 +147,11 @@ final class Subscriptions implements Subscriber.Connection {
   }
 
   @Override
+  public boolean isClosed() {
+    return replies.discardIfClosed();
+  }
+
+  @Override
   public boolean push(ByteString message) {
     boolean isQueued = replies.push(message);
     if (!isQueued) {

@@ -3,14 +3,20 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.Origin;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.ForwardedCommitFaults;
 import io.flotilla.bench.simulation.fault.ForwardedCommitFaults.Fate;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import io.flotilla.internal.v1.ForwardStep.KindCase;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -227,6 +233,22 @@ class RedisChannelsTest {
   }
 
   @Test
+  void subscriberThatHasJustLeftIsNotReportedAsSlow() {
+    Socket socket = new Socket();
+    ByteBuffer command = RedisScene.bytes("SUBSCRIBE c\r\n").asReadOnlyByteBuffer();
+    ClusterNode node = redis.scene.cluster().nodes().get(0);
+    node.execute(() -> node.redis().acceptSingle(socket).onBytes(command));
+    redis.scene.pass(SECOND);
+    assertThat(ask(1, "PUBLISH c first")).isEqualTo("1");
+
+    socket.close();
+
+    assertThat(ask(1, "PUBLISH c second")).isEqualTo("0");
+    assertThat(counted(CLOSED)).isZero();
+    assertThat(counted("redis warnings")).isZero();
+  }
+
+  @Test
   void costlyPatternsLetOtherCommandsPass() {
     RedisLink link = listen(1, "PSUBSCRIBE x").link;
     IntStream.range(0, 60).forEach(i -> redis.ask(link, "PSUBSCRIBE *" + "a".repeat(240) + i));
@@ -287,5 +309,49 @@ class RedisChannelsTest {
 
   private static String names(int count, String ending) {
     return IntStream.range(0, count).mapToObj(i -> i + ending).collect(joining(" "));
+  }
+
+  /** Like a real socket, it ends with its account before its listener learns of that. */
+  private static final class Socket implements ByteStream, CallerMemory {
+    private boolean isOpen = true;
+
+    @Override
+    public void write(ByteString bytes) {}
+
+    @Override
+    public boolean isWritable() {
+      return isOpen;
+    }
+
+    @Override
+    public void pause(boolean isPaused) {}
+
+    @Override
+    public void close() {
+      isOpen = false;
+    }
+
+    @Override
+    public CallerMemory memory() {
+      return this;
+    }
+
+    @Override
+    public Optional<Origin> origin() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void loggedIn() {}
+
+    @Override
+    public boolean hasRoom(long bytes) {
+      return isOpen;
+    }
+
+    @Override
+    public boolean add(long bytes) {
+      return isOpen;
+    }
   }
 }
