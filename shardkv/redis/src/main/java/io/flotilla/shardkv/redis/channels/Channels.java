@@ -91,6 +91,11 @@ public final class Channels {
     surveys.execute(request, access, isLocal, done);
   }
 
+  /** Whether a node that has lately used pub/sub does not answer. */
+  public boolean lacksNode() {
+    return !members.areAllReached();
+  }
+
   /**
    * Sends the messages in the reply of a command that has taken effect, if there are any.
    *

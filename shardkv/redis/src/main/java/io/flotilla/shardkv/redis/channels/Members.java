@@ -122,6 +122,10 @@ final class Members {
         });
   }
 
+  boolean areAllReached() {
+    return members.values().stream().allMatch(member -> member.isReached);
+  }
+
   /** Answers a greeting. */
   ChannelWelcome welcome(ChannelGreeting from) {
     if (from.getIsJoining()) {

@@ -18,6 +18,9 @@ final class Subscriptions implements Subscriber.Connection {
   private static final String NO_KEY_EVENTS =
       "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
           + " follow the keys with a watch instead";
+  private static final String PARTIAL_COUNT =
+      "a reply to PUBSUB lacks the subscribers of a node that does not answer;"
+          + " a lock that counts subscribers can now have two holders";
 
   private final PortContext port;
   private final Login login;
@@ -76,6 +79,9 @@ final class Subscriptions implements Subscriber.Connection {
               access(),
               port.topology().isPresent(),
               reply -> {
+                if (port.topology().isEmpty() && port.channels().lacksNode()) {
+                  port.warnings().warn(PARTIAL_COUNT);
+                }
                 place.answerRead(reply, protocol());
                 over.run();
               });

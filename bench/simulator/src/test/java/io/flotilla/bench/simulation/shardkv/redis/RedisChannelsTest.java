@@ -195,6 +195,19 @@ class RedisChannelsTest {
     assertThat(redis.ask(link, "PUBLISH c 4")).isEqualTo("2");
   }
 
+  /** The lock of portalocker is a subscription, so it looks free then. */
+  @Test
+  void countThatLacksANodeLogsAWarning() {
+    listen(4, "SUBSCRIBE lock");
+    assertThat(ask(1, "PUBSUB NUMSUB lock")).isEqualTo("[lock 1]");
+    assertThat(counted("redis warnings")).isZero();
+
+    redis.simulation.network().partition(List.of(redis.scene.node(4)), redis.scene.others(4));
+
+    assertThat(ask(1, "PUBSUB NUMSUB lock; PUBSUB NUMSUB lock")).isEqualTo("[lock 0]; [lock 0]");
+    assertThat(counted("redis warnings")).isEqualTo(1);
+  }
+
   @Test
   void restartsAndQuietPartitionsCloseNobodyElse() {
     Listener steady = listen(2, "SUBSCRIBE c");
