@@ -1,6 +1,7 @@
 package io.flotilla.deploy.health;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.Caller;
@@ -41,6 +42,9 @@ public final class MonitorClient {
   /** How long a node waits for the answer of another. */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** How often the nodes are asked before a group counts as unavailable. */
+  private static final int SEARCHES_MAX = 3;
+
   private final Caller caller;
   private final Duration timeout;
   private volatile Optional<RpcFailure> denial = Optional.empty();
@@ -52,8 +56,7 @@ public final class MonitorClient {
 
   /** Asks the nodes at {@code seeds}, and all nodes that the answers name. Never fails. */
   public CompletableFuture<NodeReports> reports(List<String> seeds) {
-    Search search = new Search();
-    return search.askAll(seeds).thenApply(done -> search.result());
+    return new Search().run(seeds, SEARCHES_MAX);
   }
 
   /** The report of one node, if it answers. Never fails. */
@@ -140,7 +143,26 @@ public final class MonitorClient {
     private String cluster = "";
     private long mapVersion;
 
-    CompletableFuture<Void> askAll(Collection<String> addresses) {
+    CompletableFuture<NodeReports> run(List<String> seeds, int searches) {
+      return askAll(seeds).thenCompose(done -> confirm(seeds, searches - 1));
+    }
+
+    /**
+     * The nodes answer at different moments, so a handover between two answers looks like a group
+     * without a leader. Silent nodes are not asked again, because that would cost another timeout.
+     */
+    private synchronized CompletableFuture<NodeReports> confirm(List<String> seeds, int searches) {
+      NodeReports found = new NodeReports(reports, tlsFailures);
+      if (searches == 0 || new ClusterHealth(found).groupsUnavailable() == 0) {
+        return CompletableFuture.completedFuture(found);
+      }
+      Search next = new Search();
+      next.asked.addAll(Sets.difference(asked, reports.keySet()));
+      next.tlsFailures.putAll(tlsFailures);
+      return next.run(seeds, searches);
+    }
+
+    private CompletableFuture<Void> askAll(Collection<String> addresses) {
       return CompletableFuture.allOf(
           addresses.stream()
               .filter(asked::add)
@@ -174,10 +196,6 @@ public final class MonitorClient {
       reports.put(address, report);
       mapVersion = Math.max(mapVersion, report.getTopology().getMapVersion());
       return report.getTopology().getNodesMap().values();
-    }
-
-    synchronized NodeReports result() {
-      return new NodeReports(reports, tlsFailures);
     }
   }
 }

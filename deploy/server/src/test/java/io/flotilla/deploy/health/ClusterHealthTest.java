@@ -2,11 +2,18 @@ package io.flotilla.deploy.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.deploy.health.ClusterHealth.Status;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,6 +49,24 @@ final class ClusterHealthTest {
   @Test
   void followersOfADeadLeaderHaveNoLeader() {
     assertThat(judge(node(2, 1), node(3, 1)).problems()).contains("group 1 has no leader");
+  }
+
+  @Test
+  void aHandoverBetweenTwoAnswersIsNoOutage() {
+    // Node 1 first answers before it takes over, and node 2 after that.
+    ScriptedNodes nodes =
+        new ScriptedNodes(Map.of("n1", List.of(node(1, 2), node(1, 1)), "n2", List.of(node(2, 1))));
+
+    assertThat(nodes.survey().status()).isEqualTo(Status.DEGRADED);
+    assertThat(nodes.asked).as("a silent node costs one timeout").containsOnlyOnce("n3");
+  }
+
+  @Test
+  void aLeaderThatStaysAwayIsAnOutage() {
+    ScriptedNodes nodes =
+        new ScriptedNodes(Map.of("n1", List.of(node(1, 3)), "n2", List.of(node(2, 3))));
+
+    assertThat(nodes.survey().problems()).contains("group 1 has no leader");
   }
 
   @Test
@@ -198,5 +223,37 @@ final class ClusterHealthTest {
       reports.put("n" + node.getNode(), node.setTopology(topology).build());
     }
     return new ClusterHealth(new NodeReports(reports));
+  }
+
+  /** Each node gives its reports in turn, and then repeats the last one. */
+  private final class ScriptedNodes implements Rpc {
+    final List<String> asked = new ArrayList<>();
+    private final Map<String, List<NodeHealth.Builder>> reports;
+
+    ScriptedNodes(Map<String, List<NodeHealth.Builder>> reports) {
+      this.reports = reports;
+    }
+
+    ClusterHealth survey() {
+      return new ClusterHealth(
+          new MonitorClient(this, MonitorClient.TIMEOUT).reports(List.of("n1")).join());
+    }
+
+    @Override
+    public void ask(String address, String method, ByteString request, long nanos, RpcReply reply) {
+      List<NodeHealth.Builder> own = reports.getOrDefault(address, List.of());
+      int turn = Math.min(Collections.frequency(asked, address), own.size() - 1);
+      asked.add(address);
+      if (own.isEmpty()) {
+        reply.fail(new RpcFailure(RpcFailure.Code.NO_ANSWER, "silent"));
+      } else {
+        reply.answer(own.get(turn).setTopology(topology).build().toByteString());
+      }
+    }
+
+    @Override
+    public RpcStream open(String address, String method, RpcStream.Listener listener) {
+      throw new UnsupportedOperationException();
+    }
   }
 }
