@@ -129,6 +129,11 @@ final class Checkpoints {
     return running.isEmpty() && ticksToRetry == 0;
   }
 
+  /** Whether the last checkpoint could not be written. */
+  boolean hasFailed() {
+    return failure.isPresent();
+  }
+
   /** Starts a checkpoint with the shorter backoff, because writes wait for it or soon will. */
   void hurry() {
     if (ticksToRetry <= TICKS_BEFORE_RETRY - TICKS_BEFORE_HURRY) {

@@ -440,6 +440,13 @@ public final class GroupRunner<R>
   }
 
   private void fetch(FetchRequest request) {
+    boolean isCopy =
+        request.fromIndex() == 1 && !core.status().membership().isVoter(request.peer());
+    if (isCopy && ports.copyLimit().hasRate() && !checkpoints.hasFailed()) {
+      // Only snapshots obey the rate, and the core sends one if it finds no entries.
+      ports.loop().execute(() -> fetched(request, List.of()));
+      return;
+    }
     ports.meter().count("flotilla_raft_fetches_total", 1);
     ports.wal().read(id, request, ports.loop(), entries -> fetched(request, entries));
   }

@@ -27,13 +27,17 @@ public final class CopyLimit {
     }
   }
 
+  public boolean hasRate() {
+    return bytesPerSecond > 0;
+  }
+
   /** When to ask again; 0 if a copy may send now. */
   public long waitNanos() {
     return Math.min(WAIT_NANOS_MAX, bucket.debtNanos(loop.nanoTime()));
   }
 
   public void charge(int bytes) {
-    if (bytesPerSecond > 0) {
+    if (hasRate()) {
       bucket.take(loop.nanoTime(), bytes, bytesPerSecond);
     }
   }

@@ -61,6 +61,17 @@ final class CopyRateTest {
     assertThat(far.time(() -> far.until(isDone))).isLessThan(15 * SECOND);
   }
 
+  @Test // its whole log is still there, so Raft itself would need no snapshot
+  void aGroupWithoutACheckpointIsCopiedAtTheRate() {
+    setRate(SLOWEST);
+    far.simulation.runFor(SECOND);
+    for (int i = 0; i < 24; i++) {
+      far.await(far.client.put(ByteString.copyFromUtf8("{a}" + i), Noise.of(32 << 10, i)));
+    }
+
+    assertThat(far.time(() -> far.until(begin(Copy.SNAPSHOT)))).isBetween(9 * SECOND, 15 * SECOND);
+  }
+
   @Test
   void aSnapshotAndAMoveShareTheRate() {
     far.fill("{a}", 4);
