@@ -164,7 +164,9 @@ public final class Node {
                 + found.get().node()
                 + ", this is node "
                 + config.node()
-                + "; an id never changes, so add a new node and drain the old one");
+                + (found.get().isBorn()
+                    ? "; an id never changes, so add a new node and drain the old one"
+                    : "; the directory has joined no cluster, so empty it to use the new id"));
       }
       return found.get();
     }

@@ -69,7 +69,9 @@ final class MoveRules {
   CtrlResult cancel(long id) {
     Optional<Move> found = state.move(id);
     if (found.isEmpty()) {
-      boolean isOver = state.finished().stream().anyMatch(move -> move.id() == id);
+      boolean isOver =
+          state.finished().stream().anyMatch(move -> move.id() == id)
+              || state.replacements.ended().stream().anyMatch(each -> each.id() == id);
       return new Refused(
           "move " + Long.toUnsignedString(id) + (isOver ? " has finished" : " is unknown"));
     }

@@ -64,6 +64,7 @@ final class ReplicaRulesTest {
     controller.changed(new GiveUp(late.id(), "too slow"));
     settle(late, 1, 2, late.coming());
     assertThat(nodes(1)).as("it was in already").containsExactly(1, 2, 4);
+    assertThat(controller.refused(new Cancel(late.id()))).contains("has finished");
     assertThat(controller.state().replacements().ended())
         .extracting(Replacement::isGivenUp)
         .containsExactly(true, false);

@@ -36,6 +36,7 @@ final class StartFaultsTest {
   void aTakenPortAndTheDirectoryOfAnotherNodeAreRefused() throws Exception {
     assertFails(1, temp, "in use", false);
     assertFails(2, temp, "belongs to node 1", false);
+    assertFails(2, temp, "has joined no cluster", false);
   }
 
   @Test
