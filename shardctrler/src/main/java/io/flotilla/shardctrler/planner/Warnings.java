@@ -46,17 +46,21 @@ public final class Warnings {
     warnings.checkZoneNames();
     warnings.lines.addAll(ZonedLeaders.warnings(facts));
     warnings.checkDomains();
+    warnings.checkZonesAfterDrains();
     warnings.checkBalance(plan);
     warnings.lines.addAll(Sizes.warnings(facts, isAutomatic));
     return List.copyOf(warnings.lines);
   }
 
-  /** The warning about a drained node whose replicas cannot leave it now, if there is one. */
-  public static List<String> ofDrain(ClusterFacts facts, int node) {
+  /** The warnings about drained nodes whose replicas cannot leave now, or not without harm. */
+  public static List<String> ofDrain(ClusterFacts facts, List<Integer> nodes) {
     Warnings warnings = new Warnings(facts, true);
-    if (warnings.isIrreplaceable(node) && facts.node(node).isDrained()) {
-      warnings.checkNode(facts.node(node));
+    for (int node : nodes) {
+      if (warnings.isIrreplaceable(node) && facts.node(node).isDrained()) {
+        warnings.checkNode(facts.node(node));
+      }
     }
+    warnings.checkZonesAfterDrains();
     return List.copyOf(warnings.lines);
   }
 
@@ -258,14 +262,27 @@ public final class Warnings {
         "replicas share a process; add a machine, or see 'ctl placement'");
     // A cluster on the loopback address is a trial on one machine.
     warn(
-        group -> mostInOne(group, domain -> domain.isLoopback() ? "" : domain.host()) > 1,
+        group -> mostInOne(group.nodes(), domain -> domain.isLoopback() ? "" : domain.host()) > 1,
         "replicas share a host; check node.host, add a host, or see 'ctl placement'");
     if (zones() > 1) {
       warn(
-          group ->
-              mostInOne(group, FailureDomain::zone) > Math.max(1, (group.nodes().size() - 1) / 2),
+          group -> dependsOnOneZone(group.nodes()),
           "the loss of one zone would leave no majority; add a node in another zone, or see 'ctl placement'");
     }
+  }
+
+  private void checkZonesAfterDrains() {
+    if (zones() > 1 && facts.nodes().values().stream().anyMatch(NodeFacts::isDrained)) {
+      PlannedPlacement after = new PlannedPlacement(facts);
+      new ReplicaRepair(facts, after, false).planDrains();
+      warn(
+          group -> !dependsOnOneZone(group.nodes()) && dependsOnOneZone(after.nodesOf(group)),
+          "after the drain, the loss of one zone would leave no majority; add a node in another zone, or undo the drain");
+    }
+  }
+
+  private boolean dependsOnOneZone(List<Integer> nodes) {
+    return mostInOne(nodes, FailureDomain::zone) > Math.max(1, (nodes.size() - 1) / 2);
   }
 
   private void checkBalance(Supplier<Plan> plan) {
@@ -315,9 +332,9 @@ public final class Warnings {
         .count();
   }
 
-  private int mostInOne(GroupFacts group, Function<FailureDomain, String> name) {
+  private int mostInOne(List<Integer> nodes, Function<FailureDomain, String> name) {
     List<String> names =
-        group.nodes().stream()
+        nodes.stream()
             .map(node -> name.apply(facts.node(node).domain()))
             .filter(each -> !each.isEmpty())
             .toList();

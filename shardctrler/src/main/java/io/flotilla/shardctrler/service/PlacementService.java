@@ -164,10 +164,10 @@ final class PlacementService {
   }
 
   /** The rules accept a drain if another node is registered, but that node may be silent. */
-  List<String> drainWarnings(int id) {
+  List<String> drainWarnings(List<Integer> ids) {
     return driver
         .flatMap(PlacementDriver::latestFacts)
-        .map(facts -> Warnings.ofDrain(facts, id))
+        .map(facts -> Warnings.ofDrain(facts, ids))
         .orElse(List.of());
   }
 

@@ -144,7 +144,7 @@ final class ResizeService {
             .setVersion(changed.version())
             .addAllWarnings(changed.warnings());
     if (command instanceof CtrlCommand.Drain drain && drain.drained()) {
-      drain.nodes().forEach(node -> response.addAllWarnings(placement.drainWarnings(node)));
+      response.addAllWarnings(placement.drainWarnings(drain.nodes()));
     }
     return response;
   }
