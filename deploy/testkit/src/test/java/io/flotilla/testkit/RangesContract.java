@@ -194,6 +194,64 @@ interface RangesContract {
     assertThat(runsBeside(db -> db.put("{page}1", ""))).isEqualTo(1);
   }
 
+  @Test
+  default void aKeyThatSeveralScansHaveReadCountsOnce() {
+    fill("{jobs}", 1_000, 1_999);
+    Range jobs = Range.prefix("{jobs}");
+    BlockingStore<String, String> db = store().blocking();
+
+    db.runAtomically(
+        tx -> {
+          for (int i = 1_000; i < 1_012; i++) {
+            tx.delete(tx.scan(jobs.from("{jobs}" + i)).findFirst().orElseThrow().key());
+          }
+          assertThat(tx.scan(Range.prefix("{jobs}15").reverse())).hasSize(100);
+        });
+
+    assertThat(db.deleteRange(jobs)).isEqualTo(988);
+  }
+
+  @Test
+  default void aChangeBetweenOrAfterOverlappingScansMakesTheFunctionRunAgain() {
+    Range all = Range.prefix("{lap}");
+    Range low = all.to("{lap}4");
+    Range high = all.from("{lap}2").reverse();
+    Consumer<BlockingStore<String, String>> none = db -> {};
+
+    assertThat(runsOf(high, none, low, none)).isEqualTo(1);
+    assertThat(runsOf(high, db -> db.put("{lap}1", ""), low, none)).isEqualTo(1);
+    assertThat(runsOf(high, db -> db.put("{lap}3", ""), low, none)).isEqualTo(2);
+    assertThat(runsOf(high, db -> db.put("{lap}25", ""), low, none)).isEqualTo(2);
+    assertThat(runsOf(Range.prefix("{lap}3"), db -> db.delete("{lap}3"), all, none)).isEqualTo(2);
+    for (String key : List.of("{lap}1", "{lap}3", "{lap}4", "{lap}9")) {
+      assertThat(runsOf(low, none, high, db -> db.put(key, ""))).as(key).isEqualTo(2);
+    }
+  }
+
+  /** How often a function with two scans runs, if another client writes after each of them. */
+  private int runsOf(
+      Range first,
+      Consumer<BlockingStore<String, String>> between,
+      Range second,
+      Consumer<BlockingStore<String, String>> after) {
+    BlockingStore<String, String> db = store().blocking();
+    db.deleteRange(Range.prefix("{lap}"));
+    fill("{lap}", 1, 5);
+    AtomicInteger runs = new AtomicInteger();
+    db.runAtomically(
+        tx -> {
+          long rows = tx.scan(first).count();
+          if (runs.incrementAndGet() == 1) {
+            between.accept(db);
+          }
+          tx.put("laps", "" + (rows + tx.scan(second).count()));
+          if (runs.get() == 1) {
+            after.accept(db);
+          }
+        });
+    return runs.get();
+  }
+
   /** How often a function that reads the keys 2 and 3 runs, if another client writes meanwhile. */
   private int runsBeside(Consumer<BlockingStore<String, String>> other) {
     BlockingStore<String, String> db = store().blocking();

@@ -151,12 +151,14 @@ final class StoredReads {
             compares.add(Transaction.version(key, stored.join().getVersion()));
           }
         });
+    List<ScannedPage> scanned = new ArrayList<>();
     for (Page page : pages) {
       if (page.stored().isDone() && !page.stored().isCompletedExceptionally()) {
         // SAFETY scans-become-compares: the writes may depend on a key that is there, or is not
-        compares.add(Transaction.unchanged(page.range(), page.stored().join()));
+        scanned.add(ScannedPage.of(page.range(), page.stored().join()));
       }
     }
+    compares.addAll(ScannedPage.compares(scanned));
     return compares.stream().distinct().toList();
   }
 }

@@ -7,6 +7,7 @@
  * ├ RunKeys, RunRead      the reads and writes of one run; one of its reads
  * │ ├ KeyWrites, RunScan  the writes of one key; a page with those writes
  * │ └ StoredReads         the answers of the store, which the commit compares
+ * │   └ ScannedPage       compares the keys of overlapping pages once
  * ├ RunStages             the stages that a run waits for
  * ├ AfterCommit           the reports and actions that a run has asked for
  * ├ KeyPriorities         gives a run priority after conflicts

@@ -10,6 +10,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import java.time.Duration;
@@ -61,6 +62,30 @@ final class AtomicallyTest {
     assertThat(calls.stream().map(call -> lab.scene().await(call)).toList())
         .doesNotHaveDuplicates();
     assertThat(lab.get("a")).hasSize(64).isEqualTo(lab.get("b"));
+  }
+
+  @Test
+  void aWiderScanDoesNotHideAChangeSinceAnEarlierOne() {
+    lab.put("{t}b", "old");
+    CompletableFuture<Void> scanned = new CompletableFuture<>();
+    CompletableFuture<Void> changed = new CompletableFuture<>();
+    CompletableFuture<Void> call =
+        client.atomically(
+            tx -> {
+              assertThat(runs.incrementAndGet()).isLessThan(3);
+              return tx.scan(Range.prefix("{t}b"))
+                  .thenAccept(page -> tx.put(bytes("copy"), page.rows().get(0).value().value()))
+                  .thenRun(() -> scanned.complete(null))
+                  .thenCompose(any -> changed)
+                  .thenCompose(any -> tx.scan(Range.prefix("{t}")))
+                  .thenAccept(page -> assertThat(page.rows()).hasSize(1));
+            });
+    lab.scene().await(scanned);
+    lab.put("{t}b", "new");
+    changed.complete(null);
+    lab.scene().await(call);
+
+    assertThat(lab.get("copy")).isEqualTo("new");
   }
 
   @Test
