@@ -127,7 +127,7 @@ public abstract class FunctionRunner {
           KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function) {
         return new OptimisticTransaction<>(
                 store, TransactionScope.around(function), setting, loop.<T>newFuture())
-            .start();
+            .start(/* isUnwrapped= */ false);
       }
     };
   }

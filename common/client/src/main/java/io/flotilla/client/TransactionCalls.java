@@ -148,6 +148,6 @@ final class TransactionCalls {
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     CompletableFuture<T> result = seams.loop().newFuture();
     return new OptimisticTransaction<>(store, TransactionScope.around(function), setting, result)
-        .start();
+        .start(store instanceof FlotillaClient);
   }
 }

@@ -92,7 +92,7 @@ public final class OptimisticTransaction<T> {
       CurrentRun.get()
           .map(run -> new Throwable("a transaction of another client was started here"));
 
-  private volatile boolean hasRun;
+  private volatile boolean asksUnconfirmed;
   private volatile long shortestRunNanos = Long.MAX_VALUE;
 
   /** The key or prefix of the last conflict whose answer has named one. */
@@ -109,7 +109,14 @@ public final class OptimisticTransaction<T> {
     this.result = result;
   }
 
-  public CompletableFuture<T> start() {
+  /**
+   * Starts the first run.
+   *
+   * @param isUnwrapped whether the store is the client itself, so that this run may bypass {@link
+   *     KeyValueStore#getVersioned} to read unconfirmed
+   */
+  public CompletableFuture<T> start(boolean isUnwrapped) {
+    asksUnconfirmed = isUnwrapped;
     next(0, new KeyPriorities.Used(List.of(), List.of()));
     return result;
   }
@@ -158,8 +165,8 @@ public final class OptimisticTransaction<T> {
       this.conflicts = conflicts;
       this.priorities = priorities;
       // A replaced leader would give each further run the same outdated rows.
-      this.reads = new StoredReads(store, /* asksUnconfirmed= */ !hasRun);
-      hasRun = true;
+      this.reads = new StoredReads(store, asksUnconfirmed);
+      asksUnconfirmed = false;
       this.keys = new RunKeys(reads, setting, Optional.empty());
     }
 

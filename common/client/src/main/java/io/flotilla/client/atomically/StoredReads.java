@@ -3,7 +3,6 @@ package io.flotilla.client.atomically;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
@@ -64,18 +63,18 @@ final class StoredReads {
 
   /** Asks the store once for each key. */
   CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
-    if (!(store instanceof FlotillaClient)) {
+    if (!asksUnconfirmed) {
       // An application's wrapper may map keys or decode values in this method.
       return gets.computeIfAbsent(key, any -> own(() -> store.getVersioned(key)));
     }
     Supplier<Operation.Builder> get =
-        () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(asksUnconfirmed);
+        () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(true);
     return gets.computeIfAbsent(key, any -> own(() -> store.call(key, get, this::take)));
   }
 
   private Optional<VersionedValue> take(Outcome outcome) {
     // Only a follower names the leader, and it has asked that one before it answers.
-    if (asksUnconfirmed && outcome.getLeader() == 0) {
+    if (outcome.getLeader() == 0) {
       mayBeOutdated = true;
     }
     return VersionedValue.of(outcome.getGet());
