@@ -2,7 +2,6 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
-import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Utf8;
 import java.time.Instant;
 import java.util.Collection;
@@ -118,11 +117,17 @@ public final class TransactionScope {
   /**
    * Reads a page of a range within one {@code {tag}}, as this run's earlier writes left it. Those
    * keys have version 0. The run commits only if no key was created, changed or removed in the part
-   * of the range that the page covers.
+   * of the range that the page covers. Read all pages before you add keys, or later pages show
+   * them.
    */
   public CompletableFuture<ScanPage> scan(Range range) {
-    RunKeys run = keys.active();
-    return FirstRows.page(range, request -> run.scan(new Range(request))).toCompletableFuture();
+    return beginScan().apply(range);
+  }
+
+  /** Reads pages like {@link #scan}, but without the writes that follow this call. */
+  @Internal
+  public Function<Range, CompletableFuture<ScanPage>> beginScan() {
+    return keys.beginScan();
   }
 
   /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */
@@ -136,7 +141,8 @@ public final class TransactionScope {
   }
 
   /**
-   * Sets {@code key} to {@code value} with a TTL or lease. A later append keeps that lifetime.
+   * Sets {@code key} to {@code value} with a TTL or lease. A later append keeps that lifetime. The
+   * run sees the key even if its time has passed; the commit then removes it.
    *
    * @throws IllegalArgumentException if {@code options} has a condition; read the key instead
    */

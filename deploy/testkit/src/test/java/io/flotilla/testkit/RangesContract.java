@@ -10,10 +10,12 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionScope;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.BlockingView;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Row;
+import io.flotilla.client.blocking.Tx;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import java.util.LinkedHashMap;
@@ -183,6 +185,56 @@ interface RangesContract {
 
     assertThat(seen).containsExactly("13", "new", "4", "5", "last", "last", "5", "4", "new", "13");
     StoreContract.assertInvalid(store().atomically(tx -> tx.scan(Range.prefix("no-tag/"))));
+  }
+
+  @Test
+  default void aFunctionThatRenamesKeysDuringItsScanMeetsEachOnce() {
+    BlockingStore<String, String> db = store().blocking().typed("{name}", Codec.TEXT, Codec.TEXT);
+    for (int pageSize : List.of(1, 2, 1_000)) {
+      fill("{name}", 1, 3);
+      Range all = Range.all().pageSize(pageSize);
+
+      db.runAtomically(
+          tx -> {
+            tx.put("4", "own");
+            rename(tx, all, "z");
+            tx.runAtomically(inner -> rename(inner, all.reverse(), "a"));
+          });
+
+      assertThat(db.scan(all).map(Row::key)).containsExactly("az1", "az2", "az3", "az4");
+      db.deleteEverything();
+    }
+  }
+
+  /** The limit ends a scan that meets its new keys. */
+  private static void rename(Tx<String, String> tx, Range range, String prefix) {
+    tx.scan(range)
+        .limit(10)
+        .forEach(
+            row -> {
+              tx.delete(row.key());
+              tx.put(prefix + row.key(), row.value());
+            });
+  }
+
+  @Test
+  default void aFunctionThatKeepsPagingThroughItsNewKeysIsRefused() {
+    fill("{chase}", 0, 1_000);
+
+    assertThatThrownBy(() -> store().atomically(tx -> chase(tx, Range.prefix("{chase}"), 1)).join())
+        .hasMessageContaining("read all pages before");
+
+    assertThat(store().deleteRange(Range.prefix("{chase}")).join()).isEqualTo(1_001);
+  }
+
+  private static CompletableFuture<Void> chase(TransactionScope tx, Range range, int pages) {
+    assertThat(pages).isLessThan(12);
+    return tx.scan(range)
+        .thenCompose(
+            page -> {
+              page.rows().forEach(row -> tx.put(row.key().toStringUtf8().replace("}", "}z"), ""));
+              return chase(tx, range.after(page.next().orElseThrow()), pages + 1);
+            });
   }
 
   @Test

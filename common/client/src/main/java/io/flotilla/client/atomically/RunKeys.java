@@ -11,6 +11,7 @@ import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.Written;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Expiry;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -268,11 +268,22 @@ public final class RunKeys {
         : CompletableFuture.completedFuture(expiry.getAtMs());
   }
 
-  /** Reads a page of {@code range} as the earlier writes of this run left it. */
-  public CompletableFuture<ScanPage> scan(Range range) {
+  /**
+   * Reads pages as the writes up to now have left them. With later writes, a function that renames
+   * the keys of one page would meet them again in the next.
+   */
+  public Function<Range, CompletableFuture<ScanPage>> beginScan() {
+    Map<ByteString, KeyWrites> earlier = active().copyOfWrites();
+    return range -> {
+      RunKeys run = active();
+      return FirstRows.page(range, request -> run.page(new RunScan(request, earlier)))
+          .toCompletableFuture();
+    };
+  }
+
+  private CompletableFuture<ScanPage> page(RunScan scan) {
     enter();
     try {
-      RunScan scan = new RunScan(range, allWrites());
       return deliver(stored.page(scan)).delivered.thenApply(scan::merged).toCompletableFuture();
     } finally {
       leave();
@@ -344,12 +355,8 @@ public final class RunKeys {
     return outer.map(run -> run.writesOf(key).then(own)).orElse(own);
   }
 
-  private Map<ByteString, KeyWrites> allWrites() {
-    if (outer.isEmpty()) {
-      return writes;
-    }
-    Map<ByteString, KeyWrites> all = new TreeMap<>(KeyOrder.UNSIGNED);
-    all.putAll(outer.get().allWrites());
+  private Map<ByteString, KeyWrites> copyOfWrites() {
+    Map<ByteString, KeyWrites> all = outer.map(RunKeys::copyOfWrites).orElseGet(LinkedHashMap::new);
     writes.forEach((key, own) -> all.merge(key, own, KeyWrites::then));
     return all;
   }

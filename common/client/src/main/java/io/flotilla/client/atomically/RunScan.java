@@ -1,5 +1,6 @@
 package io.flotilla.client.atomically;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
@@ -7,6 +8,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.Requests;
@@ -25,15 +27,18 @@ final class RunScan {
   private final ScanRequest request;
   private final Comparator<ByteString> order;
 
-  /** The run's writes in the range, as they were when the page was asked for. */
+  /** The run's writes in the range, as they were when the scan began. */
   private final NavigableMap<ByteString, KeyWrites> own;
 
-  RunScan(Range range, Map<ByteString, KeyWrites> writes) {
-    this.request = range.request();
+  private final long writtenInPrefix;
+
+  RunScan(ScanRequest request, Map<ByteString, KeyWrites> writes) {
+    this.request = request;
     this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
     this.own = new TreeMap<>(order);
-    own.putAll(writes);
-    own.keySet().removeIf(key -> !RangeRequests.selects(request, key));
+    own.putAll(Maps.filterKeys(writes, key -> RangeRequests.selects(request, key)));
+    ByteString prefix = RangeRequests.prefixOf(request);
+    this.writtenInPrefix = writes.keySet().stream().filter(key -> key.startsWith(prefix)).count();
   }
 
   /** Asks for one more row for each that the run has deleted, so that the page is still full. */
@@ -58,6 +63,14 @@ final class RunScan {
               problem -> {
                 throw Requests.invalid(problem);
               });
+      // A function that asks for each page itself could follow its new keys for ever.
+      if (writtenInPrefix > TransactionLimits.NODE_KEYS_MAX) {
+        throw Requests.invalid(
+            "a transaction has at most "
+                + TransactionLimits.NODE_KEYS_MAX
+                + " keys in one {tag}; if the scan meets its own new keys, read all pages before"
+                + " you write");
+      }
       return store.scan(
           new Range(stored().request().toBuilder().setUnconfirmed(isUnconfirmed).build()));
     } catch (FlotillaException invalid) {

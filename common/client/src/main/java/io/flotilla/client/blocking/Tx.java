@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -143,11 +144,13 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   }
 
   /**
-   * The rows of a range within one {@code {tag}}, with this run's writes. The run commits only if
-   * no key was created, changed or removed in the pages that the stream has read.
+   * The rows of a range within one {@code {tag}}, with the writes that this run has made before the
+   * stream's first row. Later writes do not change the stream. The run commits only if no key was
+   * created, changed or removed in the pages that the stream has read.
    */
   @Override
   public Stream<Row<K, V>> scan(Range range) {
-    return Pages.stream(layout, range, page -> waits.read(() -> scope.scan(page)));
+    var scan = Suppliers.memoize(scope::beginScan);
+    return Pages.stream(layout, range, page -> waits.read(() -> scan.get().apply(page)));
   }
 }
