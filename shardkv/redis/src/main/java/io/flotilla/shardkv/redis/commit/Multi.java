@@ -92,6 +92,11 @@ public final class Multi {
 
   private Reply admit(Request request, List<ByteString> used) {
     if (isSpoiled) {
+      for (ByteString key : used) {
+        if (keys.size() < keysMax && keys.add(key)) {
+          bytes += WORD_BYTES + key.size();
+        }
+      }
       return QUEUED;
     }
     keys.addAll(used);
@@ -118,7 +123,6 @@ public final class Multi {
 
   public void spoil() {
     isSpoiled = true;
-    keys.clear();
     steps.clear();
   }
 
@@ -134,7 +138,7 @@ public final class Multi {
         .map(Failures::of);
   }
 
-  /** The keys of the commands, and the watched ones. */
+  /** The keys of the commands, and the watched ones. A spoiled one knows up to its limit. */
   public List<ByteString> keys() {
     return List.copyOf(keys);
   }

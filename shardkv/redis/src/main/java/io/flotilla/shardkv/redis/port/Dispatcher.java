@@ -151,10 +151,23 @@ final class Dispatcher {
     }
     Call call =
         new Call(known.get(), Databases.place(command, request, connection.database()), place);
+    noteReads(call);
     if (command.has(Flag.SHOWS_ROLE) && !port.role().isKnown()) {
       await(port.role()::find, () -> admit(call, hasRoom));
     } else {
       admit(call, hasRoom);
+    }
+  }
+
+  private void noteReads(Call call) {
+    Command command = call.command();
+    if (command.has(Flag.ENDS_MULTI)) {
+      List<ByteString> keys = data.queuedKeys();
+      call.place().reads(() -> keys);
+    } else if (RefusedReads.readsOrCopies(command)) {
+      call.place().reads(() -> command.keys(call.request()));
+    } else if (command.name().equals("multi") && !data.isQueuing()) {
+      call.place().beginsMulti();
     }
   }
 
@@ -424,14 +437,9 @@ final class Dispatcher {
     Place place = call.place();
     Consumer<Reply> published = reply -> answerWrite(call.command(), reply, place, protocol);
     Consumer<Reply> done =
-        reply -> {
-          if (call.command().kind() == Command.Kind.READ
-              || RefusedReads.isRefusedCopy(call.command(), reply)) {
-            place.answerRead(call, reply, protocol);
-          } else {
-            port.channels().publish(reply, access, place, published);
-          }
-        };
+        call.command().kind() == Command.Kind.READ
+            ? reply -> place.answerRead(reply, protocol)
+            : reply -> port.channels().publish(reply, access, place, published);
     port.traffic().running++;
     data.execute(
         call.command(),

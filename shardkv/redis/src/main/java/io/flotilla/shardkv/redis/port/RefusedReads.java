@@ -1,9 +1,7 @@
 package io.flotilla.shardkv.redis.port;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -11,11 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Keeps a pipeline from removing what it has failed to read because of a limit that Redis lacks. A
- * removal that had arrived before the refusal cannot have been sent in knowledge of it. Positions
- * count the bytes of the connection's input. Owned by the loop.
+ * Keeps a pipeline from removing what it has failed to read because of a limit that Redis lacks, or
+ * a passing outage. A removal that had arrived before the refusal cannot have been sent in
+ * knowledge of it. Positions count the bytes of the connection's input. Owned by the loop.
  */
 final class RefusedReads {
   private static final List<String> REMOVALS =
@@ -28,14 +30,24 @@ final class RefusedReads {
           "zremrangebyscore",
           "zremrangebylex");
 
-  private static final Reply NO_ROOM = Failures.of(CallerMemory.FULL);
-  private static final Reply UNREAD =
-      Refusal.OTHER.error(
-          "an earlier read of the key in this pipeline was refused, so nothing is removed");
+  private static final String UNREAD =
+      "an earlier read of the key in this pipeline was refused, so nothing is removed";
+  private static final String ABORT = "EXECABORT";
 
-  /** How far the input had arrived when a read of each key was refused, in ascending order. */
-  private final Map<ByteString, Long> ends = new LinkedHashMap<>();
+  /** The errors after which libraries repeat a command. They may repeat the removal too. */
+  private static final Pattern PASSING =
+      Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
 
+  /** The error for the removals up to {@code end}, to which the input had arrived at a refusal. */
+  private record Veto(long end, Reply error) {}
+
+  /** By key, in ascending order of their ends. */
+  private final Map<ByteString, Veto> vetoes = new LinkedHashMap<>();
+
+  /** The error for removals, if a command since the last MULTI was refused. */
+  private Optional<Reply> sinceMulti = Optional.empty();
+
+  private long multiPosition;
   private long arrived;
   private long taken;
 
@@ -52,45 +64,60 @@ final class RefusedReads {
     return taken;
   }
 
-  /** Whether a write has had no effect, and a program may believe that it has copied its keys. */
-  static boolean isRefusedCopy(Command command, Reply reply) {
-    return isLimit(reply)
-        && (command.has(Command.Flag.STORES)
-            || command.has(Command.Flag.SCRIPT)
-            || command.name().equals("copy"));
+  /** The command that was taken last is a MULTI. */
+  void beginMulti() {
+    multiPosition = taken;
+    sinceMulti = Optional.empty();
   }
 
-  /** Damage is no limit, and its error advises the removal. */
-  private static boolean isLimit(Reply reply) {
-    return reply instanceof Reply.Failure failure
-        && (failure.refusal().filter(cause -> cause != Refusal.DAMAGE).isPresent()
-            || reply.equals(NO_ROOM));
+  /** Whether a program may believe after the command that it has another copy of the keys. */
+  static boolean readsOrCopies(Command command) {
+    return command.kind() == Command.Kind.READ
+        || command.has(Command.Flag.STORES)
+        || command.has(Command.Flag.SCRIPT)
+        || command.name().equals("copy");
   }
 
-  /** Takes the reply of a read, or of a refused copy. */
-  void note(Command command, Request request, Reply reply) {
-    if (isLimit(reply)) {
-      for (ByteString key : command.keys(request)) {
-        ends.remove(key);
-        ends.put(key, arrived);
+  /** Takes the failure of the command that ends at a position, and the keys that it would read. */
+  void note(Supplier<List<ByteString>> keys, Reply.Failure failure, long position) {
+    Optional<Reply> error =
+        errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
+    if (error.isPresent()) {
+      sinceMulti = position > multiPosition ? error : sinceMulti;
+      for (ByteString key : keys.get()) {
+        vetoes.remove(key);
+        vetoes.put(key, new Veto(arrived, error.get()));
       }
     }
   }
 
+  /** Damage is no limit, and its error advises the removal. */
+  private static Optional<Reply> errorAfter(Reply.Failure failure) {
+    Matcher passing = PASSING.matcher(failure.line());
+    return passing.lookingAt()
+        ? Optional.of(new Reply.Failure(passing.group(1) + " " + UNREAD))
+        : failure
+            .refusal()
+            .filter(cause -> cause != Refusal.DAMAGE)
+            .map(cause -> Refusal.OTHER.error(UNREAD));
+  }
+
   /** The error for the command that ends at a position, if it must not run. */
   Optional<Reply> vetoOn(Command command, Request request, long position) {
-    boolean isBlind =
-        !ends.isEmpty()
-            && REMOVALS.contains(command.name())
-            && command.keys(request).stream()
-                .anyMatch(key -> position <= ends.getOrDefault(key, 0L));
-    return isBlind ? Optional.of(UNREAD) : Optional.empty();
+    if (vetoes.isEmpty() || !REMOVALS.contains(command.name())) {
+      return Optional.empty();
+    }
+    return command.keys(request).stream()
+        .flatMap(key -> Stream.ofNullable(vetoes.get(key)))
+        .filter(veto -> position <= veto.end())
+        .map(Veto::error)
+        .findFirst();
   }
 
   /** All commands up to this position have their replies. */
   void forgetUpTo(long position) {
-    while (!ends.isEmpty() && ends.values().iterator().next() <= position) {
-      ends.remove(ends.keySet().iterator().next());
+    while (!vetoes.isEmpty() && vetoes.values().iterator().next().end() <= position) {
+      vetoes.remove(vetoes.keySet().iterator().next());
     }
   }
 }

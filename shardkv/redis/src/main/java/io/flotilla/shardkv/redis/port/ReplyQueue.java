@@ -15,6 +15,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -94,6 +95,7 @@ final class ReplyQueue {
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
+    private Supplier<List<ByteString>> readKeys = List::of;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -155,11 +157,8 @@ final class ReplyQueue {
       }
     }
 
-    /**
-     * A read has no effect, so it can still be refused if there is no room for its result. Returns
-     * the reply that it has given.
-     */
-    Reply answerRead(Reply result, int protocol) {
+    /** A read has no effect, so it can still be refused if there is no room for its result. */
+    void answerRead(Reply result, int protocol) {
       long size = ReplyWriter.bytesMax(result);
       expect(size);
       Reply given = result;
@@ -169,12 +168,15 @@ final class ReplyQueue {
         given = Failures.of(CallerMemory.FULL);
       }
       answer(given, protocol);
-      return given;
     }
 
-    /** The same for a read of keys, on which later commands may rely. */
-    void answerRead(Dispatcher.Call call, Reply result, int protocol) {
-      refusedReads.note(call.command(), call.request(), answerRead(result, protocol));
+    /** Names the keys that later commands may take for read. */
+    void reads(Supplier<List<ByteString>> keys) {
+      readKeys = keys;
+    }
+
+    void beginsMulti() {
+      refusedReads.beginMulti();
     }
 
     void answer(Reply result, int protocol) {
@@ -189,7 +191,10 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
+        refusedReads.note(readKeys, failure, position);
       }
+      // The request no longer counts as memory of the connection.
+      readKeys = List::of;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();

@@ -155,6 +155,29 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aPipelineRemovesNothingThatARefusedExecWouldHaveRead() {
+    redis.ask(link, "HSET hash f v");
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      RedisLink user = redis.connect(node);
+      for (String queued :
+          List.of(
+              "HSCAN hash 0 MATCH " + "?".repeat(300),
+              "HGETALL hash; GET " + "k".repeat(10_000),
+              "GET " + "k".repeat(10_000) + "; HGETALL hash")) {
+        assertThat(redis.ask(user, "MULTI; " + queued + "; EXEC; DEL hash; DEL none; HLEN hash"))
+            .endsWith("so nothing is removed; 0; 1");
+      }
+    }
+  }
+
+  @Test
+  void anExecThatRedisWouldAbortTooHoldsNoRemovalBack() {
+    redis.ask(link, "SET a 1; GET " + "k".repeat(10_000));
+
+    assertThat(redis.ask(link, "MULTI; GET a; GET; EXEC; DEL a")).endsWith("previous errors.; 1");
+  }
+
+  @Test
   void aRefusedCommandUndoesTheOnesBeforeIt() {
     String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
     redis.ask(link, "HSET profile name old");

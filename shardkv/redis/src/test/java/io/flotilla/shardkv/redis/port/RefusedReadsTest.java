@@ -1,0 +1,36 @@
+package io.flotilla.shardkv.redis.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class RefusedReadsTest {
+  private static final Command DEL = Command.onKey("del", 2, Command.Kind.WRITE);
+  private static final Request REMOVAL = Request.of("DEL", "k");
+
+  @ParameterizedTest
+  @CsvSource({
+    "TRYAGAIN the rate is used up, TRYAGAIN",
+    "CLUSTERDOWN no leader, CLUSTERDOWN",
+    "EXECABORT Transaction discarded because of: TRYAGAIN no room, TRYAGAIN",
+    "WRONGTYPE no list, none"
+  })
+  void aRemovalThatHasArrivedSharesThePassingErrorOfItsRead(String error, String code) {
+    RefusedReads reads = new RefusedReads();
+    reads.countArrived(20);
+
+    reads.note(() -> DEL.keys(REMOVAL), new Reply.Failure(error), 10);
+
+    assertThat(
+            reads
+                .vetoOn(DEL, REMOVAL, 20)
+                .map(veto -> ((Reply.Failure) veto).line())
+                .orElse("none"))
+        .startsWith(code);
+    assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isEmpty();
+  }
+}
