@@ -54,6 +54,9 @@ public final class DamagedReplay {
 
   private final TreeSet<TransactionId> doubtfulRequests = new TreeSet<>();
 
+  /** The locks here that a doubtful decision has left to a later resolve, and where they were. */
+  private final TreeMap<Lock.Id, Namespace> deferred = new TreeMap<>();
+
   /** The changes of the current command. */
   private final List<Changed> changes = new ArrayList<>();
 
@@ -97,6 +100,8 @@ public final class DamagedReplay {
 
   /** Ends the replay. A lock with a shifted ticket would ignore the decision that it waits for. */
   public void finish() throws StoreDamage {
+    // SAFETY departed-partners-are-named: they may ask for a decision that the replay has changed
+    deferred.forEach(this::nameIfDeparted);
     rules.transactions().load();
     for (Lock lock : rules.transactions().locks()) {
       if (doubts(lock.id().shard()).lacksSessions && !lock.isWhole()) {
@@ -106,6 +111,17 @@ public final class DamagedReplay {
           state.doubt(Footprint.claimOf(write));
         }
       }
+    }
+  }
+
+  private void nameIfDeparted(Lock.Id lock, Namespace before) {
+    int shard = lock.shard();
+    if (!states.get(shard).phase().serves() || !states.namespace(shard).equals(before)) {
+      doubts(lock.transaction().home())
+          .undecided
+          .computeIfPresent(
+              lock.transaction(),
+              (id, others) -> Stream.concat(others.stream(), Stream.of(shard)).toList());
     }
   }
 
@@ -264,6 +280,9 @@ public final class DamagedReplay {
       doubts(decide.shard())
           .undecided
           .put(TransactionId.of(decide.shard(), decide.id()), elsewhere);
+      if (decide.isLarge()) {
+        locks.forEach(lock -> deferred.put(lock.id(), states.namespace(lock.id().shard())));
+      }
     }
   }
 

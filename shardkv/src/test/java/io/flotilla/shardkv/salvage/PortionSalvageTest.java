@@ -6,17 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.TestGroup;
 import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Decision;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.Verdict;
+import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -89,6 +92,35 @@ final class PortionSalvageTest {
     assertThat(KEYS).noneMatch(key -> isNamed(doubts, key));
   }
 
+  @ParameterizedTest(name = "it moves away: {0}")
+  @ValueSource(booleans = {true, false})
+  void aPartnerOfADoubtfulDecisionIsNamedIfItTakesItsLockAway(boolean moves) throws StoreDamage {
+    int home = SHARD + 1;
+    GroupId here = new GroupId(1, 1);
+    List<Stamp> arrival = List.of(new Stamp(2, home, 1, here));
+    group.apply(new KvCommand.BeginImport(arrival, 0));
+    group.apply(new KvCommand.Activate(arrival));
+    LOCK.forEach(group::apply);
+    Part.Compare unreadable = new Part.HasVersion(new Part.Key(home, bytes("z")), 1);
+    Part part = new Part(List.of(unreadable), List.of(), List.of(), List.of());
+    var partners = List.of(new Decision.Participant(SHARD, group.state().tally().counter()));
+    DamagedReplay replay = replayWith(RowKind.DATA, KeyRange.ofPrefix(bytes("z")));
+
+    replay.apply(
+        new KvCommand.Decide(
+            home, ID, part, List.of(), Branch.THEN, partners, false, true, Optional.empty()));
+    if (moves) {
+      Stamp move = new Stamp(3, SHARD, 2, here);
+      replay.apply(new KvCommand.BeginExport(move, 2, 1));
+      replay.apply(new KvCommand.Freeze(move));
+      replay.apply(new KvCommand.Release(move, 2));
+    }
+    replay.finish();
+
+    assertThat(replay.doubts(home).partners()).isEqualTo(moves ? List.of(SHARD) : List.of());
+    assertThat(KEYS).allMatch(key -> moves || isNamed(replay.doubts(SHARD), key));
+  }
+
   /** Removes the rows of the lock whose bits are set. */
   private void loseRows(int bits) throws StoreDamage {
     List<ByteString> lost = new ArrayList<>();
@@ -111,14 +143,17 @@ final class PortionSalvageTest {
 
   private ShardDoubts replay(RowKind damaged, KeyRange gap, List<KvCommand> log)
       throws StoreDamage {
-    DamagedReplay.Gaps gaps = (namespace, kind) -> Optional.of(gap).filter(any -> kind == damaged);
-    DamagedReplay replay =
-        new DamagedReplay(group.states, group.rows, MoveSizes.DEFAULT, KeyListener.NONE, gaps);
+    DamagedReplay replay = replayWith(damaged, gap);
     for (KvCommand command : log) {
       replay.apply(command);
     }
     replay.finish();
     return replay.doubts(SHARD);
+  }
+
+  private DamagedReplay replayWith(RowKind damaged, KeyRange gap) {
+    DamagedReplay.Gaps gaps = (namespace, kind) -> Optional.of(gap).filter(any -> kind == damaged);
+    return new DamagedReplay(group.states, group.rows, MoveSizes.DEFAULT, KeyListener.NONE, gaps);
   }
 
   private static boolean isNamed(ShardDoubts doubts, String key) {
