@@ -178,6 +178,7 @@ final class FactsBuilder {
         group.nodeIds().stream()
             .filter(node -> works(gid, node, replicas) && reports.reaches(leader, node))
             .toList(),
+        replicas.values().stream().mapToInt(ReplicaStatus::getDivergedCount).max().orElse(0),
         leader,
         change.map(live -> new GroupFacts.Change(live.from(), live.to())),
         replicas.values().stream().mapToLong(ReplicaStatus::getLiveBytes).max().orElse(0),

@@ -109,6 +109,7 @@ public record ClusterFacts(
   }
 
   boolean isHealthy() {
-    return silentHolders().isEmpty() && groups.stream().allMatch(GroupFacts::isHealthy);
+    return silentHolders().isEmpty()
+        && groups.stream().allMatch(group -> group.isHealthy() && !group.isDisputed());
   }
 }

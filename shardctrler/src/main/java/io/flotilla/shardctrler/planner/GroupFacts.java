@@ -9,6 +9,8 @@ import java.util.Optional;
  *
  * @param nodes where its replicas are once {@code change} has ended
  * @param live the nodes whose replicas work. A node that only the group's leader reaches is one.
+ * @param differing how many of its replicas an alarm names: the outvoted ones, or without a
+ *     majority all that were compared
  * @param leader 0 if there is none
  * @param bytes of its keys and values
  * @param fileBytes the size of its largest replica on disk, where values are compressed
@@ -20,6 +22,7 @@ public record GroupFacts(
     int gid,
     List<Integer> nodes,
     List<Integer> live,
+    int differing,
     int leader,
     Optional<Change> change,
     long bytes,
@@ -47,6 +50,11 @@ public record GroupFacts(
 
   boolean isHealthy() {
     return leader != 0 && nodes.stream().allMatch(this::isLive);
+  }
+
+  /** Whether nobody knows which replica is right, so that a copy may spread a wrong one. */
+  boolean isDisputed() {
+    return 2 * differing > nodes.size();
   }
 
   /** The old replica votes until the new one has caught up. */

@@ -60,6 +60,8 @@ final class Pacing {
             group -> ZonedLeaders.isLeaving(facts, group),
             "the leader will go to a better zone")
         .ifPresent(lines::add);
+    Warnings.aboutGroups(facts, group -> group.differing() > 0, "replicas differ")
+        .ifPresent(lines::add);
     if (facts.movingShards() > 0) {
       lines.add("shards are moving");
     }

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.state.ReplicaGoals;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,12 +33,15 @@ final class ReplicaRepair {
 
   void plan() {
     List<GroupFacts> serving = serving();
+    List<GroupFacts> agreed = new ArrayList<>(serving);
+    // SAFETY disputed-groups-get-no-copy: it would replace the replica that can decide
+    agreed.removeIf(GroupFacts::isDisputed);
     removeSurplus(facts.goals().isShrinking() && !facts.isMassOutage());
     if (!facts.isMassOutage()) {
-      serving.forEach(this::replaceLost);
+      agreed.forEach(this::replaceLost);
     }
     serving.forEach(this::drain);
-    serving.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+    agreed.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
     facts.holders().stream().sorted().forEach(this::relieve);
   }
 
@@ -55,7 +59,7 @@ final class ReplicaRepair {
             .filter(group -> !group.isController() && !group.isManual() && group.isHealthy())
             .filter(
                 group -> group.change().isEmpty() && group.nodes().equals(layout.nodesOf(group)))
-            .filter(group -> group.bytes() > 0)
+            .filter(group -> group.bytes() > 0 && !group.isDisputed())
             .sorted(Comparator.comparingLong(GroupFacts::fileBytes).reversed())
             .toList();
     // A target's quota reserves more for merges once it has a larger replica. So one that fits
@@ -93,7 +97,10 @@ final class ReplicaRepair {
 
   private void removeSurplus(boolean isShrinking) {
     if (!isPaused) {
-      serving().forEach(group -> removal.plan(group, isShrinking && !group.isManual()));
+      for (GroupFacts group : serving()) {
+        // Of replicas that differ, a shrink might remove the only right one.
+        removal.plan(group, isShrinking && !group.isManual() && group.differing() == 0);
+      }
     }
   }
 

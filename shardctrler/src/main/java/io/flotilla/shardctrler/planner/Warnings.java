@@ -39,6 +39,7 @@ public final class Warnings {
   /** The same for a caller that may have the result of {@link Planner#plan} already. */
   public static List<String> of(ClusterFacts facts, boolean isAutomatic, Supplier<Plan> plan) {
     Warnings warnings = new Warnings(facts, isAutomatic);
+    warnings.checkDisputes();
     facts.nodes().values().forEach(warnings::checkNode);
     warnings.checkGroups();
     warnings.checkNewGroups();
@@ -55,6 +56,7 @@ public final class Warnings {
   /** The warnings about drained nodes whose replicas cannot leave now, or not without harm. */
   public static List<String> ofDrain(ClusterFacts facts, List<Integer> nodes) {
     Warnings warnings = new Warnings(facts, true);
+    warnings.checkDisputes();
     for (int node : nodes) {
       if (warnings.isIrreplaceable(node) && facts.node(node).isDrained()) {
         warnings.checkNode(facts.node(node));
@@ -199,6 +201,12 @@ public final class Warnings {
                 && group.nodes().size() != 2
                 && group.nodes().size() < facts.replicas(),
         "fewer than " + facts.replicas() + " replicas; " + advice);
+  }
+
+  private void checkDisputes() {
+    warn(
+        GroupFacts::isDisputed,
+        "replicas differ without a majority, so placement waits; start their nodes, because a drain may keep a wrong one");
   }
 
   private void checkNewGroups() {

@@ -60,6 +60,7 @@ final class ModelCluster {
     final List<Integer> nodes = new ArrayList<>();
     Optional<GroupFacts.Change> change = Optional.empty();
     int leader;
+    int differing;
     long operations;
 
     /** Beyond {@link #groupBytes}. */
@@ -172,6 +173,7 @@ final class ModelCluster {
                   gid,
                   List.copyOf(group.nodes),
                   live,
+                  group.differing,
                   group.leader,
                   group.change,
                   compression * (groupBytes + group.moreBytes),

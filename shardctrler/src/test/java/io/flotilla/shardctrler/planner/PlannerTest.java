@@ -68,6 +68,22 @@ final class PlannerTest {
   }
 
   @Test
+  void aGroupWhoseReplicasDifferWithoutAMajorityIsCopiedOnlyByADrain() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.groups.get(1).differing = 3;
+    cluster.add("", "new");
+    assertThat(cluster.converge()).isEmpty();
+
+    cluster.replicas = 4;
+    assertThat(cluster.converge()).isNotEmpty().noneMatch(step -> step.gid() == 1);
+
+    cluster.machines.get(1).isDrained = true;
+    assertThat(Warnings.ofDrain(cluster.facts(), List.of(1)))
+        .anyMatch(line -> line.contains("replicas differ"));
+    assertThat(cluster.converge()).anyMatch(step -> step.gid() == 1);
+  }
+
+  @Test
   void eachNewNodeGetsItsShareAndNoOtherReplicaMoves() {
     ModelCluster cluster = ModelCluster.of(3);
     for (int node = 4; node <= 20; node++) {

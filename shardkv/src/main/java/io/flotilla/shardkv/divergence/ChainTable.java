@@ -10,6 +10,7 @@ import java.util.TreeSet;
 /** The chains that the replicas of one group reported in one round, by position. */
 final class ChainTable {
   private final TreeMap<Long, TreeMap<Integer, Long>> byPlace = new TreeMap<>();
+  private final TreeSet<Integer> copies = new TreeSet<>();
 
   /**
    * The result of a round.
@@ -24,6 +25,15 @@ final class ChainTable {
     for (ChainPoint point : points) {
       byPlace.computeIfAbsent(point.place(), place -> new TreeMap<>()).put(node, point.chain());
     }
+  }
+
+  /** The node's replica is compared, but counts for no majority. */
+  void markCopy(int node) {
+    copies.add(node);
+  }
+
+  boolean isCopy(int node) {
+    return copies.contains(node);
   }
 
   /** Whether all {@code voters} have reported their chain at {@code place}. */
@@ -48,11 +58,13 @@ final class ChainTable {
   }
 
   /** The nodes that disagree with a majority of all voters; empty without such a majority. */
-  private static List<Integer> minority(Map<Integer, Long> chains, List<Integer> voters) {
+  private List<Integer> minority(Map<Integer, Long> chains, List<Integer> voters) {
     for (long chain : new TreeSet<>(chains.values())) {
       List<Integer> agreeing = new ArrayList<>();
       List<Integer> others = new ArrayList<>();
       chains.forEach((node, said) -> (said == chain ? agreeing : others).add(node));
+      // SAFETY copies-outvote-nobody: a wrong leader and its snapshot would discard the right state
+      agreeing.removeAll(copies);
       if (2 * voters.stream().filter(agreeing::contains).count() > voters.size()) {
         return others;
       }

@@ -75,7 +75,8 @@ public final class ChainWatch {
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
     for (OpenGroup group : nodeState.groups()) {
       GroupId id = group.raft().id();
-      if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()) {
+      if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()
+          || group.machine().isCopy()) {
         for (int peer : nodesOf(group.raft().status().membership().all())) {
           questions.computeIfAbsent(peer, any -> ChainsRequest.newBuilder()).addGids(id.gid());
         }
@@ -91,10 +92,15 @@ public final class ChainWatch {
         round::end);
   }
 
-  /** A removed replica is never compared again, so its alarm would never clear. */
+  /**
+   * A removed replica, or the last of its group, is never compared again, so its alarm would never
+   * clear.
+   */
   private void forgetRemovedGroups() {
     Set<GroupId> here = new TreeSet<>();
-    nodeState.groups().forEach(group -> here.add(group.raft().id()));
+    nodeState.groups().stream()
+        .filter(group -> group.raft().status().membership().all().size() != 1)
+        .forEach(group -> here.add(group.raft().id()));
     alarms.keySet().retainAll(here);
     agreed.keySet().retainAll(here);
     countAlarms();
@@ -119,6 +125,7 @@ public final class ChainWatch {
     ReplicaChain.Builder replica =
         ReplicaChain.newBuilder()
             .setGid(group.gid())
+            .setIsCopy(group.machine().isCopy())
             .setIncarnation(group.raft().id().incarnation());
     for (ChainPoint point : group.machine().chainPoints()) {
       replica.addPoints(
@@ -138,6 +145,10 @@ public final class ChainWatch {
     long index = group.machine().applied().index();
     if (findings.isUnanimous()) {
       alarms.remove(id);
+      // A snapshot that has arrived during the round was not compared.
+      if (table.isCopy(node.self().node())) {
+        group.machine().confirmed();
+      }
       if (table.isComplete(index, voters)) {
         agreed.put(id, index);
       }
@@ -197,12 +208,19 @@ public final class ChainWatch {
     private void add(OpenGroup group, int peer, ReplicaChain replica) {
       node.seams().meter().count("flotilla_shard_replicas_compared_total", 1);
       ChainTable table = tables.computeIfAbsent(group.raft().id(), id -> new ChainTable());
-      table.add(node.self().node(), group.machine().chainPoints());
+      add(table, node.self().node(), chainOf(group));
+      add(table, peer, replica);
+    }
+
+    private static void add(ChainTable table, int holder, ReplicaChain replica) {
       table.add(
-          peer,
+          holder,
           replica.getPointsList().stream()
               .map(point -> new ChainPoint(point.getPlace(), point.getChain()))
               .toList());
+      if (replica.getIsCopy()) {
+        table.markCopy(holder);
+      }
     }
 
     private void end() {

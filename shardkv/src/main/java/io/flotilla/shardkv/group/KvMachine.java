@@ -67,6 +67,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private LogPosition applied = LogPosition.ZERO;
   private Optional<DiskException> checkpointFailure = Optional.empty();
   private boolean isWhole;
+  private boolean isCopy;
   private boolean isOutvoted;
   private boolean isClosed;
 
@@ -243,6 +244,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   public void restored() {
     ShardStates old = states;
     store.restored();
+    isCopy = true;
     digests.forget();
     queue.clear();
     states = load();
@@ -290,6 +292,16 @@ public final class KvMachine implements StateMachine<KvResult> {
     List<ChainPoint> points = marks.and(applied.index(), chain());
     points.addAll(digests.points());
     return points;
+  }
+
+  /** Whether its state is that of a snapshot, and may only repeat a fault of the sender. */
+  public boolean isCopy() {
+    return isCopy;
+  }
+
+  /** All voters have been seen to agree with its state. */
+  public void confirmed() {
+    isCopy = false;
   }
 
   /** A digest run, if this replica took part in it. */

@@ -1,0 +1,171 @@
+package io.flotilla.bench.simulation.shardkv.divergence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.shardctrler.placement.PlacementConfig;
+import io.flotilla.shardctrler.service.ControllerConfig;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.ResizeRequest;
+import io.flotilla.v1.SteerPlacementRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A leader's value goes wrong while one follower is down, so only the other has the right one. */
+@Tag("slow")
+final class DivergedPlacementTest {
+  private static final long MINUTE = 60_000_000_000L;
+  private static final GroupId GROUP = new GroupId(1, 1);
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+  private static final ByteString MORE = ByteString.copyFromUtf8("more".repeat(1_000));
+
+  private final Simulation simulation = new Simulation(1);
+  private final SimCluster cluster =
+      new SimCluster(
+          simulation,
+          ClusterConfig.smallest()
+              .with(4, 1)
+              .with(ControllerConfig.DEFAULT.with(new PlacementConfig(true, MINUTE, ""))));
+  private FlotillaClient client;
+  private AdminClient admin;
+
+  @BeforeEach
+  void beginWithPausedPlacement() {
+    cluster.bootstrap();
+    cluster.awaitLatestLevel();
+    client = cluster.client("client", Duration.ofSeconds(30));
+    admin = cluster.operator().admin();
+    await(client.append(KEY, MORE));
+    await(client.append(KEY, MORE));
+    pause(true);
+    await(admin.resize(ResizeRequest.newBuilder().setEnableReplicas(3).build()));
+  }
+
+  @Test
+  void aCopyOfTheWrongLeaderDoesNotOutvoteTheRightReplica() {
+    orderShrink();
+    ClusterNode absent = diverge();
+    ClusterNode right = replica(false);
+    outrunTheLog();
+    simulation.runFor(3 * MINUTE / 2);
+    assertThat(holders()).hasSize(2);
+
+    absent.restart();
+    simulation.runFor(MINUTE / 2);
+
+    assertThat(diverged()).hasSize(3);
+    assertDrainsKeep(right);
+  }
+
+  @Test
+  void aCopyCountsOnceAllHaveAgreed() {
+    ClusterNode copy = replica(false);
+    copy.process().crash(false);
+    outrunTheLog();
+    copy.restart();
+    simulation.runFor(MINUTE / 3);
+    await(client.put(KEY, MORE));
+    await(client.append(KEY, MORE));
+
+    corruptTheLeader();
+
+    assertIsRight();
+  }
+
+  @Test
+  void aShrinkThatWasOrderedEarlierWaits() {
+    orderShrink();
+    ClusterNode absent = diverge();
+    pause(false);
+    simulation.runFor(MINUTE);
+    assertThat(holders()).hasSize(2);
+
+    absent.restart();
+    simulation.runFor(MINUTE);
+    assertIsRight();
+    assertThat(holders()).hasSize(1);
+  }
+
+  private void orderShrink() {
+    await(admin.resize(ResizeRequest.newBuilder().setShrinkReplicas(1).build()));
+  }
+
+  /** A replica that lacks these writes gets the leader's checkpoint. */
+  private void outrunTheLog() {
+    for (int i = 0; i < 100; i++) {
+      await(client.put(ByteString.copyFromUtf8("other"), MORE));
+    }
+  }
+
+  private void assertDrainsKeep(ClusterNode right) {
+    ResizeRequest.Builder drain = ResizeRequest.newBuilder();
+    cluster.nodes().stream()
+        .filter(node -> node != right)
+        .forEach(node -> drain.getDrainBuilder().addNodes(node.id()));
+    await(admin.resize(drain.build()));
+    pause(false);
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).containsExactly(right);
+    assertIsRight();
+  }
+
+  /** Returns the node that is down. */
+  private ClusterNode diverge() {
+    ClusterNode absent = replica(false);
+    absent.process().crash(false);
+    corruptTheLeader();
+    return absent;
+  }
+
+  private void corruptTheLeader() {
+    FlippedMemory.flip(replica(true), GROUP, KEY, cluster.config().shards());
+    await(client.append(KEY, MORE));
+    simulation.runFor(MINUTE / 3);
+  }
+
+  private List<Integer> diverged() {
+    return await(admin.status()).getGroups(0).getDivergedList();
+  }
+
+  private void assertIsRight() {
+    assertThat(await(client.get(KEY))).contains(MORE.concat(MORE).concat(MORE));
+    assertThat(diverged()).isEmpty();
+  }
+
+  private <T> T await(CompletableFuture<T> call) {
+    assertThat(simulation.runUntil(call::isDone, MINUTE)).isTrue();
+    return call.join();
+  }
+
+  private void pause(boolean isPaused) {
+    await(admin.steerPlacement(SteerPlacementRequest.newBuilder().setPaused(isPaused).build()));
+  }
+
+  private ClusterNode replica(boolean isLeader) {
+    return holders().stream()
+        .filter(node -> status(node).orElseThrow().isLeader() == isLeader)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private List<ClusterNode> holders() {
+    return cluster.nodes().stream().filter(node -> status(node).isPresent()).toList();
+  }
+
+  private static Optional<GroupStatus> status(ClusterNode node) {
+    return node.host().flatMap(host -> host.status(GROUP));
+  }
+}
