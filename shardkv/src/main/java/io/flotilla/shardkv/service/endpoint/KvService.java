@@ -56,7 +56,7 @@ public final class KvService {
   private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
   private final Backlogs backlogs;
-  private final Handovers handovers;
+  private final UnaryRetries retries;
   private final StepObserver observer;
   private final LeaderCache leaders = new LeaderCache();
   private long forwardedBytes;
@@ -82,7 +82,7 @@ public final class KvService {
     this.nodeState = operations.nodeState();
     this.scans = scans;
     this.forwarding = new Forwarding(loop, rpc, operations);
-    this.handovers = new Handovers(loop, this::start);
+    this.retries = new UnaryRetries(loop, this::start);
     this.backlogs = new Backlogs(loop, nodeState.room(), forwarding);
   }
 
@@ -94,7 +94,7 @@ public final class KvService {
         (kind, method) ->
             server.bind(
                 method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
-    new UnaryBatches(loop, unary.keySet(), handovers::start).bind(server);
+    new UnaryBatches(loop, unary.keySet(), retries::start).bind(server);
     new PlainScan(loop, scans, nodeState.room()).bind(server);
     new PlainTransact(loop, scans, nodeState).bind(server);
     new PlainDeleteRange(loop, scans, nodeState).bind(server);
@@ -115,7 +115,7 @@ public final class KvService {
     reply.call().access().overQuota().ifPresent(operation::setOverQuota);
     // The transport has counted the request already.
     if (reply.bytes().memory().hasRoom(0)) {
-      handovers.start(operation, reply.call().remainingNanos(), caller);
+      retries.start(operation, reply.call().remainingNanos(), caller);
     } else {
       refuse(Refusals.busy(), caller);
     }
@@ -214,7 +214,7 @@ public final class KvService {
       if (leader != 0) {
         leaders.led(members, leader);
       } else if (isVoter(here.get()) && !guessBehindDeadLink(members)) {
-        refuse(Handovers.NO_LEADER, caller);
+        refuse(UnaryRetries.NO_LEADER, caller);
         return;
       }
     }

@@ -7,7 +7,7 @@
  * │ └ Backlogs                   start the calls of a crowded stream in slices
  * │   └ CallWindow               how many of them may run
  * ├ UnaryBatches                 many operations in one unary call
- * ├ Handovers                    repeats unary calls while a leader or an owner changes
+ * ├ UnaryRetries                 repeats unary calls while a leader or an owner changes
  * ├ PlainScan                    scans and counts of the whole cluster
  * ├ PlainDeleteRange             drives unary range deletes
  * └ PlainTransact                coordinates unary transactions

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Repeats the unary calls that are refused while a leadership or a shard changes hands, because
  * their callers have no library that would. Such a refusal has had no effect. Owned by the loop.
  */
-final class Handovers {
+final class UnaryRetries {
   static final Outcome NO_LEADER =
       Refusals.unavailable("this node knows no leader of the shard's group");
 
@@ -34,7 +34,7 @@ final class Handovers {
   /**
    * @param router makes one attempt, and sets the group in the operation
    */
-  Handovers(EventLoop loop, UnaryBatches.Router router) {
+  UnaryRetries(EventLoop loop, UnaryBatches.Router router) {
     this.loop = loop;
     this.router = router;
   }
