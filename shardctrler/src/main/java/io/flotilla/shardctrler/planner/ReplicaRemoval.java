@@ -22,6 +22,10 @@ final class ReplicaRemoval {
     while (!layout.isFull() && facts.goals().allows(group.gid(), members.size() - 1L)) {
       boolean shrinks = mayShrink && members.size() > facts.goals().wanted(group.gid());
       List<Integer> down = members.stream().filter(node -> !group.isLive(node)).toList();
+      if (shrinks && down.isEmpty()) {
+        // The controller can miss a dead node before the group's leader does.
+        down = members.stream().filter(node -> !facts.node(node).responds()).toList();
+      }
       // The removal of a working replica beside a broken one would bring the group near an outage.
       Optional<Integer> surplus =
           (down.isEmpty() ? members : down)
@@ -69,6 +73,8 @@ final class ReplicaRemoval {
         .thenComparing(node -> !group.isLeaderManual() || node != group.leader())
         .thenComparingInt(facts::leaderRank)
         .thenComparing(layout::isLowOnDisk)
+        // The setting 'controllers' usually lists the first nodes, so the controller stays there.
+        .thenComparingInt(node -> group.isController() ? node : 0)
         .thenComparingInt(layout::replicasOn)
         .thenComparing(node -> node != group.leader());
   }

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,19 @@ final class ReplicaRemovalTest {
 
     assertThat(cluster.groups.get(1).nodes).hasSize(5);
     assertThat(Warnings.of(cluster.facts(), true)).anyMatch(line -> line.contains("by hand"));
+  }
+
+  @Test
+  void shrinkLeavesTheControllerOnTheFirstNodes() {
+    ModelCluster.Group controller = new ModelCluster.Group();
+    controller.nodes.addAll(List.of(1, 2, 3, 4, 5));
+    controller.leader = 1;
+    shrink("abcde");
+    cluster.groups.put(0, controller);
+
+    cluster.converge();
+
+    assertThat(controller.nodes).containsExactlyInAnyOrder(1, 2, 3);
   }
 
   private void shrink(String zones) {
