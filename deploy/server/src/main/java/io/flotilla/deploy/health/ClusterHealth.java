@@ -105,7 +105,7 @@ public final class ClusterHealth implements JsonText {
   }
 
   public Status status() {
-    if (groupsUnavailable() > 0 || shardsWithoutOwner > 0) {
+    if (groups.stream().anyMatch(GroupHealth::causesOutage) || shardsWithoutOwner > 0) {
       return Status.UNAVAILABLE;
     }
     return problems.isEmpty() ? Status.OK : Status.DEGRADED;

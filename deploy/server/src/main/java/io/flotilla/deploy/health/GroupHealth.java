@@ -63,6 +63,11 @@ final class GroupHealth {
     return hasLeader() && hasMajority();
   }
 
+  /** A new group elects a leader before it owns shards, and that is no outage. */
+  boolean causesOutage() {
+    return !hasMajority() || (!hasLeader() && (gid() == 0 || shards() > 0));
+  }
+
   /** The nodes whose voters do not work. */
   List<Integer> missing() {
     return nodesOf(voter -> !works(voter));

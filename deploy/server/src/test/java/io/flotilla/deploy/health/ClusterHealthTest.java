@@ -52,6 +52,17 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void theElectionOfAGroupWithoutShardsIsNoOutage() {
+    topology.getGroupsBuilder(0).setShards(0);
+
+    ClusterHealth health = judge(node(1, 0), node(2, 0), node(3, 0));
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.problems()).containsExactly("group 1 has no leader");
+    assertThat(judge(node(1, 0)).status()).isEqualTo(Status.UNAVAILABLE);
+  }
+
+  @Test
   void aHandoverBetweenTwoAnswersIsNoOutage() {
     // Node 1 first answers before it takes over, and node 2 after that.
     ScriptedNodes nodes =
