@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -55,7 +56,7 @@ public final class Soak {
   }
 
   /** The drill, for a cluster with the Redis port and a spare node. */
-  public static DrillScript script(Meter meter, double seconds) {
+  public static DrillScript script(Meter meter, double seconds, Consumer<String> progress) {
     DrillScript.Pace pace =
         new DrillScript.Pace(
             Math.max(
@@ -66,11 +67,11 @@ public final class Soak {
         "data is churned for " + Math.round(seconds) + " s while the cluster grows and shrinks",
         pace,
         false,
-        context -> new Soak(context, meter, seconds).play(),
-        (site, progress) -> {});
+        context -> new Soak(context, meter, seconds).play(progress),
+        (site, unused) -> {});
   }
 
-  private void play() throws IOException {
+  private void play(Consumer<String> progress) throws IOException {
     int rounds = 0;
     try (Churn churn = new Churn(context.site(), context.random().nextLong())) {
       churn.start();
@@ -81,6 +82,10 @@ public final class Soak {
           uses.computeIfAbsent(node, unused -> new ArrayList<>()).add(use);
         }
         rounds++;
+        double elapsed = (System.nanoTime() - context.begunNanos()) / 1e9;
+        progress.accept(
+            String.format(
+                Locale.ROOT, "round %d ended at %.0f of %.0f s", rounds, elapsed, seconds));
       }
       churn.report(context);
     } catch (IOException unmeasured) {

@@ -9,6 +9,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
+import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
 import java.util.Iterator;
@@ -105,7 +106,10 @@ final class SimCommand extends FlotillaCommand {
     ExecutorService threads =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     try {
-      return call(new SeedRunner(shell().out(), threads), exclusions);
+      SeedRunner runner = new SeedRunner(shell().out(), threads);
+      Progress progress = new Progress(shell(), "seeds");
+      runner.onProgress(totals -> progress.report(() -> totals), progress::clear);
+      return call(runner, exclusions);
     } finally {
       threads.shutdownNow();
     }

@@ -269,7 +269,7 @@ public final class DrillCommand extends TlsCommand {
         new DrillRun.Settings(time, drawn, openHome().resolve(name), Soak.CLIENTS, budget.get());
     DrillGround ground =
         DrillGround.forSoak(emptyDirectory(settings), freeBasePort(), progress(name));
-    return onOwnCluster(Soak.script(ground::useOf, time), ground, settings);
+    return onOwnCluster(Soak.script(ground::useOf, time, progress(name)), ground, settings);
   }
 
   private DrillReport large(long drawn) throws IOException {

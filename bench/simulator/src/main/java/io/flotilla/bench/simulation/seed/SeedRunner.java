@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -29,6 +30,8 @@ public final class SeedRunner {
   private final Executor threads;
   private final Map<String, Long> coverage = new TreeMap<>();
   private final TreeMap<String, Long> faults = new TreeMap<>();
+  private Consumer<String> showProgress = totals -> {};
+  private Runnable hideProgress = () -> {};
   private long seeds;
   private long traces;
   private long nanos;
@@ -44,6 +47,12 @@ public final class SeedRunner {
   public SeedRunner(PrintStream out, Executor threads) {
     this.out = out;
     this.threads = threads;
+  }
+
+  /** Shows the totals while a range of seeds runs, and hides them before anything is printed. */
+  public void onProgress(Consumer<String> show, Runnable hide) {
+    showProgress = show;
+    hideProgress = hide;
   }
 
   /** Runs seeds {@code from} to {@code to}, ending early when {@code enough} says so. */
@@ -82,9 +91,11 @@ public final class SeedRunner {
       }
     }
     running.forEach(task -> add(resultOf(task)));
+    hideProgress.run();
   }
 
-  private static SeedResult resultOf(FutureTask<SeedResult> task) {
+  private SeedResult resultOf(FutureTask<SeedResult> task) {
+    showProgress.accept(totals());
     try {
       return task.get();
     } catch (InterruptedException | ExecutionException broken) {
@@ -170,6 +181,7 @@ public final class SeedRunner {
     result.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum));
     if (result.failure().isPresent()) {
       failed++;
+      hideProgress.run();
       out.println(result.failure().get().text());
       out.println("replay: " + result.replay());
       out.flush();
