@@ -256,13 +256,11 @@ final class PlacementService {
         Stream.ofNullable(state.get().nodes().get(id)).toList(),
         hellos -> {
           if (StatusViews.featureLevels(hellos).containsKey(id)) {
-            reply.fail(
-                Failures.invalid(
-                    "node "
-                        + id
-                        + " is running; run 'ctl drain "
-                        + id
-                        + " --wait' and stop the node first"));
+            boolean isDrained =
+                state.get().replacements().drained().contains(id) && !state.get().hasReplicasOn(id);
+            String advice =
+                isDrained ? "stop it" : "run 'ctl drain " + id + " --wait' and stop the node";
+            reply.fail(Failures.invalid("node " + id + " is running; " + advice + " first"));
           } else {
             changes.change(new PlacementCommand.ForgetNode(id).entry(), reply);
           }

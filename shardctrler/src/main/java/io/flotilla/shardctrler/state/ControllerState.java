@@ -127,6 +127,12 @@ public final class ControllerState {
         .toList();
   }
 
+  /** Whether a group or the controller is on this node, or on a sibling for which it stands. */
+  public boolean hasReplicasOn(int node) {
+    List<Integer> all = withSiblings(List.of(node));
+    return groups().stream().anyMatch(group -> all.stream().anyMatch(group::isOn));
+  }
+
   /** Whether a node has the data role. */
   public boolean holdsData(int node) {
     return !withoutData.contains(node);

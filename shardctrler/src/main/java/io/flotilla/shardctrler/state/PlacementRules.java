@@ -222,12 +222,11 @@ public final class PlacementRules {
     if (!state.nodes.containsKey(node)) {
       return new Refused("there is no node " + node + "; 'ctl nodes' lists the nodes");
     }
-    List<Integer> gone = state.withSiblings(List.of(node));
-    if (state.groups().stream().anyMatch(group -> gone.stream().anyMatch(group::isOn))) {
+    if (state.hasReplicasOn(node)) {
       return new Refused(
           "node " + node + " still has replicas; run 'ctl drain " + node + " --wait' first");
     }
-    for (int each : gone) {
+    for (int each : state.withSiblings(List.of(node))) {
       state.nodes.remove(each);
       state.zones.remove(each);
       state.withoutData.remove(each);

@@ -69,8 +69,11 @@ final class PlacementCommandTest {
     assertThat(cluster.nodeDir(4).resolve("groups")).isEmptyDirectory();
     assertThat(run("ctl placement --wait --node 4").err()).contains("node 4 is drained");
     assertThat(run("ctl status").err()).contains("ctl drain 4 --undo");
+    run("ctl nodes forget 4").refused("is running; stop it first");
     running.remove(4).close();
-    run("ctl nodes forget 4").succeeded();
+    CommandResult partly = run("ctl nodes forget 4,4,3");
+    assertThat(partly.out()).isEqualTo("node 4 is forgotten\n");
+    assertThat(partly.err()).contains("node 3 is running").doesNotContain("nothing was changed");
     assertThat(json("ctl nodes")).hasSize(3);
     assertThat(run("get k").out()).startsWith("v");
   }
@@ -163,8 +166,8 @@ final class PlacementCommandTest {
     run("ctl recover --force all --save", temp.resolve("save").toString()).succeeded();
     for (int node : lost) {
       run("ctl drain --wait " + node).succeeded();
-      run("ctl nodes forget " + node).succeeded();
     }
+    run("ctl nodes forget " + lost.get(0) + "," + lost.get(1)).succeeded();
 
     assertThat(
             json("ctl placement --wait --node " + running.keySet().iterator().next())

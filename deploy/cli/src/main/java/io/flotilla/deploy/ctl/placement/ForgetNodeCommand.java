@@ -3,13 +3,18 @@ package io.flotilla.deploy.ctl.placement;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.maintenance.StopCalls;
 import io.flotilla.internal.v1.DescribeNodeResponse;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,15 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Removes a node that is gone for good. */
+/** Removes nodes that are gone for good. */
 @Command(
     name = "forget",
     header = "Remove a stopped node from the cluster.",
     description =
         "Remove NODE, which is stopped and has no replicas. If it starts again, it is a new node.")
 final class ForgetNodeCommand extends NestedCommand {
-  @Parameters(paramLabel = "NODE")
-  private int node;
+  @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
+  private List<Integer> named = new ArrayList<>();
 
   ForgetNodeCommand(Shell shell) {
     super(shell);
@@ -33,16 +38,35 @@ final class ForgetNodeCommand extends NestedCommand {
 
   @Override
   protected void change(AdminClient admin) {
+    for (int node : new LinkedHashSet<>(named)) {
+      try {
+        forget(admin, node);
+      } catch (FlotillaException failure) {
+        if (node == named.get(0)) {
+          throw failure;
+        }
+        // The usual message would claim that nothing was changed.
+        throw CommandFailure.of(
+            Exit.afterAnEffect(Exit.of(failure.code())),
+            "stopped at node %d: %s",
+            node,
+            FlotillaException.reasonOf(failure));
+      }
+    }
+  }
+
+  private void forget(AdminClient admin, int node) {
     await(admin.forgetNode(node));
     shell().out().println("node " + node + " is forgotten");
     // The node is forgotten, also if this question fails.
     warnOfConfigurations(
+        node,
         await(admin.nodes().exceptionally(failure -> NodesResponse.getDefaultInstance()))
             .getNodesList());
   }
 
   /** A node with an empty disk finds the cluster only through its setting {@code controllers}. */
-  private void warnOfConfigurations(List<NodeStatus> nodes) {
+  private void warnOfConfigurations(int node, List<NodeStatus> nodes) {
     Map<Integer, CompletableFuture<Caller.Result<DescribeNodeResponse>>> answers = new TreeMap<>();
     try (GrpcRpc rpc = openRpc()) {
       StopCalls stops = new StopCalls(rpc, timeout());
@@ -50,7 +74,7 @@ final class ForgetNodeCommand extends NestedCommand {
           .filter(NodeStatus::getReachable)
           .map(NodeStatus::getNode)
           .forEach(each -> answers.put(each.getNode(), stops.describe(each.getClient())));
-      answers.values().removeIf(answer -> !namesTheNode(Await.end(answer)));
+      answers.values().removeIf(answer -> !namesTheNode(node, Await.end(answer)));
     }
     if (!answers.isEmpty()) {
       shell()
@@ -65,7 +89,7 @@ final class ForgetNodeCommand extends NestedCommand {
     }
   }
 
-  private boolean namesTheNode(Caller.Result<DescribeNodeResponse> answer) {
+  private static boolean namesTheNode(int node, Caller.Result<DescribeNodeResponse> answer) {
     return answer.response().filter(found -> found.getControllersList().contains(node)).isPresent();
   }
 }

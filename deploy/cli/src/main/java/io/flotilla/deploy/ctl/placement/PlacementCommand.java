@@ -50,7 +50,7 @@ public final class PlacementCommand extends ListingCommand {
       names = "--copy-rate",
       paramLabel = "SIZE",
       description =
-          "What each node may send in a second for copies, such as 20MiB, or 'unlimited'. Running copies obey it too.")
+          "What each node may send in a second for copies: 64KiB or more, or 'unlimited'. Running copies obey it too.")
   private Optional<String> copyRate = Optional.empty();
 
   @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();
