@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.PlacementCommand;
 import io.flotilla.v1.SteerPlacementRequest;
@@ -67,6 +68,18 @@ final class ResizeRulesTest {
     controller.changed(new CtrlCommand.Drain(5, true));
 
     assertThat(controller.apply(new CtrlCommand.Drain(5, false))).asString().contains("ctl cancel");
+    assertThat(live().isGivenUp()).isFalse();
+  }
+
+  @Test
+  void drainDoesNotWithdrawTheRefillOfALostDisk() {
+    upgrade();
+    NodeAddress wiped = new NodeAddress(5, 999, "n5:1", "n5:2");
+    controller.changed(new CtrlCommand.Register(wiped, "", true, FeatureLevel.LATEST, "", 0));
+
+    controller.changed(new CtrlCommand.Drain(5, true));
+
+    assertThat(live().isOfLostDisk()).isTrue();
     assertThat(live().isGivenUp()).isFalse();
   }
 

@@ -405,6 +405,18 @@ class KvServiceTest {
         .containsExactly(RpcFailure.Code.UNAVAILABLE, RpcFailure.Code.UNAVAILABLE);
   }
 
+  @Test // it has no id, so a second attempt could apply it twice
+  void aPlainWriteWithAnUnknownOutcomeIsNotRepeated() {
+    elsewhere(11, Optional.of(Refusals.unknown()));
+    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
+    groups.put(2, new GroupMembers(2, 1, List.of(member(11))));
+    operations.mapChanged(new ShardMap(2, List.of(new ShardEntry(2, 2, 2)), groups));
+
+    ask("Put", PutRequest.newBuilder().setKey(bytes("key")).build());
+
+    assertThat(failures).singleElement().matches(failure -> !failure.isDefinite());
+  }
+
   @Test
   void aForwardedWriteIsRefusedOnlyIfItCannotHaveBeenExecuted() {
     elsewhere(11, Optional.empty());
