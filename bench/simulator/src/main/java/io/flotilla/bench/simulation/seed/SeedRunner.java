@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -95,11 +97,15 @@ public final class SeedRunner {
   }
 
   private SeedResult resultOf(FutureTask<SeedResult> task) {
-    showProgress.accept(totals());
-    try {
-      return task.get();
-    } catch (InterruptedException | ExecutionException broken) {
-      throw new AssertionError("a seed has no result", broken);
+    while (true) {
+      showProgress.accept(totals());
+      try {
+        return task.get(1, TimeUnit.SECONDS);
+      } catch (TimeoutException stillRunning) {
+        // One seed can take a minute on a busy machine, so the progress is shown again.
+      } catch (InterruptedException | ExecutionException broken) {
+        throw new AssertionError("a seed has no result", broken);
+      }
     }
   }
 
