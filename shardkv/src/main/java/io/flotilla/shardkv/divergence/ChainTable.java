@@ -10,6 +10,7 @@ import java.util.TreeSet;
 /** The chains that the replicas of one group reported in one round, by position. */
 final class ChainTable {
   private final TreeMap<Long, TreeMap<Integer, Long>> byPlace = new TreeMap<>();
+  private final TreeMap<Integer, Long> snapshots = new TreeMap<>();
   private final TreeSet<Integer> copies = new TreeSet<>();
 
   /**
@@ -27,13 +28,22 @@ final class ChainTable {
     }
   }
 
-  /** The node's replica is compared, but counts for no majority. */
-  void markCopy(int node) {
-    copies.add(node);
+  /**
+   * Notes the last snapshot of a node's replica. Unless all voters have agreed since, the replica
+   * is compared but counts for no majority.
+   *
+   * @param confirmed the {@link #snapshots} of the last round in which all voters agreed
+   */
+  void addSnapshot(int node, long index, Map<Integer, Long> confirmed) {
+    snapshots.put(node, index);
+    if (index != 0 && index != confirmed.getOrDefault(node, 0L)) {
+      copies.add(node);
+    }
   }
 
-  boolean isCopy(int node) {
-    return copies.contains(node);
+  /** The index of each node's last snapshot. */
+  Map<Integer, Long> snapshots() {
+    return snapshots;
   }
 
   /** Whether all {@code voters} have reported their chain at {@code place}. */

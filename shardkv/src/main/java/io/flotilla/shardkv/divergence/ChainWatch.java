@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.divergence;
 
+import java.util.Collections;
+import java.util.Map;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi.Audit;
 import io.flotilla.base.call.LoopServer;
@@ -48,6 +50,9 @@ public final class ChainWatch {
   /** The index at which all voters last agreed. A group still at that index is skipped. */
   private final TreeMap<GroupId, Long> agreed = new TreeMap<>();
 
+  /** The index of each node's last snapshot when all voters last agreed. */
+  private final TreeMap<GroupId, Map<Integer, Long>> confirmed = new TreeMap<>();
+
   public ChainWatch(NodeAccess node, Scope scope, NodeState nodeState) {
     this.node = node;
     this.scope = scope;
@@ -75,8 +80,7 @@ public final class ChainWatch {
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
     for (OpenGroup group : nodeState.groups()) {
       GroupId id = group.raft().id();
-      if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()
-          || group.machine().isCopy()) {
+      if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()) {
         for (int peer : nodesOf(group.raft().status().membership().all())) {
           questions.computeIfAbsent(peer, any -> ChainsRequest.newBuilder()).addGids(id.gid());
         }
@@ -103,6 +107,7 @@ public final class ChainWatch {
         .forEach(group -> here.add(group.raft().id()));
     alarms.keySet().retainAll(here);
     agreed.keySet().retainAll(here);
+    confirmed.keySet().retainAll(here);
     countAlarms();
   }
 
@@ -125,7 +130,7 @@ public final class ChainWatch {
     ReplicaChain.Builder replica =
         ReplicaChain.newBuilder()
             .setGid(group.gid())
-            .setIsCopy(group.machine().isCopy())
+            .setSnapshotIndex(group.machine().snapshotIndex())
             .setIncarnation(group.raft().id().incarnation());
     for (ChainPoint point : group.machine().chainPoints()) {
       replica.addPoints(
@@ -145,10 +150,7 @@ public final class ChainWatch {
     long index = group.machine().applied().index();
     if (findings.isUnanimous()) {
       alarms.remove(id);
-      // A snapshot that has arrived during the round was not compared.
-      if (table.isCopy(node.self().node())) {
-        group.machine().confirmed();
-      }
+      confirmed.put(id, table.snapshots());
       if (table.isComplete(index, voters)) {
         agreed.put(id, index);
       }
@@ -207,20 +209,18 @@ public final class ChainWatch {
     /** Samples the local chain now, because a busy group soon drops the common position. */
     private void add(OpenGroup group, int peer, ReplicaChain replica) {
       node.seams().meter().count("flotilla_shard_replicas_compared_total", 1);
-      ChainTable table = tables.computeIfAbsent(group.raft().id(), id -> new ChainTable());
-      add(table, node.self().node(), chainOf(group));
-      add(table, peer, replica);
+      add(group.raft().id(), node.self().node(), chainOf(group));
+      add(group.raft().id(), peer, replica);
     }
 
-    private static void add(ChainTable table, int holder, ReplicaChain replica) {
+    private void add(GroupId id, int holder, ReplicaChain replica) {
+      ChainTable table = tables.computeIfAbsent(id, first -> new ChainTable());
       table.add(
           holder,
           replica.getPointsList().stream()
               .map(point -> new ChainPoint(point.getPlace(), point.getChain()))
               .toList());
-      if (replica.getIsCopy()) {
-        table.markCopy(holder);
-      }
+      table.addSnapshot(holder, replica.getSnapshotIndex(), confirmed.getOrDefault(id, Collections.emptyMap()));
     }
 
     private void end() {

@@ -67,7 +67,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private LogPosition applied = LogPosition.ZERO;
   private Optional<DiskException> checkpointFailure = Optional.empty();
   private boolean isWhole;
-  private boolean isCopy;
+  private long snapshotIndex;
   private boolean isOutvoted;
   private boolean isClosed;
 
@@ -79,6 +79,8 @@ public final class KvMachine implements StateMachine<KvResult> {
     this.rows = new StoreRows(store);
     this.reads = new ShardReads(() -> states, store, rows, guard);
     this.isWhole = store.lost().isEmpty();
+    // SAFETY copies-stay-known: after a restart, a copy would count as a second witness
+    this.snapshotIndex = store.recoveredSnapshotIndex();
     this.states = load();
     this.rules = newRules();
   }
@@ -244,7 +246,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   public void restored() {
     ShardStates old = states;
     store.restored();
-    isCopy = true;
+    snapshotIndex = store.recovered().position().index();
     digests.forget();
     queue.clear();
     states = load();
@@ -294,14 +296,9 @@ public final class KvMachine implements StateMachine<KvResult> {
     return points;
   }
 
-  /** Whether its state is that of a snapshot, and may only repeat a fault of the sender. */
-  public boolean isCopy() {
-    return isCopy;
-  }
-
-  /** All voters have been seen to agree with its state. */
-  public void confirmed() {
-    isCopy = false;
+  /** The index of the last snapshot that it has received, or 0. That may repeat a sender's fault. */
+  public long snapshotIndex() {
+    return snapshotIndex;
   }
 
   /** A digest run, if this replica took part in it. */

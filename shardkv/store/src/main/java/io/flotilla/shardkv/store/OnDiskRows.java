@@ -55,6 +55,7 @@ final class OnDiskRows {
   private final CompactionScheduler compactions;
   private final ReceivedFiles received;
   private final Scrubber scrubber;
+  private final long recoveredSnapshotIndex;
   private Optional<ParityFiles> parities = Optional.empty();
   private final AtomicReference<Optional<Checkpoint>> committed =
       new AtomicReference<>(Optional.empty());
@@ -74,6 +75,7 @@ final class OnDiskRows {
     this.directory = new CheckpointDirectory(seams, path);
     this.reads = new FileReads(seams, this::damaged);
     SnapshotOrigin origin = SnapshotOrigin.read(seams.disk(), path);
+    this.recoveredSnapshotIndex = origin.sent().header().position().index();
     this.newest = directory.open(origin.copies().values(), isLost, compacted);
     this.received =
         new ReceivedFiles(
@@ -83,6 +85,10 @@ final class OnDiskRows {
             restored -> committed.getAndSet(Optional.of(restored)).ifPresent(directory::release));
     this.scrubber = new Scrubber(seams, directory, this::damaged);
     this.compactions = new CompactionScheduler(seams, directory, this);
+  }
+
+  long recoveredSnapshotIndex() {
+    return recoveredSnapshotIndex;
   }
 
   /** Starts the scrubber and the parities, and sets the listener for all damage found. */

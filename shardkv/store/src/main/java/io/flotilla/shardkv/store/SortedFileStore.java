@@ -120,6 +120,11 @@ public final class SortedFileStore implements KvStore {
   }
 
   @Override
+  public long recoveredSnapshotIndex() {
+    return files.recoveredSnapshotIndex();
+  }
+
+  @Override
   public Optional<LogPosition> lost() {
     return lost;
   }

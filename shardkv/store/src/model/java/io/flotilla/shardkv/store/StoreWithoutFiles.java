@@ -21,6 +21,11 @@ import java.util.function.Consumer;
 /** What is trivial for a store without files, which needs no upkeep and suffers no damage. */
 public abstract class StoreWithoutFiles implements KvStore {
   @Override
+  public long recoveredSnapshotIndex() {
+    return 0;
+  }
+
+  @Override
   public Optional<LogPosition> lost() {
     return Optional.empty();
   }

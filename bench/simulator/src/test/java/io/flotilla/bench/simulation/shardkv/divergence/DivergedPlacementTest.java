@@ -66,11 +66,17 @@ final class DivergedPlacementTest {
     simulation.runFor(MINUTE / 2);
 
     assertThat(diverged()).hasSize(3);
+    for (ClusterNode node : holders()) {
+      node.process().crash(false);
+      node.restart();
+      simulation.runFor(MINUTE / 3);
+      assertThat(diverged()).as("after the restart of node %d", node.id()).hasSize(3);
+    }
     assertDrainsKeep(right);
   }
 
   @Test
-  void aCopyCountsOnceAllHaveAgreed() {
+  void aCopyCountsOnceAllHaveAgreedAlsoAfterItsRestart() {
     ClusterNode copy = replica(false);
     copy.process().crash(false);
     outrunTheLog();
@@ -79,7 +85,10 @@ final class DivergedPlacementTest {
     await(client.put(KEY, MORE));
     await(client.append(KEY, MORE));
 
+    copy.process().crash(false);
     corruptTheLeader();
+    copy.restart();
+    simulation.runFor(MINUTE / 2);
 
     assertIsRight();
   }
