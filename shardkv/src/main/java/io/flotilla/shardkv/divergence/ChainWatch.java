@@ -1,7 +1,5 @@
 package io.flotilla.shardkv.divergence;
 
-import java.util.Collections;
-import java.util.Map;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi.Audit;
 import io.flotilla.base.call.LoopServer;
@@ -18,7 +16,9 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.digest.ChainPoint;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -220,7 +220,8 @@ public final class ChainWatch {
           replica.getPointsList().stream()
               .map(point -> new ChainPoint(point.getPlace(), point.getChain()))
               .toList());
-      table.addSnapshot(holder, replica.getSnapshotIndex(), confirmed.getOrDefault(id, Collections.emptyMap()));
+      table.addSnapshot(
+          holder, replica.getSnapshotIndex(), confirmed.getOrDefault(id, Collections.emptyMap()));
     }
 
     private void end() {

@@ -296,7 +296,9 @@ public final class KvMachine implements StateMachine<KvResult> {
     return points;
   }
 
-  /** The index of the last snapshot that it has received, or 0. That may repeat a sender's fault. */
+  /**
+   * The index of the last snapshot that it has received, or 0. That may repeat a sender's fault.
+   */
   public long snapshotIndex() {
     return snapshotIndex;
   }
