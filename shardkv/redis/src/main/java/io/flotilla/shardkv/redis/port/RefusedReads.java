@@ -1,13 +1,12 @@
 package io.flotilla.shardkv.redis.port;
 
+import com.google.common.collect.LinkedListMultimap;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -38,11 +37,19 @@ final class RefusedReads {
   private static final Pattern PASSING =
       Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
 
-  /** The error for the removals up to {@code end}, to which the input had arrived at a refusal. */
-  private record Veto(long end, Reply error) {}
+  /**
+   * The error for the removals after a refused command. One before it may still wait for its turn.
+   *
+   * @param end how far the input had arrived at the refusal
+   */
+  private record Veto(long start, long end, Reply error) {
+    boolean covers(long position) {
+      return start < position && position <= end;
+    }
+  }
 
   /** By key, in ascending order of their ends. */
-  private final Map<ByteString, Veto> vetoes = new LinkedHashMap<>();
+  private final LinkedListMultimap<ByteString, Veto> vetoes = LinkedListMultimap.create();
 
   /** The error for removals, if a command since the last MULTI was refused. */
   private Optional<Reply> sinceMulti = Optional.empty();
@@ -85,8 +92,9 @@ final class RefusedReads {
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
       for (ByteString key : keys.get()) {
-        vetoes.remove(key);
-        vetoes.put(key, new Veto(arrived, error.get()));
+        Optional<Veto> earlier = covering(key, position).findFirst();
+        earlier.ifPresent(veto -> vetoes.remove(key, veto));
+        vetoes.put(key, new Veto(earlier.map(Veto::start).orElse(position), arrived, error.get()));
       }
     }
   }
@@ -108,16 +116,19 @@ final class RefusedReads {
       return Optional.empty();
     }
     return command.keys(request).stream()
-        .flatMap(key -> Stream.ofNullable(vetoes.get(key)))
-        .filter(veto -> position <= veto.end())
+        .flatMap(key -> covering(key, position))
         .map(Veto::error)
         .findFirst();
   }
 
+  private Stream<Veto> covering(ByteString key, long position) {
+    return vetoes.get(key).stream().filter(veto -> veto.covers(position));
+  }
+
   /** All commands up to this position have their replies. */
   void forgetUpTo(long position) {
-    while (!vetoes.isEmpty() && vetoes.values().iterator().next().end() <= position) {
-      vetoes.remove(vetoes.keySet().iterator().next());
+    while (!vetoes.isEmpty() && vetoes.values().get(0).end() <= position) {
+      vetoes.values().remove(0);
     }
   }
 }

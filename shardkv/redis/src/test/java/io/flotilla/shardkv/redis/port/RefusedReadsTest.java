@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,5 +33,22 @@ final class RefusedReadsTest {
                 .orElse("none"))
         .startsWith(code);
     assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isEmpty();
+  }
+
+  /** A refusal that needs no read can come before the reply to an earlier command. */
+  @Test
+  void aRefusalStopsOnlyTheRemovalsBehindIt() {
+    RefusedReads reads = new RefusedReads();
+    reads.countArrived(50);
+    Reply.Failure failure = new Reply.Failure("TRYAGAIN no room");
+
+    reads.note(() -> DEL.keys(REMOVAL), failure, 40);
+    assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isEmpty();
+    reads.note(() -> DEL.keys(REMOVAL), failure, 20);
+    reads.note(() -> DEL.keys(REMOVAL), failure, 35);
+
+    assertThat(reads.vetoOn(DEL, REMOVAL, 10)).isEmpty();
+    assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isPresent();
+    assertThat(reads.vetoOn(DEL, REMOVAL, 50)).isPresent();
   }
 }
