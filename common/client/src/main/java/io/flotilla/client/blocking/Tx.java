@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.Written;
@@ -14,7 +15,9 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -150,7 +153,8 @@ public final class Tx<K, V> implements Keyspace<K, V> {
    */
   @Override
   public Stream<Row<K, V>> scan(Range range) {
-    var scan = Suppliers.memoize(scope::beginScan);
+    Supplier<Function<Range, CompletableFuture<ScanPage>>> scan =
+        Suppliers.memoize(scope::beginScan);
     return Pages.stream(layout, range, page -> waits.read(() -> scan.get().apply(page)));
   }
 }
