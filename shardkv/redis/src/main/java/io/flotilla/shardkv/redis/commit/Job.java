@@ -115,7 +115,9 @@ public record Job(
 
   /** Its error, if it must not run. That is known once the earlier reads have their replies. */
   public Optional<Reply> veto() {
-    return caller.memory.vetoOn(rule.command(), request);
+    return rule.function() instanceof Multi.Exec exec
+        ? exec.commands().veto(caller.memory)
+        : caller.memory.vetoOn(rule.command(), request);
   }
 
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */

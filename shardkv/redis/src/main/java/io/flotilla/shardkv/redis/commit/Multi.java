@@ -6,6 +6,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
@@ -136,6 +137,16 @@ public final class Multi {
         .flatMap(step -> step.rule().command().check(step.request(), access).stream())
         .findFirst()
         .map(Failures::of);
+  }
+
+  /** The first veto on a command. It meets all of them, so that one repetition is enough. */
+  Optional<Reply> veto(ReplyRoom room) {
+    Optional<Reply> first = Optional.empty();
+    for (Step step : steps) {
+      Optional<Reply> veto = room.vetoOn(step.rule().command(), step.request());
+      first = first.or(() -> veto);
+    }
+    return first;
   }
 
   /** The keys of the commands, and the watched ones. A spoiled one knows up to its limit. */

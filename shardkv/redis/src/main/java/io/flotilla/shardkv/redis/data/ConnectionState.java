@@ -96,7 +96,12 @@ final class ConnectionState implements DataConnection {
           addAlone(
               caller.memory(),
               done,
-              reply -> keyspace.execute(command, request, caller.access(), reply));
+              reply ->
+                  caller
+                      .memory()
+                      .vetoOn(command, request)
+                      .ifPresentOrElse(
+                          reply, () -> keyspace.execute(command, request, caller.access(), reply)));
         }
       }
     }

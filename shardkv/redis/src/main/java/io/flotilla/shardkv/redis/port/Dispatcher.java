@@ -163,11 +163,12 @@ final class Dispatcher {
     Command command = call.command();
     if (command.has(Flag.ENDS_MULTI)) {
       List<ByteString> keys = data.queuedKeys();
-      call.place().reads(() -> keys);
-    } else if (RefusedReads.readsOrCopies(command)) {
-      call.place().reads(() -> command.keys(call.request()));
+      call.place().reads(() -> keys, /* isScript= */ true);
     } else if (command.name().equals("multi") && !data.isQueuing()) {
       call.place().beginsMulti();
+    } else {
+      call.place()
+          .reads(() -> Removals.savedKeys(command, call.request()), command.has(Flag.SCRIPT));
     }
   }
 

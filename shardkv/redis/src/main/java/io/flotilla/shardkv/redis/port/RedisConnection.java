@@ -283,6 +283,12 @@ final class RedisConnection implements ByteStream.Listener {
       backlog.clear();
       backlogBytes = 0;
     }
+    if (replies.isEmpty()
+        && backlog.isEmpty()
+        && reader.isBetweenRequests()
+        && stream.isWritable()) {
+      replies.refusedReads.endPipeline();
+    }
     replies.holdInput(backlogBytes, reader.heldBytes() + dispatcher.heldBytes());
     if (isPaused == mayRead()) {
       isPaused = !isPaused;

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.port;
 
 import com.google.common.collect.LinkedListMultimap;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
@@ -14,20 +15,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Keeps a pipeline from removing what it has failed to read because of a limit that Redis lacks, or
- * a passing outage. A removal that had arrived before the refusal cannot have been sent in
- * knowledge of it. Positions count the bytes of the connection's input. Owned by the loop.
+ * Keeps a pipeline from removing or overwriting what it has failed to read because of a limit that
+ * Redis lacks, or a passing outage. Positions count the bytes of the connection's input. Owned by
+ * the loop.
+ *
+ * <p>A removal that had arrived before the refusal cannot have been sent in knowledge of it. A
+ * later one may be the rest of a long pipeline, so a veto stays open until the connection has
+ * nothing left to do. A connection that many threads share may never get there. So a veto also
+ * closes when it has stopped a command, and lets the repetition of that command pass.
  */
 final class RefusedReads {
-  private static final List<String> REMOVALS =
-      List.of(
-          "del",
-          "unlink",
-          "ltrim",
-          "xtrim",
-          "zremrangebyrank",
-          "zremrangebyscore",
-          "zremrangebylex");
+  /** Beyond this, the oldest vetoes cover only what had arrived at their refusal. */
+  private static final int VETOES_MAX = 16_384;
 
   private static final String UNREAD =
       "an earlier read of the key in this pipeline was refused, so nothing is removed";
@@ -39,17 +38,38 @@ final class RefusedReads {
 
   /**
    * The error for the removals after a refused command. One before it may still wait for its turn.
-   *
-   * @param end how far the input had arrived at the refusal
    */
-  private record Veto(long start, long end, Reply error) {
+  private static final class Veto {
+    final long start;
+    final Reply error;
+
+    /**
+     * The scripts of a job queue share their keys, and one that is refused must not fail the
+     * others.
+     */
+    final boolean sparesScripts;
+
+    /** How far the input had arrived at the refusal, or when the veto closed. */
+    long end;
+
+    boolean isOpen;
+
+    Veto(long start, Reply error, boolean sparesScripts) {
+      this.start = start;
+      this.error = error;
+      this.sparesScripts = sparesScripts;
+    }
+
     boolean covers(long position) {
-      return start < position && position <= end;
+      return start < position && (isOpen || position <= end);
     }
   }
 
-  /** By key, in ascending order of their ends. */
-  private final LinkedListMultimap<ByteString, Veto> vetoes = LinkedListMultimap.create();
+  /** The oldest come first. A key's fingerprint stands for it, because a key can be long. */
+  private final LinkedListMultimap<Long, Veto> vetoes = LinkedListMultimap.create();
+
+  /** The last end of a veto that has stopped a command. */
+  private long stoppedUpTo;
 
   /** The error for removals, if a command since the last MULTI was refused. */
   private Optional<Reply> sinceMulti = Optional.empty();
@@ -77,26 +97,35 @@ final class RefusedReads {
     sinceMulti = Optional.empty();
   }
 
-  /** Whether a program may believe after the command that it has another copy of the keys. */
-  static boolean readsOrCopies(Command command) {
-    return command.kind() == Command.Kind.READ
-        || command.has(Command.Flag.STORES)
-        || command.has(Command.Flag.SCRIPT)
-        || command.name().equals("copy");
-  }
-
   /** Takes the failure of the command that ends at a position, and the keys that it would read. */
-  void note(Supplier<List<ByteString>> keys, Reply.Failure failure, long position) {
+  void note(
+      Supplier<List<ByteString>> keys, boolean isScript, Reply.Failure failure, long position) {
     Optional<Reply> error =
         errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
+      // Commands that stop each other in turn must not prolong a veto for ever.
+      boolean wasStopped = failure.line().endsWith(UNREAD);
       for (ByteString key : keys.get()) {
-        Optional<Veto> earlier = covering(key, position).findFirst();
-        earlier.ifPresent(veto -> vetoes.remove(key, veto));
-        vetoes.put(key, new Veto(earlier.map(Veto::start).orElse(position), arrived, error.get()));
+        List<Veto> ofKey = vetoes.get(fingerprint(key));
+        Optional<Veto> earlier =
+            ofKey.stream()
+                .filter(old -> old.covers(position) && old.sparesScripts == isScript)
+                .findFirst();
+        if (wasStopped && earlier.isPresent()) {
+          continue;
+        }
+        earlier.ifPresent(ofKey::remove);
+        Veto veto = new Veto(earlier.map(old -> old.start).orElse(position), error.get(), isScript);
+        veto.end = wasStopped ? stoppedUpTo : arrived;
+        veto.isOpen = !wasStopped;
+        ofKey.add(veto);
       }
     }
+  }
+
+  private static long fingerprint(ByteString key) {
+    return Hashing.farmHashFingerprint64().hashBytes(key.toByteArray()).asLong();
   }
 
   /** Damage is no limit, and its error advises the removal. */
@@ -112,22 +141,37 @@ final class RefusedReads {
 
   /** The error for the command that ends at a position, if it must not run. */
   Optional<Reply> vetoOn(Command command, Request request, long position) {
-    if (vetoes.isEmpty() || !REMOVALS.contains(command.name())) {
+    if (vetoes.isEmpty()) {
       return Optional.empty();
     }
-    return command.keys(request).stream()
-        .flatMap(key -> covering(key, position))
-        .map(Veto::error)
-        .findFirst();
+    Stream<Veto> concerned =
+        command.kind() == Command.Kind.ADMIN
+            ? vetoes.values().stream()
+            : Removals.endangeredKeys(command, request).stream()
+                .flatMap(key -> vetoes.get(fingerprint(key)).stream());
+    List<Veto> stopping =
+        concerned
+            .filter(veto -> veto.covers(position))
+            .filter(veto -> !(veto.sparesScripts && command.has(Command.Flag.SCRIPT)))
+            .toList();
+    for (Veto veto : stopping) {
+      veto.end = veto.isOpen ? arrived : veto.end;
+      veto.isOpen = false;
+      stoppedUpTo = Math.max(stoppedUpTo, veto.end);
+    }
+    return stopping.stream().findFirst().map(veto -> veto.error);
   }
 
-  private Stream<Veto> covering(ByteString key, long position) {
-    return vetoes.get(key).stream().filter(veto -> veto.covers(position));
+  /** The client has been sent all its replies, and has begun no further command. */
+  void endPipeline() {
+    vetoes.clear();
   }
 
   /** All commands up to this position have their replies. */
   void forgetUpTo(long position) {
-    while (!vetoes.isEmpty() && vetoes.values().get(0).end() <= position) {
+    while (!vetoes.isEmpty()
+        && vetoes.values().get(0).end <= position
+        && (!vetoes.values().get(0).isOpen || vetoes.size() > VETOES_MAX)) {
       vetoes.values().remove(0);
     }
   }

@@ -96,6 +96,7 @@ final class ReplyQueue {
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
     private Supplier<List<ByteString>> readKeys = List::of;
+    private boolean isScript;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -171,8 +172,9 @@ final class ReplyQueue {
     }
 
     /** Names the keys that later commands may take for read. */
-    void reads(Supplier<List<ByteString>> keys) {
-      readKeys = keys;
+    void reads(Supplier<List<ByteString>> keys, boolean isScript) {
+      this.readKeys = keys;
+      this.isScript = isScript;
     }
 
     void beginsMulti() {
@@ -191,7 +193,7 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
-        refusedReads.note(readKeys, failure, position);
+        refusedReads.note(readKeys, isScript, failure, position);
       }
       // The request no longer counts as memory of the connection.
       readKeys = List::of;

@@ -16,6 +16,7 @@
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
  * │ └ RefusedReads        stops the removal of what a pipeline was refused to read
+ * │   └ Removals          which commands save the data of their keys, and which destroy it
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ PortCommands        the table of commands, with their flags and handlers
  *   ├ Login               who the caller is

@@ -24,7 +24,7 @@ final class RefusedReadsTest {
     RefusedReads reads = new RefusedReads();
     reads.countArrived(20);
 
-    reads.note(() -> DEL.keys(REMOVAL), new Reply.Failure(error), 10);
+    reads.note(() -> DEL.keys(REMOVAL), false, new Reply.Failure(error), 10);
 
     assertThat(
             reads
@@ -42,13 +42,28 @@ final class RefusedReadsTest {
     reads.countArrived(50);
     Reply.Failure failure = new Reply.Failure("TRYAGAIN no room");
 
-    reads.note(() -> DEL.keys(REMOVAL), failure, 40);
+    reads.note(() -> DEL.keys(REMOVAL), false, failure, 40);
     assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isEmpty();
-    reads.note(() -> DEL.keys(REMOVAL), failure, 20);
-    reads.note(() -> DEL.keys(REMOVAL), failure, 35);
+    reads.note(() -> DEL.keys(REMOVAL), false, failure, 20);
+    reads.note(() -> DEL.keys(REMOVAL), false, failure, 35);
 
     assertThat(reads.vetoOn(DEL, REMOVAL, 10)).isEmpty();
     assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isPresent();
     assertThat(reads.vetoOn(DEL, REMOVAL, 50)).isPresent();
+  }
+
+  @Test
+  void onAConnectionThatIsNeverIdleOneRepetitionIsEnough() {
+    RefusedReads reads = new RefusedReads();
+    reads.countArrived(10);
+    reads.note(() -> DEL.keys(REMOVAL), false, new Reply.Failure("TRYAGAIN no room"), 10);
+    reads.countArrived(90);
+    reads.forgetUpTo(90);
+    Reply stopped = reads.vetoOn(DEL, REMOVAL, 100).orElseThrow();
+
+    reads.countArrived(10);
+    reads.note(() -> DEL.keys(REMOVAL), true, (Reply.Failure) stopped, 100);
+
+    assertThat(reads.vetoOn(DEL, REMOVAL, 110)).isEmpty();
   }
 }

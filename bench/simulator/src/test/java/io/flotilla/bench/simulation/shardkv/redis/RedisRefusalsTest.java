@@ -128,11 +128,47 @@ class RedisRefusalsTest {
       for (String removal : List.of("DEL hash", "GET a; UNLINK b hash", "DEL hash " + many)) {
         redis.ask(user, "HSET hash f v; SET other v");
 
-        assertThat(redis.ask(user, read + "; " + removal + "; HSET hash g v; DEL other; HLEN hash"))
+        assertThat(
+                redis.ask(user, read + "; " + removal + "; HSETNX hash g v; DEL other; HLEN hash"))
             .matches("ERR a pattern .* so nothing is removed; 1; 1; 2");
         assertThat(redis.ask(user, "DEL hash")).isEqualTo("1");
       }
     }
+  }
+
+  @Test
+  void aPipelineDestroysItInNoOtherWayEither() {
+    String read = "HSCAN hash 0 MATCH " + "?".repeat(300);
+    redis.ask(link, "HSET hash f v; SADD set m");
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      RedisLink user = redis.connect(node);
+      for (String removal :
+          List.of(
+              "SET hash 0",
+              "MSET a 1 hash 0",
+              "HSET hash f 0",
+              "HDEL hash f",
+              "EXPIRE hash 0",
+              "SUNIONSTORE hash set",
+              "RENAME set hash; DEL set",
+              "FLUSHDB",
+              "MULTI; SET a 1; DEL hash; EXEC",
+              "EVAL `return redis.call('del', KEYS[1])` 1 hash",
+              repeat(5_000, "EXISTS " + "k".repeat(1_000)) + "; DEL hash")) {
+        assertThat(redis.ask(user, read + "; " + removal + "; HGET hash f; SCARD set"))
+            .as("%.40s", removal)
+            .endsWith("so nothing is removed; v; 1");
+      }
+    }
+  }
+
+  @Test
+  void aClientThatHasSeenTheRefusalMayRemoveTheKey() {
+    assertThat(
+            redis.ask(
+                link, "HSET hash f v; HSCAN hash 0 MATCH " + "?".repeat(300) + "; EXPIRE hash 60"))
+        .matches("1; ERR a pattern .*; 1");
+    assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
   }
 
   @Test

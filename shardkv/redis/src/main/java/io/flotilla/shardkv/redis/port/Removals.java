@@ -1,0 +1,48 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Which commands save the data of their keys, and which may destroy it. Pure. */
+final class Removals {
+  /** These writes return what they remove, or put it into another key. */
+  private static final String TAKING =
+      ".*pop.*|.*move|h?getdel|h?getex|getset|renamenx|x(readgroup|.*claim)";
+
+  private static final Pattern SAVING = Pattern.compile(TAKING + "|copy|rename");
+  private static final Pattern HARMLESS =
+      Pattern.compile(
+          TAKING + "|.*(incr|decr|push).*|.*nx|append|linsert|(s|x|pf)add|xack|persist");
+  private static final Pattern EXPIRY = Pattern.compile("p?expire(at)?");
+
+  private Removals() {}
+
+  /** The keys of which a program may believe after the request that it has another copy. */
+  static List<ByteString> savedKeys(Command command, Request request) {
+    boolean saves =
+        command.kind() == Command.Kind.READ
+            || command.has(Command.Flag.STORES)
+            || command.has(Command.Flag.SCRIPT)
+            || SAVING.matcher(command.name()).matches();
+    return saves ? command.keys(request) : List.of();
+  }
+
+  /** The keys whose data the request may remove or overwrite unseen. */
+  static List<ByteString> endangeredKeys(Command command, Request request) {
+    // A lifetime leaves the program time to read again, and a counter without one would never end.
+    boolean givesLifetime =
+        EXPIRY.matcher(command.name()).matches()
+            && DecimalValue.parse(request.word(2)).orElse(0) > 0;
+    if (givesLifetime || HARMLESS.matcher(command.name()).matches()) {
+      return List.of();
+    }
+    return command.keys(request).stream()
+        .filter(key -> command.role(request, key) == Access.Role.WRITE)
+        .toList();
+  }
+}
