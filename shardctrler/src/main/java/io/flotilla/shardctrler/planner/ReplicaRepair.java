@@ -28,20 +28,17 @@ final class ReplicaRepair {
 
   void planDrains() {
     removeSurplus(false);
-    serving().forEach(this::drain);
+    changeable().forEach(this::drain);
   }
 
   void plan() {
-    List<GroupFacts> serving = serving();
-    List<GroupFacts> agreed = new ArrayList<>(serving);
-    // SAFETY disputed-groups-get-no-copy: it would replace the replica that can decide
-    agreed.removeIf(GroupFacts::isDisputed);
+    List<GroupFacts> groups = changeable();
     removeSurplus(facts.goals().isShrinking() && !facts.isMassOutage());
     if (!facts.isMassOutage()) {
-      agreed.forEach(this::replaceLost);
+      groups.forEach(this::replaceLost);
     }
-    serving.forEach(this::drain);
-    agreed.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+    groups.forEach(this::drain);
+    groups.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
     facts.holders().stream().sorted().forEach(this::relieve);
   }
 
@@ -91,13 +88,17 @@ final class ReplicaRepair {
   }
 
   /** A change of a group without a majority would never end, and would hinder its recovery. */
-  private List<GroupFacts> serving() {
-    return facts.groups().stream().filter(GroupFacts::isServing).toList();
+  private List<GroupFacts> changeable() {
+    List<GroupFacts> groups = new ArrayList<>(facts.groups());
+    groups.removeIf(group -> !group.isServing());
+    // SAFETY disputed-groups-get-no-copy: it would replace the right replica or the deciding one
+    groups.removeIf(GroupFacts::isDisputed);
+    return groups;
   }
 
   private void removeSurplus(boolean isShrinking) {
     if (!isPaused) {
-      for (GroupFacts group : serving()) {
+      for (GroupFacts group : changeable()) {
         // Of replicas that differ, a shrink might remove the only right one.
         removal.plan(group, isShrinking && !group.isManual() && group.differing() == 0);
       }

@@ -206,7 +206,7 @@ public final class Warnings {
   private void checkDisputes() {
     warn(
         GroupFacts::isDisputed,
-        "replicas differ without a majority, so placement waits; start their nodes, because a drain may keep a wrong one");
+        "replicas differ without a majority, so placement, drains and moves wait; start their nodes, or see 'Diverged replicas' in the manual");
   }
 
   private void checkNewGroups() {

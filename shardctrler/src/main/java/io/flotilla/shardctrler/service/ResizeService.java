@@ -17,9 +17,12 @@ import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ResizeRequest;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,7 +31,7 @@ import java.util.function.Supplier;
  */
 final class ResizeService {
   private static final String DIFFER =
-      " differ, and a shrink might keep a wrong one; start its nodes and run 'ctl verify --wait'";
+      " differ, and this might keep a wrong one; start its nodes and run 'ctl verify --wait'";
 
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
@@ -80,15 +83,21 @@ final class ResizeService {
   private void shrink(CtrlCommand shrink, boolean isDry, Reply<ChangeResponse> reply) {
     Consumer<SortedMap<Integer, ReplicasResponse>> then =
         answers ->
-            answers.values().stream()
-                .flatMap(node -> node.getReplicasList().stream())
-                .filter(replica -> replica.getDivergedCount() > 0)
-                .findFirst()
-                .map(replica -> "the replicas of group " + replica.getGid() + DIFFER)
+            difference(answers, diverged -> !diverged.isEmpty())
                 .ifPresentOrElse(
                     reason -> reply.fail(Failures.invalid(reason)),
                     () -> run(List.of(), shrink, isDry, reply));
     survey.before(reply.call()).replicas(state.get().nodes().values(), then);
+  }
+
+  /** The refusal for the first group whose differing nodes pass the test. */
+  private static Optional<String> difference(
+      SortedMap<Integer, ReplicasResponse> answers, Predicate<List<Integer>> matters) {
+    return answers.values().stream()
+        .flatMap(node -> node.getReplicasList().stream())
+        .filter(replica -> matters.test(replica.getDivergedList()))
+        .findFirst()
+        .map(replica -> "the replicas of group " + replica.getGid() + DIFFER);
   }
 
   /** With placement on, the planner chooses the targets, and it knows their disks. */
@@ -98,20 +107,23 @@ final class ResizeService {
       run(List.of(), drain, isDry, reply);
       return;
     }
+    List<Integer> leaving = state.get().withSiblings(drain.nodes());
+    // A single drained node may be dead, and its peers know if it differs from them.
     survey
         .before(reply.call())
         .replicas(
             state.get().nodes().values().stream()
-                .filter(each -> !drain.nodes().contains(each.node()))
+                .filter(each -> !drain.nodes().equals(List.of(each.node())))
                 .toList(),
             replicas -> {
               DrainPlan plan =
                   new DrainPlan(state.get(), drain.nodes(), ShardLoads.shortages(replicas));
-              if (plan.obstacle().isPresent()) {
-                reply.fail(Failures.invalid(plan.obstacle().get()));
-              } else {
-                run(plan.replacements(), drain, isDry, reply);
-              }
+              difference(
+                      replicas, nodes -> nodes.size() > 1 && !Collections.disjoint(nodes, leaving))
+                  .or(plan::obstacle)
+                  .ifPresentOrElse(
+                      reason -> reply.fail(Failures.invalid(reason)),
+                      () -> run(plan.replacements(), drain, isDry, reply));
             });
   }
 

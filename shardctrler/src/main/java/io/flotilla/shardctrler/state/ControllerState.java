@@ -121,7 +121,7 @@ public final class ControllerState {
   }
 
   /** These nodes, and the other nodes of each process whose first node is among them. */
-  List<Integer> withSiblings(List<Integer> named) {
+  public List<Integer> withSiblings(List<Integer> named) {
     return nodes.keySet().stream()
         .filter(each -> named.contains(each) || named.contains(processOf(each)))
         .toList();

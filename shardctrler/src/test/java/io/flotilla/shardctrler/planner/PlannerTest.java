@@ -68,7 +68,7 @@ final class PlannerTest {
   }
 
   @Test
-  void aGroupWhoseReplicasDifferWithoutAMajorityIsCopiedOnlyByADrain() {
+  void aGroupWhoseReplicasDifferWithoutAMajorityIsNotEvenDrained() {
     ModelCluster cluster = ModelCluster.of(3);
     cluster.groups.get(1).differing = 3;
     cluster.add("", "new");
@@ -80,6 +80,9 @@ final class PlannerTest {
     cluster.machines.get(1).isDrained = true;
     assertThat(Warnings.ofDrain(cluster.facts(), List.of(1)))
         .anyMatch(line -> line.contains("replicas differ"));
+    assertThat(cluster.converge()).noneMatch(step -> step.gid() == 1);
+
+    cluster.groups.get(1).differing = 0;
     assertThat(cluster.converge()).anyMatch(step -> step.gid() == 1);
   }
 

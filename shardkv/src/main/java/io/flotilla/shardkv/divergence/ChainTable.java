@@ -4,6 +4,7 @@ import io.flotilla.shardkv.digest.ChainPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -32,11 +33,12 @@ final class ChainTable {
    * Notes the last snapshot of a node's replica. Unless all voters have agreed since, the replica
    * is compared but counts for no majority.
    *
+   * @param index empty if the node does not say, so that its replica may always be a new copy
    * @param confirmed the {@link #snapshots} of the last round in which all voters agreed
    */
-  void addSnapshot(int node, long index, Map<Integer, Long> confirmed) {
-    snapshots.put(node, index);
-    if (index != 0 && index != confirmed.getOrDefault(node, 0L)) {
+  void addSnapshot(int node, OptionalLong index, Map<Integer, Long> confirmed) {
+    index.ifPresent(known -> snapshots.put(node, known));
+    if (index.stream().allMatch(known -> known != 0 && known != confirmed.getOrDefault(node, 0L))) {
       copies.add(node);
     }
   }

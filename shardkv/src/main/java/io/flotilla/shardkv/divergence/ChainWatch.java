@@ -19,6 +19,7 @@ import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -70,11 +71,6 @@ public final class ChainWatch {
     scope.every(EVERY_NANOS, this::round);
   }
 
-  /** Nodes whose replica of {@code group} was found to differ, until all are seen to agree. */
-  public List<Integer> diverged(GroupId group) {
-    return alarms.getOrDefault(group, List.of());
-  }
-
   private void round() {
     forgetRemovedGroups();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
@@ -108,10 +104,11 @@ public final class ChainWatch {
     alarms.keySet().retainAll(here);
     agreed.keySet().retainAll(here);
     confirmed.keySet().retainAll(here);
-    countAlarms();
+    publishAlarms();
   }
 
-  private void countAlarms() {
+  private void publishAlarms() {
+    nodeState.setDiverged(alarms);
     node.seams().meter().gauge("flotilla_shard_groups_diverged", alarms.size());
   }
 
@@ -157,7 +154,7 @@ public final class ChainWatch {
     } else if (!findings.differing().isEmpty()) {
       raise(id, findings);
     }
-    countAlarms();
+    publishAlarms();
     Long contradicted = findings.outvoted().get(node.self().node());
     if (contradicted != null) {
       group.machine().outvoted(contradicted);
@@ -220,8 +217,11 @@ public final class ChainWatch {
           replica.getPointsList().stream()
               .map(point -> new ChainPoint(point.getPlace(), point.getChain()))
               .toList());
-      table.addSnapshot(
-          holder, replica.getSnapshotIndex(), confirmed.getOrDefault(id, Collections.emptyMap()));
+      OptionalLong snapshot =
+          replica.hasSnapshotIndex()
+              ? OptionalLong.of(replica.getSnapshotIndex())
+              : OptionalLong.empty();
+      table.addSnapshot(holder, snapshot, confirmed.getOrDefault(id, Collections.emptyMap()));
     }
 
     private void end() {

@@ -180,6 +180,11 @@ final class Exporter {
 
   private void drive(ShardExport export, OpenGroup group, GroupMembers to, Heard heard) {
     ShardState state = group.machine().shard(export.place.shard());
+    // SAFETY disputed-shards-stay: the move would delete the right rows, and keep a wrong leader's
+    if (state.phase() == Phase.EXPORTING && nodeState.diverged(group.raft().id()).size() > 1) {
+      later(export);
+      return;
+    }
     PieceCursor at = PieceCursor.decode(heard.cursor()).orElseThrow();
     CopyPlan.Stride stride = stride(export, group, at);
     long restNanos = export.heardAtNanos + stride.restNanos() - loop.nanoTime();

@@ -149,7 +149,7 @@ public final class DataNode {
   }
 
   private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {
-    new ReplicaService(node.host(), nodeState, chains).bind(server);
+    new ReplicaService(node.host(), nodeState).bind(server);
     new TransferService(nodeState).bind(server);
     new MembersService(nodeState).bind(server);
     moves.bind(seams.server());
@@ -242,7 +242,7 @@ public final class DataNode {
 
   /** The nodes whose replicas of {@code group} were found to differ. */
   public List<Integer> diverged(GroupId group) {
-    return List.copyOf(chains.diverged(group));
+    return List.copyOf(nodeState.diverged(group));
   }
 
   /**

@@ -8,7 +8,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.host.RaftHost;
-import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.replica.NodeState;
@@ -21,12 +20,10 @@ import java.util.List;
 final class ReplicaService {
   private final RaftHost host;
   private final NodeState nodeState;
-  private final ChainWatch chains;
 
-  ReplicaService(RaftHost host, NodeState nodeState, ChainWatch chains) {
+  ReplicaService(RaftHost host, NodeState nodeState) {
     this.host = host;
     this.nodeState = nodeState;
-    this.chains = chains;
   }
 
   void bind(LoopServer server) {
@@ -97,7 +94,7 @@ final class ReplicaService {
                     .orElse(0L))
             .setRows(stats.rows())
             .setStalled(host.space().stall(group.raft().id()).orElse(""))
-            .addAllDiverged(chains.diverged(group.raft().id()));
+            .addAllDiverged(nodeState.diverged(group.raft().id()));
     for (int shard : machine.servedShards()) {
       status.addServing(shard).addCounters(machine.shard(shard).tally().counter());
     }

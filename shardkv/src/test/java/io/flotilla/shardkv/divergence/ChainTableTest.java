@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.digest.ChainPoint;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class ChainTableTest {
@@ -73,6 +75,18 @@ final class ChainTableTest {
 
     assertThat(table.judge(VOTERS).outvoted()).containsOnlyKeys(4);
     assertThat(table.judge(List.of(1, 2, 3, 5)).outvoted()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatDoesNotNameItsSnapshotOutvotesNobody() {
+    heard(1, 10, 7);
+    heard(2, 10, 666);
+    heard(3, 10, 666);
+    table.addSnapshot(2, OptionalLong.of(0), Map.of());
+    assertThat(table.judge(VOTERS).outvoted()).containsOnlyKeys(1);
+
+    table.addSnapshot(3, OptionalLong.empty(), Map.of());
+    assertThat(table.judge(VOTERS).outvoted()).isEmpty();
   }
 
   private void heard(int node, long place, long chain) {

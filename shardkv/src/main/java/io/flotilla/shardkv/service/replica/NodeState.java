@@ -10,6 +10,8 @@ import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.top.HotKeys;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
@@ -27,6 +29,7 @@ public final class NodeState {
   private final OperationStats stats;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
+  private Map<GroupId, List<Integer>> diverged = new TreeMap<>();
 
   public NodeState(EventLoop loop, Meter meter, IntSupplier level, LongSupplier distance) {
     this.level = level;
@@ -51,6 +54,15 @@ public final class NodeState {
   public void setMap(ShardMap newer) {
     map = Optional.of(newer);
     traffic.cover(newer.shardCount());
+  }
+
+  public void setDiverged(Map<GroupId, List<Integer>> alarms) {
+    diverged = new TreeMap<>(alarms);
+  }
+
+  /** The nodes whose replica of the group was found to differ, until all are seen to agree. */
+  public List<Integer> diverged(GroupId group) {
+    return diverged.getOrDefault(group, List.of());
   }
 
   /** The feature level that proposals may use. */

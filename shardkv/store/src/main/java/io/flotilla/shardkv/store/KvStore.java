@@ -50,7 +50,9 @@ public interface KvStore extends CheckedDirectory {
   /** The opaque metadata of that checkpoint; empty for a new store. */
   ByteString recoveredMeta();
 
-  /** The index of the last snapshot that it had begun to receive before it was opened, or 0. */
+  /**
+   * The log index of the last snapshot that an earlier run of this replica began to receive, or 0.
+   */
   long recoveredSnapshotIndex();
 
   /** See {@link StateMachine#lost}. */

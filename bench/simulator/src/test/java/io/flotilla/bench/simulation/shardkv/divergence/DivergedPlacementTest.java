@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.shardkv.divergence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
@@ -13,7 +14,10 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.ResizeRequest;
+import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SteerPlacementRequest;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +59,6 @@ final class DivergedPlacementTest {
 
   @Test
   void aCopyOfTheWrongLeaderDoesNotOutvoteTheRightReplica() {
-    orderShrink();
     ClusterNode absent = diverge();
     ClusterNode right = replica(false);
     outrunTheLog();
@@ -72,7 +75,7 @@ final class DivergedPlacementTest {
       simulation.runFor(MINUTE / 3);
       assertThat(diverged()).as("after the restart of node %d", node.id()).hasSize(3);
     }
-    assertDrainsKeep(right);
+    assertTheOperatorCanKeep(right);
   }
 
   @Test
@@ -107,6 +110,52 @@ final class DivergedPlacementTest {
     assertThat(holders()).hasSize(1);
   }
 
+  @Test
+  void aDrainOfTheRightReplicaWaits() {
+    ClusterNode absent = diverge();
+    ClusterNode right = replica(false);
+    await(admin.drain(right.id()));
+    pause(false);
+    simulation.runFor(MINUTE);
+    assertThat(holders()).hasSize(2).contains(right);
+
+    absent.restart();
+    simulation.runFor(2 * MINUTE);
+    assertIsRight();
+    assertThat(holders()).hasSize(3).doesNotContain(right);
+  }
+
+  @Test
+  void withoutPlacementThatDrainIsRefused() {
+    placeByHand();
+    diverge();
+
+    assertThatThrownBy(() -> await(admin.drain(replica(false).id())))
+        .hasMessageContaining("the replicas of group 1 differ");
+  }
+
+  @Test
+  void shardsLeaveOnlyWhenTheReplicasAgreeAgain() {
+    placeByHand();
+    int spare = spare().id();
+    ClusterNode absent = diverge();
+    JoinRequest.Builder join = JoinRequest.newBuilder();
+    join.addGroupsBuilder().setGid(2).addNodes(spare);
+    await(admin.join(join.build()));
+    await(admin.leave(LeaveRequest.newBuilder().addGids(1).build()));
+    simulation.runFor(MINUTE);
+
+    absent.restart();
+    simulation.runFor(2 * MINUTE);
+    assertIsRight();
+    assertThat(holders()).isEmpty();
+  }
+
+  private void placeByHand() {
+    await(admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()));
+    pause(false);
+  }
+
   private void orderShrink() {
     await(admin.resize(ResizeRequest.newBuilder().setShrinkReplicas(1).build()));
   }
@@ -118,17 +167,22 @@ final class DivergedPlacementTest {
     }
   }
 
-  private void assertDrainsKeep(ClusterNode right) {
-    ResizeRequest.Builder drain = ResizeRequest.newBuilder();
-    cluster.nodes().stream()
-        .filter(node -> node != right)
-        .forEach(node -> drain.getDrainBuilder().addNodes(node.id()));
-    await(admin.resize(drain.build()));
-    pause(false);
-    simulation.runFor(MINUTE);
-
-    assertThat(holders()).containsExactly(right);
+  private void assertTheOperatorCanKeep(ClusterNode right) {
+    await(admin.transferLeader(1, right.id()));
+    for (ClusterNode wrong : holders()) {
+      if (wrong != right) {
+        await(admin.replace(1, wrong.id(), spare().id()));
+        simulation.runFor(MINUTE / 2);
+      }
+    }
     assertIsRight();
+  }
+
+  private ClusterNode spare() {
+    return cluster.nodes().stream()
+        .filter(node -> !holders().contains(node))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Returns the node that is down. */
