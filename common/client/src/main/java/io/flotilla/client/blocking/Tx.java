@@ -1,6 +1,5 @@
 package io.flotilla.client.blocking;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -16,6 +15,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -153,8 +153,9 @@ public final class Tx<K, V> implements Keyspace<K, V> {
    */
   @Override
   public Stream<Row<K, V>> scan(Range range) {
+    AtomicReference<Function<Range, CompletableFuture<ScanPage>>> begun = new AtomicReference<>();
     Supplier<Function<Range, CompletableFuture<ScanPage>>> scan =
-        Suppliers.memoize(scope::beginScan);
+        () -> begun.updateAndGet(known -> known == null ? scope.beginScan() : known);
     return Pages.stream(layout, range, page -> waits.read(() -> scan.get().apply(page)));
   }
 }
