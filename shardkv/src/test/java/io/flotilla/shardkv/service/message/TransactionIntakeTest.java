@@ -37,6 +37,10 @@ final class TransactionIntakeTest {
 
     call.getPrepareBuilder().getPartBuilder().setIsOfLarge(true);
     assertThat(TransactionIntake.problemOf(call.build())).isEmpty();
+
+    // The field is unsigned, so this is the largest portion.
+    call.getPrepareBuilder().setPortion(-1);
+    assertThat(TransactionIntake.problemOf(call.build()).orElse("")).startsWith("portion is at");
   }
 
   private static Part partOf(Write write, int level) {

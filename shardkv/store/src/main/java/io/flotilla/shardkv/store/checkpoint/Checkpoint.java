@@ -205,8 +205,11 @@ public final class Checkpoint {
    */
   private List<Layer> layersFor(Namespace namespace, KeyRange range) throws StoreDamage {
     ByteString prefix = KeyPrefixes.of(range);
+    if (prefix.isEmpty()) {
+      return layers;
+    }
     // SAFETY filters-know-no-prefixes-of-entries: they would rule out every one
-    if (prefix.isEmpty() || DirectoryEntries.areIn(namespace)) {
+    if (DirectoryEntries.areIn(namespace)) {
       return layers;
     }
     byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
