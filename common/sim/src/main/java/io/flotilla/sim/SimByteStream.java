@@ -105,6 +105,11 @@ public final class SimByteStream implements ByteStream {
   }
 
   @Override
+  public boolean hasMoreInput() {
+    return !unread.isEmpty();
+  }
+
+  @Override
   public CallerMemory memory() {
     return stream.orElseThrow().memory();
   }

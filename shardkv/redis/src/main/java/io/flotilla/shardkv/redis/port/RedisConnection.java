@@ -283,11 +283,8 @@ final class RedisConnection implements ByteStream.Listener {
       backlog.clear();
       backlogBytes = 0;
     }
-    if (replies.isEmpty()
-        && backlog.isEmpty()
-        && reader.isBetweenRequests()
-        && stream.isWritable()) {
-      replies.refusedReads.endPipeline();
+    if (backlog.isEmpty() && reader.isBetweenRequests() && !stream.hasMoreInput()) {
+      replies.refusedReads.caughtUp(replies.isEmpty() && stream.isWritable());
     }
     replies.holdInput(backlogBytes, reader.heldBytes() + dispatcher.heldBytes());
     if (isPaused == mayRead()) {

@@ -7,8 +7,10 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,8 +23,9 @@ import java.util.stream.Stream;
  *
  * <p>A removal that had arrived before the refusal cannot have been sent in knowledge of it. A
  * later one may be the rest of a long pipeline, so a veto stays open until the connection has
- * nothing left to do. A connection that many threads share may never get there. So a veto also
- * closes when it has stopped a command, and lets the repetition of that command pass.
+ * nothing left to do. A connection that many threads share may never get there. So a veto that has
+ * stopped a command already closes when no input waits, and then lets the repetition of that
+ * command pass.
  */
 final class RefusedReads {
   /** Beyond this, the oldest vetoes cover only what had arrived at their refusal. */
@@ -67,6 +70,9 @@ final class RefusedReads {
 
   /** The oldest come first. A key's fingerprint stands for it, because a key can be long. */
   private final LinkedListMultimap<Long, Veto> vetoes = LinkedListMultimap.create();
+
+  /** The open vetoes that have stopped a command, or stem from one that was stopped. */
+  private final Set<Veto> closing = new LinkedHashSet<>();
 
   /** The last end of a veto that has stopped a command. */
   private long stoppedUpTo;
@@ -116,9 +122,13 @@ final class RefusedReads {
           continue;
         }
         earlier.ifPresent(ofKey::remove);
+        earlier.ifPresent(closing::remove);
         Veto veto = new Veto(earlier.map(old -> old.start).orElse(position), error.get(), isScript);
         veto.end = wasStopped ? stoppedUpTo : arrived;
-        veto.isOpen = !wasStopped;
+        veto.isOpen = !wasStopped || !closing.isEmpty();
+        if (wasStopped && veto.isOpen) {
+          closing.add(veto);
+        }
         ofKey.add(veto);
       }
     }
@@ -155,16 +165,32 @@ final class RefusedReads {
             .filter(veto -> !(veto.sparesScripts && command.has(Command.Flag.SCRIPT)))
             .toList();
     for (Veto veto : stopping) {
-      veto.end = veto.isOpen ? arrived : veto.end;
-      veto.isOpen = false;
+      if (veto.isOpen) {
+        closing.add(veto);
+      }
       stoppedUpTo = Math.max(stoppedUpTo, veto.end);
     }
     return stopping.stream().findFirst().map(veto -> veto.error);
   }
 
-  /** The client has been sent all its replies, and has begun no further command. */
-  void endPipeline() {
-    vetoes.clear();
+  /**
+   * No input waits, and no command has arrived in part.
+   *
+   * @param isIdle whether all replies have been sent too
+   */
+  void caughtUp(boolean isIdle) {
+    if (vetoes.isEmpty()) {
+      return;
+    }
+    for (Veto veto : closing) {
+      veto.isOpen = false;
+      veto.end = arrived;
+      stoppedUpTo = arrived;
+    }
+    closing.clear();
+    if (isIdle) {
+      vetoes.clear();
+    }
   }
 
   /** All commands up to this position have their replies. */
@@ -172,7 +198,7 @@ final class RefusedReads {
     while (!vetoes.isEmpty()
         && vetoes.values().get(0).end <= position
         && (!vetoes.values().get(0).isOpen || vetoes.size() > VETOES_MAX)) {
-      vetoes.values().remove(0);
+      closing.remove(vetoes.values().remove(0));
     }
   }
 }

@@ -18,7 +18,7 @@ final class Removals {
   private static final Pattern HARMLESS =
       Pattern.compile(
           TAKING + "|.*(incr|decr|push).*|.*nx|append|linsert|(s|x|pf)add|xack|persist");
-  private static final Pattern EXPIRY = Pattern.compile("p?expire(at)?");
+  private static final Pattern EXPIRY = Pattern.compile("p?expire");
 
   private Removals() {}
 

@@ -32,6 +32,7 @@ final class RefusedReadsTest {
                 .map(veto -> ((Reply.Failure) veto).line())
                 .orElse("none"))
         .startsWith(code);
+    reads.caughtUp(/* isIdle= */ false);
     assertThat(reads.vetoOn(DEL, REMOVAL, 30)).isEmpty();
   }
 
@@ -60,6 +61,7 @@ final class RefusedReadsTest {
     reads.countArrived(90);
     reads.forgetUpTo(90);
     Reply stopped = reads.vetoOn(DEL, REMOVAL, 100).orElseThrow();
+    reads.caughtUp(/* isIdle= */ false);
 
     reads.countArrived(10);
     reads.note(() -> DEL.keys(REMOVAL), true, (Reply.Failure) stopped, 100);

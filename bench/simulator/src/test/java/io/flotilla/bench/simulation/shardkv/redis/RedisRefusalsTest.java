@@ -149,6 +149,8 @@ class RedisRefusalsTest {
               "HSET hash f 0",
               "HDEL hash f",
               "EXPIRE hash 0",
+              "EXPIREAT hash 1",
+              "SET hash 0; " + repeat(5_000, "EXISTS " + "k".repeat(1_000)) + "; DEL hash",
               "SUNIONSTORE hash set",
               "RENAME set hash; DEL set",
               "FLUSHDB",
