@@ -10,6 +10,7 @@ import static io.flotilla.shardkv.store.row.Direction.BACKWARD;
 import static io.flotilla.shardkv.store.row.Direction.FORWARD;
 import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.resources.StoreSizes;
@@ -222,6 +223,14 @@ final class KeyDirectoryTest {
     scene.await(() -> scene.built() == 1);
     assertThat(scene.areListed()).isTrue();
     scene.compareAll();
+  }
+
+  @Test
+  void aPageDoesNotWaitForADirectory() throws Exception {
+    ScannedStore scene = filled(SIXTH, 10);
+    scene.world.simulation.at(SECOND / 20, "the limit", () -> fail("the page has not ended"));
+
+    scene.compare(scene.shards, 0, FORWARD);
   }
 
   @Test
