@@ -276,6 +276,7 @@
                     <exclude>%regex[.*/handler/(ipfilter|pcap|stream|timeout|traffic)/.*]</exclude>
                     <exclude>%regex[.*/handler/codec/(compression|rtsp|serialization|socks|socksx|spdy)/.*]</exclude>
                     <exclude>%regex[.*/handler/codec/http/(cookie|cors|multipart|websocketx)/.*]</exclude>
+                    <exclude>%regex[.*/netty/(buffer/search/|util/collection/(Byte|Short)).*]</exclude>
                   </excludes>
                 </filter>
                 <filter>

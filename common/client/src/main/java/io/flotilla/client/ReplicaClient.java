@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.Caller;
@@ -30,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.stream.StreamSupport;
 
 /**
  * Maintenance calls that go directly to the replicas of a group and need no controller.
@@ -271,7 +271,7 @@ public final class ReplicaClient {
   }
 
   private static List<ReplicaState> readReplicas(Iterable<ReplicaStatus> replicas) {
-    return StreamSupport.stream(replicas.spliterator(), false)
+    return Streams.stream(replicas)
         .map(
             replica ->
                 new ReplicaState(
