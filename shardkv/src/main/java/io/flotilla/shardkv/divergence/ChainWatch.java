@@ -99,12 +99,17 @@ public final class ChainWatch {
   private void forgetRemovedGroups() {
     Set<GroupId> here = new TreeSet<>();
     nodeState.groups().stream()
-        .filter(group -> group.raft().status().membership().all().size() != 1)
+        .filter(group -> !isAlone(group.raft().status().membership()))
         .forEach(group -> here.add(group.raft().id()));
     alarms.keySet().retainAll(here);
     agreed.keySet().retainAll(here);
     confirmed.keySet().retainAll(here);
     publishAlarms();
+  }
+
+  /** The first test spares each idle group a list of its members in every round. */
+  private static boolean isAlone(Membership members) {
+    return members.voters().size() <= 1 && members.all().size() == 1;
   }
 
   private void publishAlarms() {

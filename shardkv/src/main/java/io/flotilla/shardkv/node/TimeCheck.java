@@ -8,6 +8,7 @@ import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import java.util.Optional;
 
 /** Compares this node's clock with itself and with its shards, once a second. Owned by the loop. */
 public final class TimeCheck {
@@ -64,7 +65,9 @@ public final class TimeCheck {
   private Reservation ledReservation() {
     return nodeState.groups().stream()
         .filter(OpenGroup::isLedHere)
-        .flatMap(group -> group.firstReservation().stream())
+        .map(OpenGroup::firstReservation)
+        .filter(Optional::isPresent)
+        .map(Optional::get)
         .findFirst()
         .orElse(Reservation.NONE);
   }
