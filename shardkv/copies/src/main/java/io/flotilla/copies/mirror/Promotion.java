@@ -52,7 +52,7 @@ public record Promotion(
         () ->
             detach
                 ? new PromotionPlan(Optional.empty(), Optional.empty())
-                : PromotionPlan.of(site, others));
+                : new PrimarySurvey(site, others, acceptsLoss).plan());
     return conclude(site.again());
   }
 
@@ -69,7 +69,7 @@ public record Promotion(
     if (detach) {
       return "the standby would keep its present keys, and the primary would lose no write";
     }
-    PromotionPlan plan = PromotionPlan.of(site, others);
+    PromotionPlan plan = new PrimarySurvey(site, others, acceptsLoss).plan();
     return finalCatchUp(plan)
         .flatMap(copy -> copy.check(site))
         .map(PromotionPlan::blocked)

@@ -9,7 +9,8 @@
  * MirrorContext, MirrorListener       what it works with; who observes it
  * SwitchOver                          exchanges the roles of the two clusters without loss
  * Promotion                           opens a standby, whether or not its primary answers
- * ├ PromotionPlan, PredecessorFinder  what the primary can still give, and how to reach it
+ * ├ PrimarySurvey, PredecessorFinder  ask the primary, and know how to reach it
+ * ├ PromotionPlan                     what the primary can still give
  * ├ FinalCatchUp                      gets those writes, or refuses to lose them
  * ├ Takeover, Fencing                 release the shards, and demote the predecessors
  * └ Reopening                         opens a demoted cluster again

@@ -94,7 +94,12 @@ public final class SimStandby {
 
   /** Starts a command whose operations pass an interceptor. */
   public Job<?> intercepted(InterceptedRpc.Interceptor interceptor, Supplier<Job<?>> command) {
-    wrapper = rpc -> new InterceptedRpc(rpc, interceptor);
+    return wrapped(rpc -> new InterceptedRpc(rpc, interceptor), command);
+  }
+
+  /** Starts a command whose calls all pass a wrapper. */
+  public Job<?> wrapped(UnaryOperator<Rpc> around, Supplier<Job<?>> command) {
+    wrapper = around;
     Job<?> job = command.get();
     wrapper = UnaryOperator.identity();
     return job;
@@ -189,12 +194,15 @@ public final class SimStandby {
       boolean force,
       boolean detach,
       MirrorListener listener) {
+    // The promotion connects to its primary later, when the field has been reset.
+    UnaryOperator<Rpc> around = wrapper;
     return new Promotion(
-        client(machine, cluster, cluster.addresses(), DEFAULT_DEADLINE),
+        client(machine, cluster, cluster.addresses(), DEFAULT_DEADLINE, around),
         new PredecessorFinder(
             named.map(other -> client(machine, other)),
             endpoints ->
-                client(machine, cluster == standby ? primary : standby, endpoints, DEADLINE)),
+                client(
+                    machine, cluster == standby ? primary : standby, endpoints, DEADLINE, around)),
         machine,
         force,
         detach,
@@ -233,16 +241,20 @@ public final class SimStandby {
   }
 
   private FlotillaClient client(SimProcess machine, SimCluster cluster) {
-    return client(machine, cluster, cluster.addresses(), deadline);
+    return client(machine, cluster, cluster.addresses(), deadline, wrapper);
   }
 
   private FlotillaClient client(
-      SimProcess machine, SimCluster cluster, List<String> endpoints, Duration deadline) {
+      SimProcess machine,
+      SimCluster cluster,
+      List<String> endpoints,
+      Duration deadline,
+      UnaryOperator<Rpc> around) {
     ClientConfig config =
         ClientConfig.of(endpoints)
             .withDeadline(deadline.plus(cluster.frames().fallbackTime()))
             .withoutFollowing();
-    return cluster.client(machine.name(), config, wrapper);
+    return cluster.client(machine.name(), config, around);
   }
 
   private static Job<Void> run(SimProcess machine, Runnable work) {

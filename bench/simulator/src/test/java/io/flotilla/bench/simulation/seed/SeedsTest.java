@@ -88,10 +88,12 @@ final class SeedsTest {
    * The first switches over between distant zones with the tightest window of Raft. The second
    * increments 010, the third meets two silent ports, and the fourth watches thousands of changes.
    * In the fifth, a key's watch skips versions of a shard that then leaves. In the sixth, a request
-   * to transfer a leadership arrives over half a minute late.
+   * to transfer a leadership arrives over half a minute late. In the seventh, a healthy primary is
+   * late with the cut for a promotion.
    */
   @ParameterizedTest
-  @ValueSource(longs = {3_158_737_231L, 8_600_028, 8_601_218, 8_601_434, 9_301_200, 9_404_825})
+  @ValueSource(
+      longs = {3_158_737_231L, 8_600_028, 8_601_218, 8_601_434, 9_301_200, 9_404_825, 7_000_958})
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
 
