@@ -151,6 +151,21 @@ final class DivergedPlacementTest {
     assertThat(holders()).isEmpty();
   }
 
+  @Test
+  void theAlarmOfANodeEndsWhenItsReplicaIsRemoved() {
+    int spare = spare().id();
+    diverge();
+    ClusterNode wrong = replica(true);
+    assertThat(wrong.state().orElseThrow().diverged(GROUP)).hasSize(2);
+
+    await(admin.transferLeader(1, replica(false).id()));
+    await(admin.replace(1, wrong.id(), spare));
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).doesNotContain(wrong);
+    assertThat(wrong.state().orElseThrow().diverged(GROUP)).isEmpty();
+  }
+
   private void placeByHand() {
     await(admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()));
     pause(false);

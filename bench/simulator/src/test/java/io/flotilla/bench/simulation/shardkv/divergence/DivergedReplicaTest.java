@@ -13,9 +13,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.sim.Simulation;
-import io.flotilla.v1.JoinGroup;
-import io.flotilla.v1.JoinRequest;
-import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
@@ -74,6 +71,7 @@ final class DivergedReplicaTest {
 
     untilDiverged(List.of(replica(true).id(), victim.id()));
     simulation.runFor(60 * SECOND);
+    assertThat(simulation.meter().gauged("flotilla_shard_groups_diverged")).isOne();
     assertThat(counted("flotilla_shard_checkpoints_damaged_total")).isZero();
 
     absent.restart();
@@ -100,27 +98,6 @@ final class DivergedReplicaTest {
     assertThatThrownBy(
             () -> await(admin.resize(ResizeRequest.newBuilder().setShrinkReplicas(1).build())))
         .hasMessageContaining("the replicas of group 1 differ");
-  }
-
-  @Test
-  void divergenceAlarmEndsWhenItsGroupIsRemoved() {
-    FlotillaClient client = begin();
-    ClusterNode victim = replica(false);
-    cluster.nodes().stream()
-        .filter(node -> node != victim && !leads(node))
-        .forEach(absent -> absent.process().crash(false));
-    flip(victim);
-    await(client.append(KEY, MORE));
-    until("the alarm", () -> simulation.meter().gauged("flotilla_shard_groups_diverged") == 1);
-
-    AdminClient admin = cluster.operator().admin();
-    JoinGroup other = JoinGroup.newBuilder().setGid(2).addAllNodes(List.of(1, 2, 3)).build();
-    await(admin.join(JoinRequest.newBuilder().addGroups(other).build()));
-    await(admin.leave(LeaveRequest.newBuilder().addGids(GROUP.gid()).build()));
-
-    until("the group's end", () -> victim.state().orElseThrow().group(GROUP.gid()).isEmpty());
-    simulation.runFor(10 * SECOND);
-    assertThat(simulation.meter().gauged("flotilla_shard_groups_diverged")).isZero();
   }
 
   @Test
