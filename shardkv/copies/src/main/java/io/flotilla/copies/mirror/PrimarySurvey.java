@@ -44,10 +44,11 @@ final class PrimarySurvey {
     Optional<FlotillaException> unaccepted = slowness.filter(any -> !acceptsLoss);
     // SAFETY slow-primaries-keep-their-writes: the promotion would take it for dead, and drop them
     if (unaccepted.isPresent()) {
+      String obstacle = "cannot say what the standby lacks (" + unaccepted.get().getMessage() + ")";
       throw new StandbyRefusal(
           unaccepted.get(),
-          "the primary answers, but cannot say what the standby lacks (%s); repeat the command, or give --accept-loss to promote the standby without the primary's last writes",
-          unaccepted.get().getMessage());
+          "the primary answers, but %s; repeat the command, or give --accept-loss to promote the standby without the primary's last writes",
+          obstacle);
     }
     return plan;
   }
