@@ -76,6 +76,7 @@ final class DivergedReplicaTest {
 
     absent.restart();
     untilDiverged(List.of());
+    assertThat(simulation.meter().gauged("flotilla_shard_groups_diverged")).isZero();
     assertThat(counted("flotilla_shard_checkpoints_damaged_total")).isEqualTo(1);
     assertThat(chains()).hasSize(1);
   }
