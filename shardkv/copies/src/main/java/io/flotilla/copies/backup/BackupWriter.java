@@ -6,6 +6,7 @@ import com.google.common.hash.HashingOutputStream;
 import com.google.common.io.CountingOutputStream;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Workers;
 import io.flotilla.copies.line.JsonLine;
@@ -16,6 +17,7 @@ import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -210,7 +212,12 @@ final class BackupWriter implements Closeable {
     boolean isShared = StoredFile.isPooled(run.file()) && StoredFile.isPooled(prefix);
     String name = isShared ? run.file() : file.name();
     if (!isShared) {
-      home.storage().link(file.place().storage(), name);
+      try {
+        home.storage().link(file.place().storage(), name);
+      } catch (NoSuchFileException gone) {
+        throw CopyFailure.unavailable(
+            "%s: was deleted while the new backup built on it", file.place().storage().path(name));
+      }
       unsealed.add(new StoredFile(home, name));
     }
     return new BackupIndex.Run(name, 0, run.bytes());

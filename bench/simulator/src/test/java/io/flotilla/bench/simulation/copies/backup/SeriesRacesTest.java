@@ -3,7 +3,9 @@ package io.flotilla.bench.simulation.copies.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.bench.simulation.copies.SimStore;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.BackupVerifier;
@@ -11,6 +13,7 @@ import io.flotilla.copies.backup.SavedBackup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,28 @@ final class SeriesRacesTest {
     archiver.kill();
 
     assertThat(recordsOfBackups()).containsExactly(1L);
+  }
+
+  @Test
+  void backupInADirectoryCanBeRepeatedIfItsBaseIsDeletedMeanwhile() {
+    SimStore directory =
+        new SimStore(scene.simulation, scene.simulation.random("directory"), /* isBucket= */ false);
+    CopyScene.Command backUp =
+        (job, bucket) -> job.addTo(directory.series((SimProcess) job.seams()), Optional.empty());
+    scene.run(backUp);
+    scene.put("first", "changed");
+    directory.onWritten((path, content) -> written.add(path));
+    SimProcess increment = scene.start(backUp);
+    scene.until("its records are stored", () -> writtenWith("/records-").findAny().isPresent());
+
+    directory.deleteAll(path -> path.startsWith("series/00000001-"));
+    scene.until("the backup gives up", () -> increment.failure().isPresent());
+
+    assertThat(increment.failure().orElseThrow())
+        .isInstanceOfSatisfying(
+            CopyFailure.class,
+            failure -> assertThat(failure.kind()).isEqualTo(CopyFailure.Kind.UNAVAILABLE));
+    scene.run(backUp);
   }
 
   /** Half of the failed requests take effect, so it takes some attempts until a list arrives. */
