@@ -97,10 +97,11 @@ public final class Workload {
 
   /**
    * For half of the moves, writes keys of the shard back to back during its copy. A copy takes a
-   * few milliseconds, so the other clients seldom overlap with one.
+   * few milliseconds, so the other clients seldom overlap with one. That can overflow a tiny change
+   * log and abort the move, so it is a fault, and none comes before the {@link #start}.
    */
   public void chase(List<Keys.Key> moving) {
-    if (!moving.isEmpty() && random.nextBoolean()) {
+    if (endNanos > 0 && !moving.isEmpty() && random.nextBoolean()) {
       simulation.at(
           0,
           "client chases a move",

@@ -89,11 +89,21 @@ final class SeedsTest {
    * increments 010, the third meets two silent ports, and the fourth watches thousands of changes.
    * In the fifth, a key's watch skips versions of a shard that then leaves. In the sixth, a request
    * to transfer a leadership arrives over half a minute late. In the seventh, a healthy primary is
-   * late with the cut for a promotion.
+   * late with the cut for a promotion. In the eighth, placement moves shards with a tiny change log
+   * before the faults.
    */
   @ParameterizedTest
   @ValueSource(
-      longs = {3_158_737_231L, 8_600_028, 8_601_218, 8_601_434, 9_301_200, 9_404_825, 7_000_958})
+      longs = {
+        3_158_737_231L,
+        8_600_028,
+        8_601_218,
+        8_601_434,
+        9_301_200,
+        9_404_825,
+        7_000_958,
+        178_964_772_020L
+      })
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
 
