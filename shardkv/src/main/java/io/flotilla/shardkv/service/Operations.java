@@ -252,7 +252,7 @@ public final class Operations {
         && (!mayDelay
             || (group.log().pass(operation, admission) && throttle.pass(group, operation)))
         && space.pass(group, operation)
-        && group.raft().passDrain(operation, admission)) {
+        && group.passCut(operation, admission)) {
       Optional<TimeBounds> time = expiry.timeOfWrite(group, operation);
       if (time.isPresent()) {
         KvCommand command = writes.command(group, operation, time.get());

@@ -25,7 +25,7 @@ public final class WaitingRoom {
     MOVE("the move of its shard", 65_536, 50),
     /** The write outpaces the checkpoints and merges. */
     BRAKE("the checkpoints and merges of its node", 4_096, 50),
-    /** A cut holds the decides of transactions that have locks. */
+    /** A cut holds the decides of transactions that have locks, and a mirror's next interval. */
     CUT_DRAIN("a cut", 65_536, 50),
     /** The call needs the voters' clocks or the reaper, which tell nobody when they are ready. */
     EXPIRY("the clocks of its group or the removal of expired keys", 4_096, 5),

@@ -6,8 +6,12 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.shardkv.service.call.Admission;
+import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
+import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.ReservedStepRequest;
 import java.util.Optional;
 
 /**
@@ -54,6 +58,22 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
     } catch (StoreDamage damage) {
       return Optional.empty();
     }
+  }
+
+  /** Returns true unless the write would spoil a cut. It is then admitted again after that cut. */
+  public boolean passCut(PendingOperation operation, Admission admission) {
+    if (operation.request().getDecide().getParticipantsCount() > 0) {
+      return raft.pass(Pause.DECIDES, operation, admission);
+    }
+    return !beginsInterval(operation.request().getReservedStep())
+        || raft.pass(Pause.FREEZES, operation, admission);
+  }
+
+  /** A busy mirror would begin its next interval before the rounds of any cut are over. */
+  private boolean beginsInterval(ReservedStepRequest step) {
+    return step.hasRemember()
+        && !step.getRemember().getReached()
+        && firstReservation().filter(first -> !first.isBetweenMoments()).isPresent();
   }
 
   /** Proposes a command of the node itself. */

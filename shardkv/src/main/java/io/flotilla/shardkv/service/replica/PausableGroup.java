@@ -30,7 +30,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   /** What must wait. Each constant includes those before it. */
   public enum Pause {
     NOTHING,
-    /** The freezing of shards that move. */
+    /** The freezing of shards that move, and the next interval of a mirror. */
     FREEZES,
     /** The decides of transactions that have locks. */
     DECIDES,
@@ -80,9 +80,9 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     decides.review(id().gid());
   }
 
-  /** Returns true unless the write is a decide that must wait. It is then admitted again later. */
-  public boolean passDrain(PendingOperation operation, Admission admission) {
-    if (!pauses(Pause.DECIDES) || operation.request().getDecide().getParticipantsCount() == 0) {
+  /** Returns true unless {@code what} must wait. The write is then admitted again later. */
+  boolean pass(Pause what, PendingOperation operation, Admission admission) {
+    if (!pauses(what)) {
       return true;
     }
     hold(decides, WaitingCall.of(operation), () -> admission.admit(operation, true));

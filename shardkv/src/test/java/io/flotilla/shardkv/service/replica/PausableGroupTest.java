@@ -28,7 +28,7 @@ final class PausableGroupTest {
   @Test
   void proposalsWaitOnlyForAHoldAndKeepTheirOrderBeforeTheDecides() {
     group.pause(Pause.DECIDES, () -> {});
-    group.passDrain(decide(), (operation, mayDelay) -> propose("decide"));
+    group.pass(Pause.DECIDES, decide(), (operation, mayDelay) -> propose("decide"));
     propose("first");
     group.pause(Pause.ALL, () -> {});
     propose("second");

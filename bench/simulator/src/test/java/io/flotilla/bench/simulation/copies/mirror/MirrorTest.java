@@ -123,6 +123,40 @@ final class MirrorTest implements MirrorListener {
     assertThat(valuesIn(await(reader.view()))).containsExactly("new");
   }
 
+  /** The rounds of a cut take longer here than the mirror rests between two intervals. */
+  @Test
+  void aBusyMirrorSpoilsNoCutOfADistantStandby() {
+    SimStandby far = new SimStandby(primary, ClusterConfig.smallest().with(3, 2), "far-");
+    far.cluster().spreadOver(List.of("a", "b", "c"));
+    simulation.network().zones().separate("a", "c", SECOND / 7);
+    simulation.network().zones().separate("b", "c", SECOND / 7);
+    int first = await(far.cluster().operator().admin().query(-1)).shard(0).target();
+    for (int gid : List.of(1, 2)) {
+      await(far.cluster().operator().admin().transferLeader(gid, gid == first ? 1 : 3));
+    }
+    writeAll("old");
+    simulation.network().zones().place(far.mirror(INTERVAL, this).machine(), "a");
+    simulation.network().zones().place(primary.nodes().get(0).process(), "a");
+    keepWriting();
+    awaitCuts(3);
+    long failures = simulation.meter().counted("flotilla_cut_failures_total");
+
+    for (int round = 0; round < 10; round++) {
+      awaitCuts(2);
+      try (View view = await(far.cluster().operator().view())) {
+        assertThat(valuesIn(view)).containsExactly("old");
+      }
+    }
+    far.killAll();
+
+    assertThat(simulation.meter().counted("flotilla_cut_failures_total")).isEqualTo(failures);
+  }
+
+  private void keepWriting() {
+    var unused = writer.put("busy" + simulation.now(), "");
+    simulation.at(SECOND / 100, "write", this::keepWriting);
+  }
+
   @Test
   void aStandbyThatWasRecoveredByForceSaysSo() {
     SimStandby wide = new SimStandby(primary, ClusterConfig.smallest().with(5, 5), "wide-");
