@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.fault;
 
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
@@ -11,6 +13,7 @@ public final class DiskFaults {
   private static final long ENDLESS = 1L << 40;
 
   private final Simulation simulation;
+  private final Multiset<SimDisk> repairs = LinkedHashMultiset.create();
 
   public DiskFaults(Simulation simulation) {
     this.simulation = simulation;
@@ -23,15 +26,15 @@ public final class DiskFaults {
       case POWER_LOSS_AT_DISK -> disk.crashBefore(1 + random.nextInt(60), true);
       case SLOW_DISK -> {
         disk.slow(1L << random.nextInt(1, 9));
-        simulation.at(random.nextLong(3_000 * MILLI), "disk recovers", () -> disk.slow(1));
+        endLater(disk, random.nextLong(3_000 * MILLI), "disk recovers", () -> disk.slow(1));
       }
       case FULL_DISK -> {
         if (random.nextInt(3) == 0) {
           disk.copyOnWrite();
         }
         disk.capacity(disk.used() + random.nextInt(disk.isCopyOnWrite() ? 1 << 14 : 1 << 19));
-        simulation.at(
-            random.nextLong(4_000 * MILLI), "space returns", () -> disk.capacity(ENDLESS));
+        endLater(
+            disk, random.nextLong(4_000 * MILLI), "space returns", () -> disk.capacity(ENDLESS));
       }
       case SYNC_ERROR ->
           disk.fail(random.nextInt(4) == 0 ? IoKind.DIR_SYNC : IoKind.SYNC, soon(random));
@@ -42,8 +45,22 @@ public final class DiskFaults {
     }
   }
 
+  /** After a repair, this end would belong to another fault. */
+  private void endLater(SimDisk disk, long nanos, String label, Runnable end) {
+    int known = repairs.count(disk);
+    simulation.at(
+        nanos,
+        label,
+        () -> {
+          if (repairs.count(disk) == known) {
+            end.run();
+          }
+        });
+  }
+
   /** Ends the current faults and cancels the pending ones. */
   public void repair(SimDisk disk) {
+    repairs.add(disk);
     disk.slow(1);
     disk.capacity(ENDLESS);
     for (IoKind kind : IoKind.values()) {
