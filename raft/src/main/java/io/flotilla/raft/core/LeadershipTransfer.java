@@ -17,8 +17,10 @@ final class LeadershipTransfer {
   private final ProgressTracker peers;
   private int target = NO_TARGET;
 
-  /** The target of the last transfer that timed out, until it is heard from. */
-  private int silent = NO_TARGET;
+  /**
+   * The target of the last transfer that timed out, until it answers and has the log of that time.
+   */
+  private int late = NO_TARGET;
 
   private long deadlineNanos;
   private boolean isTold;
@@ -55,7 +57,7 @@ final class LeadershipTransfer {
           new TransferResult.Busy("a transfer to " + ReplicaNumber.node(target) + " is under way"));
     }
     // Each attempt refuses proposals, so a caller that repeats it would keep all writers out.
-    if (voter.get() == silent) {
+    if (voter.get() == late) {
       return Optional.of(new TransferResult.TimedOut());
     }
     target = voter.get();
@@ -80,8 +82,9 @@ final class LeadershipTransfer {
    * last proposals would end with an unknown outcome.
    */
   void advance() {
-    boolean isCommitted = replica.log().commitIndex() == replica.log().lastIndex();
-    if (isUnderWay() && !isTold && isCommitted && hasWholeLog()) {
+    long last = replica.log().lastIndex();
+    boolean isCommitted = replica.log().commitIndex() == last;
+    if (isUnderWay() && !isTold && isCommitted && hasLogUpTo(target, last)) {
       isTold = true;
       tell(replica, target);
     }
@@ -94,8 +97,8 @@ final class LeadershipTransfer {
     if (node == target) {
       isTold = false;
     }
-    if (node == silent) {
-      silent = NO_TARGET;
+    if (node == late && hasLogUpTo(late, settledAt - 1)) {
+      late = NO_TARGET;
     }
   }
 
@@ -104,7 +107,7 @@ final class LeadershipTransfer {
     if (!isUnderWay() || replica.nowNanos() - deadlineNanos < 0) {
       return false;
     }
-    silent = target;
+    late = target;
     target = NO_TARGET;
     replica.out().transferEnded(new TransferResult.TimedOut());
     return true;
@@ -115,8 +118,7 @@ final class LeadershipTransfer {
     replica.out().sendNow(node, new TimeoutNow(replica.term(), replica.log().last()));
   }
 
-  private boolean hasWholeLog() {
-    long last = replica.log().lastIndex();
-    return peers.find(target).filter(peer -> peer.match() == last).isPresent();
+  private boolean hasLogUpTo(int voter, long index) {
+    return peers.find(voter).filter(peer -> peer.match() >= index).isPresent();
   }
 }

@@ -87,6 +87,7 @@ class TransferTest {
   @Test
   void aRepeatedTransferToASilentVoterKeepsNoWriterOut() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.step(3, AppendReply.accepted(1, 1));
     one.core().transferTo(3);
     for (int i = 0; i < 20 && one.ready().transferEnd().isEmpty(); i++) {
       one.passHeartbeat();
@@ -96,6 +97,25 @@ class TransferTest {
     assertThat(one.core().transferTo(3)).contains(new TransferResult.TimedOut());
     assertThat(one.core().propose(COMMAND)).isInstanceOf(ProposeOutcome.Accepted.class);
 
+    one.step(3, new HeartbeatReply(1, 0));
+    assertThat(one.core().transferTo(3)).isEmpty();
+  }
+
+  @Test
+  void aRepeatedTransferToAVoterThatLagsKeepsNoWriterOut() {
+    OneCore one = new OneCore(3, 0).electAndCommitNoOp();
+    one.propose("a");
+    one.readyAndPersist();
+    one.core().transferTo(3);
+    for (int i = 0; i < 20 && one.ready().transferEnd().isEmpty(); i++) {
+      one.passHeartbeat();
+      one.step(3, new HeartbeatReply(1, 0));
+    }
+
+    assertThat(one.core().transferTo(3)).contains(new TransferResult.TimedOut());
+    assertThat(one.core().propose(COMMAND)).isInstanceOf(ProposeOutcome.Accepted.class);
+
+    one.step(3, AppendReply.accepted(1, 2));
     one.step(3, new HeartbeatReply(1, 0));
     assertThat(one.core().transferTo(3)).isEmpty();
   }
