@@ -17,6 +17,9 @@ record TightLimits(RandomGenerator random) implements Activity {
   /** Between zones, a group with fewer entries in flight carries less than its clients send. */
   private static final int DISTANT_ENTRIES_MIN = 8;
 
+  /** The same holds for waiting reads and the gets of {@link BusyTags}, which come in waves. */
+  private static final int DISTANT_READS_MIN = 32;
+
   @Override
   public ClusterConfig configure(ClusterConfig config) {
     RaftConfig old = config.raft();
@@ -43,8 +46,10 @@ record TightLimits(RandomGenerator random) implements Activity {
   @Override
   public void start(Run run, long nanos) {
     RaftConfig tight = run.cluster.config().raft();
-    if (run.has(Feature.ZONES)
-        && tight.maxEntriesPerMessage() * tight.maxInflightMessages() < DISTANT_ENTRIES_MIN) {
+    boolean isTooTight =
+        tight.maxEntriesPerMessage() * tight.maxInflightMessages() < DISTANT_ENTRIES_MIN
+            || (run.has(Feature.PLACEMENT) && tight.maxWaitingReads() < DISTANT_READS_MIN);
+    if (run.has(Feature.ZONES) && isTooTight) {
       run.simulation.at(nanos - 1, "the usual windows", () -> stopAndLoosen(run));
     }
   }
