@@ -13,9 +13,11 @@ import io.flotilla.copies.ResumeCheck;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.storage.StoreFailure;
 import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -169,6 +171,7 @@ public final class Archiver {
       Cut to = ((FeedEvent.Resolved) event).cut();
       Optional<UserList> users = changedUsers();
       piece.finish(new Piece.Tail(to, source.highestEpoch(), users));
+      bridgeDeletedPieces();
       next++;
       storedAt = to.time();
       storedUsers = users.isPresent() ? users : storedUsers;
@@ -176,6 +179,18 @@ public final class Archiver {
     } catch (FileAlreadyExistsException taken) {
       throw CopyFailure.unavailable(
           "%s: another archiver is writing there, so this one stops", series);
+    } catch (NoSuchFileException gone) {
+      throw StoreFailure.passing(pieces.path(next) + ": was deleted while it was written");
+    }
+  }
+
+  /** If somebody has deleted the archive, no backup leads to the piece that was just written. */
+  private void bridgeDeletedPieces() throws IOException {
+    boolean followsOwnPiece = !storedAt.equals(Instant.EPOCH);
+    if (followsOwnPiece && pieces.firstHead(next - 1, next - 1).isEmpty()) {
+      seams.warn(
+          pieces.path(next - 1) + ": is gone, so the archive has a gap; taking a new backup");
+      source.backUp();
     }
   }
 

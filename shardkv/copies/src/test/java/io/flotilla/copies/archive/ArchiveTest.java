@@ -7,6 +7,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopyFailure.Kind;
+import io.flotilla.copies.storage.StoreFailure;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
 import java.io.IOException;
@@ -93,6 +94,29 @@ class ArchiveTest {
         cluster.now.plusSeconds(71), Kind.BAD_INPUT, "the end of the archive; --to " + cluster.now);
     assertRefused(
         Instant.EPOCH, Kind.BAD_INPUT, "which begins at " + cluster.backups.get(0).time());
+  }
+
+  @Test
+  void archiveThatIsDeletedBelowTheArchiverIsBridgedByABackup() throws IOException {
+    cluster.archive(
+        6,
+        tick -> {
+          cluster.write();
+          if (tick == 3) {
+            files.clear();
+          }
+        });
+
+    assertThat(cluster.restore(LATEST).reached().time()).isEqualTo(cluster.now);
+    assertThat(cluster.backups).hasSize(2);
+  }
+
+  @Test
+  void pieceThatIsDeletedWhileItIsWrittenMayBeRepeated() {
+    cluster.storage.shared.losesUploads = true;
+
+    assertThatThrownBy(() -> cluster.archive(1, tick -> cluster.write()))
+        .isInstanceOfSatisfying(StoreFailure.class, gone -> assertThat(gone.mayPass()).isTrue());
   }
 
   @Test

@@ -28,6 +28,7 @@ final class MemoryStorage implements Storage {
     final TreeMap<String, byte[]> files = new TreeMap<>();
     long calls;
     long killAt = -1;
+    boolean losesUploads;
 
     void call() {
       if (++calls == killAt) {
@@ -63,6 +64,9 @@ final class MemoryStorage implements Storage {
       @Override
       public void finish() throws IOException {
         shared.call();
+        if (shared.losesUploads) {
+          throw new NoSuchFileException(name);
+        }
         if (shared.files.putIfAbsent(prefix + name, content.toByteArray()) != null) {
           throw new FileAlreadyExistsException(name);
         }
