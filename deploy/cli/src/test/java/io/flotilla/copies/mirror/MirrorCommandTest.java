@@ -117,7 +117,8 @@ final class MirrorCommandTest {
           .contains("lacks 1 write of the primary");
       // Without --from, it lacks the CA of the primary.
       assertThat(run(successor, "ctl promote").succeeded().err()).contains("later writes are lost");
-      assertThat(run(successor, "ctl promote" + from).err()).contains("takes no writes");
+      assertThat(run(successor, "ctl promote" + from).err())
+          .contains("takes no writes", "--lost-writes");
       run(successor, "put b new").succeeded();
 
       CommandResult stopped = run(successor, "mirror" + from);

@@ -86,6 +86,10 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
       SiteRegistry.noteDemoted(primary.link(), old);
     }
     listener.tell("the old primary " + old.name() + " takes no writes");
+    if (old.role() == ClusterRole.PRIMARY) {
+      listener.tell(
+          "it still has any writes that were not copied; flotilla mirror --lost-writes FILE saves them");
+    }
   }
 
   private void demote(Site old, boolean isFirst) {
