@@ -232,7 +232,7 @@ public final class MovingCollections {
 
   /** Lets the sweeper run. The cluster must then have exactly the pages that its heads name. */
   public void assertNoPageIsLeft(SimCluster cluster) {
-    simulation.runFor(6 * SWEEP_PAUSE_NANOS);
+    simulation.runFor(8 * SWEEP_PAUSE_NANOS);
     ScanRequest.Builder all = ScanRequest.newBuilder().setWithPages(true).setLimit(100);
     Map<PageKey, ByteString> pages = new LinkedHashMap<>();
     List<KeyValue> heads = new ArrayList<>();

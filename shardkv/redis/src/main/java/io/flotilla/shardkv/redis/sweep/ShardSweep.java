@@ -12,9 +12,9 @@ import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.KeyRange;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -27,13 +27,18 @@ final class ShardSweep {
   private static final long LOOK_PAUSE_NANOS = 2_000_000;
   private static final int NOTES_MAX = 1_024;
 
+  /** So many pauses outlast the 70 s of a large write, which would begin again without its note. */
+  private static final int NOTE_PAUSES = 3;
+
   /** What one sweep of a shard leaves for the next. */
   static final class Findings {
     /** The shard's counter at the start of a sweep that has found nothing to do. */
     private long tidyAt = -1;
 
-    /** The notes whose writers may still have been at work. */
-    private Set<PageKey> notes = new LinkedHashSet<>();
+    /**
+     * The notes whose writers may still have been at work, and in how many passes each was found.
+     */
+    private Map<PageKey, Integer> notes = new LinkedHashMap<>();
   }
 
   private final Scope scope;
@@ -41,7 +46,7 @@ final class ShardSweep {
   private final PageReaper reaper;
   private final LocalShard shard;
   private final Findings findings;
-  private final Set<PageKey> notes = new LinkedHashSet<>();
+  private final Map<PageKey, Integer> notes = new LinkedHashMap<>();
   private Runnable done = () -> {};
   private long counter;
   private boolean isTidy = true;
@@ -112,15 +117,16 @@ final class ShardSweep {
   private void clear(PageKey note) {
     isTidy = false;
     Runnable next = () -> lookLater(after(note.bytes()));
-    if (findings.notes.contains(note)) {
+    int pauses = findings.notes.getOrDefault(note, 0);
+    if (notes.size() < NOTES_MAX) {
+      notes.put(note, pauses + 1);
+    }
+    if (pauses < NOTE_PAUSES) {
+      next.run();
+    } else {
       Futures.continueOn(
           scope, OrphanNotes.clear(client.get(), note), any -> next.run(), failure -> next.run());
-      return;
     }
-    if (notes.size() < NOTES_MAX) {
-      notes.add(note);
-    }
-    next.run();
   }
 
   /** Only the ids that live on cost a pause, so that a large backlog goes as fast as the reaper. */

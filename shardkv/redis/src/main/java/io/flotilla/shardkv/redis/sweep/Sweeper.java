@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Owned by the loop.
  */
 public final class Sweeper implements NodeRole {
-  /** The pause between two passes. It outlasts a command, so that no writer loses its note. */
+  /** The pause between two passes. */
   public static final long PAUSE_NANOS = 30_000_000_000L;
 
   /** Ended collections gather for this part of the pause, so that they share a transaction. */

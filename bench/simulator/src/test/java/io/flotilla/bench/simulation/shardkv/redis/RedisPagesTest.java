@@ -242,7 +242,7 @@ class RedisPagesTest {
     }
 
     assertThat(paged.ask(1, "DEL other; COPY k copy")).endsWith("; 1");
-    paged.awaitPasses(2);
+    paged.awaitPasses(4);
 
     assertThat(paged.rowsOf("other")).isEmpty();
     assertThat(paged.rowsOf("k")).hasSameSizeAs(paged.rowsOf("copy")).hasSizeGreaterThan(length);

@@ -110,7 +110,7 @@ class RedisStagingTest {
     assertThat(paged.rowsOf("k").size() + paged.rowsOf("l").size()).isGreaterThan(pages);
     scene.node(4).crash(false);
     assertThat(paged.ask(1, "PEXPIRE k 9999999")).isEqualTo("1");
-    paged.awaitPasses(3);
+    paged.awaitPasses(5);
     assertWhole("k", MEMBERS);
     assertThat(paged.rowsOf("k")).hasSize(pages);
     assertThat(paged.rowsOf("l")).isEmpty();

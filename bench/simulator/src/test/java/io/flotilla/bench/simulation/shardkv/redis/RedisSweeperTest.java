@@ -160,7 +160,7 @@ class RedisSweeperTest {
   }
 
   @Test
-  void aNoteThatItsWriterLeftIsClearedInTheSecondPass() {
+  void aNoteThatItsWriterLeftIsClearedOnlyAfterTheTimeOfALargeWrite() {
     paged.ask(1, push("k", 3));
     List<PageKey> named = paged.rowsOf("k");
     PageKey loose = orphan("k", named.get(0).id());
@@ -169,7 +169,7 @@ class RedisSweeperTest {
             noteOf(loose),
             new OrphanPages(List.of(new OrphanPages.Loose(loose.number(), false))).encode()));
 
-    paged.awaitPasses(1);
+    paged.awaitPasses(3);
     assertThat(paged.rowsOf("k")).hasSize(5);
     paged.awaitPasses(1);
     assertThat(paged.rowsOf("k")).isEqualTo(named);
