@@ -203,6 +203,8 @@ public final class SitePair {
    * within the second in which the mirror turns round.
    */
   private void enlargeHistories() {
+    // A mirror that lags would go on to report cuts from before the gap that this restart makes.
+    operator.killAll();
     for (Site site : judge.sites()) {
       site.cluster.nodes().forEach(node -> node.keepHistoryInMemory(ROOMY_HISTORY_BYTES));
       site.machines().forEach(machine -> machine.crash(false));
