@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs a leader's membership change or leadership transfer, never both at once, and steps down
- * after the leader's own removal.
+ * Runs a leader's membership change and leadership transfer, and steps down after the leader's own
+ * removal. A transfer interrupts a change only while new voters catch up.
  */
 final class LeaderChanges {
   private final Replica replica;
@@ -36,7 +36,8 @@ final class LeaderChanges {
 
   /** Starts a leadership transfer; returns the result if it ends at once. */
   Optional<TransferResult> transferTo(int node) {
-    if (reconfiguration.isUnderWay() || replica.out().hasEnd()) {
+    boolean isChanging = reconfiguration.isUnderWay() && !reconfiguration.awaitsNewcomers();
+    if (isChanging || replica.out().hasEnd()) {
       return Optional.of(new TransferResult.Busy("another transfer, or a change, is under way"));
     }
     Optional<TransferResult> end = transfer.begin(node);

@@ -42,6 +42,12 @@ final class Reconfiguration {
     return wanted.isPresent() || replica.membership().isJoint() || !isSettled();
   }
 
+  /** Whether the change only waits for new voters, which takes as long as their copy. */
+  boolean awaitsNewcomers() {
+    List<Integer> voters = replica.membership().voters();
+    return isSettled() && wanted.filter(it -> !voters.containsAll(it.voters())).isPresent();
+  }
+
   /** Starts the change; returns the result if it ends at once. */
   Optional<ChangeResult> begin(Membership target) {
     Optional<String> problem = problemOf(target);

@@ -5,7 +5,7 @@ import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
-import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.RaftGroup.TransferCallback;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.leadership.LeaderPolicy.Transfer;
 import io.flotilla.raft.leadership.LeaderPolicy.Voter;
@@ -105,21 +105,24 @@ public final class LeaderMover {
   }
 
   private void leave(Group group, Runnable ended) {
-    RaftGroup<?> raft = group.replica.group();
     Optional<Voter> best = group.policy.best(successors(group));
-    best.ifPresentOrElse(voter -> raft.transferLeader(voter.node(), result -> ended.run()), ended);
+    best.ifPresentOrElse(
+        voter -> group.replica.transferUrgently(voter.node(), result -> ended.run()), ended);
   }
 
   /** A refusal during a change of members has disturbed nobody, so it is repeated in a second. */
   private static void begin(Group group, Transfer transfer) {
-    RaftGroup<?> raft = group.replica.group();
-    raft.transferLeader(
-        transfer.target(),
+    TransferCallback ended =
         result -> {
           if (!(result instanceof TransferResult.Busy)) {
             group.policy.tried(transfer);
           }
-        });
+        };
+    if (transfer.reason().isUrgent()) {
+      group.replica.transferUrgently(transfer.target(), ended);
+    } else {
+      group.replica.group().transferLeader(transfer.target(), ended);
+    }
   }
 
   private List<Voter> successors(Group group) {

@@ -45,6 +45,11 @@ final class LeaderPolicy {
       this.secondsMin = secondsMin;
       this.secondsMax = secondsMax;
     }
+
+    /** Whether writers suffer, so that the transfer cannot wait for the copy to a new replica. */
+    boolean isUrgent() {
+      return this == FULL_DISK || this == SLOW;
+    }
   }
 
   /** The leader, or a live voter that keeps up with its log. The best zone has rank 0. */

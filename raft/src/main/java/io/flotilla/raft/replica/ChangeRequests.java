@@ -96,6 +96,10 @@ final class ChangeRequests {
     }
   }
 
+  boolean isChangingMembers() {
+    return change.isPresent();
+  }
+
   /** Whether no request needs ticks to time out. */
   boolean isIdle() {
     return transfer.isEmpty();

@@ -174,6 +174,15 @@ final class GroupHandle<R> implements RaftGroup<R> {
 
   @Override
   public void transferLeader(int node, TransferCallback callback) {
+    if (changes.isChangingMembers()) {
+      callback.onResult(new TransferResult.Busy("a change of members is under way"));
+    } else {
+      transferUrgently(node, callback);
+    }
+  }
+
+  /** See {@link GroupRunner#transferUrgently}. */
+  void transferUrgently(int node, TransferCallback callback) {
     if (isClosed) {
       callback.onResult(new TransferResult.NotLeader(0));
     } else if (changes.begin(node, callback)) {

@@ -8,6 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.RaftGroup.TransferCallback;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.RaftCore;
@@ -257,6 +258,11 @@ public final class GroupRunner<R>
   /** Nodes that could lead in its place without delay; none if it does not lead. */
   public List<Integer> successors() {
     return core.successors();
+  }
+
+  /** Transfers leadership even while a new member catches up. That change then ends as unknown. */
+  public void transferUrgently(int node, TransferCallback callback) {
+    handle.transferUrgently(node, callback);
   }
 
   /** The ticks that it got as leader; 0 if it does not lead, or was asked to lead by name. */

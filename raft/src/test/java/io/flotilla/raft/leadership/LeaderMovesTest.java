@@ -3,11 +3,14 @@ package io.flotilla.raft.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.raft.ChangeResult;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.host.LedgerGroup;
 import io.flotilla.raft.host.SimRaftCluster;
 import io.flotilla.raft.host.SimRaftNode;
@@ -133,6 +136,56 @@ class LeaderMovesTest {
     load(60 * SECOND);
 
     assertThat(leader()).isSameAs(chosen);
+  }
+
+  @Test
+  void slowLeaderDoesNotWaitForANewMember() {
+    SimRaftNode slow = begin();
+    awaitNewMemberForEver(slow);
+
+    disk(slow).slow(SLOW);
+
+    awaitOtherThan(slow);
+  }
+
+  @Test
+  void stoppingLeaderDoesNotWaitForANewMember() {
+    SimRaftNode leaving = begin();
+    awaitNewMemberForEver(leaving);
+    load(SECOND);
+
+    leaving.retire(() -> {});
+
+    assertThat(simulation.runUntil(() -> isLedByOtherThan(leaving), 20 * MILLI)).isTrue();
+  }
+
+  @Test
+  void requestedTransferDoesNotInterruptAChangeOfMembers() {
+    SimRaftNode leader = begin();
+    awaitNewMemberForEver(leader);
+    load(SECOND);
+    List<TransferResult> results = new ArrayList<>();
+    RaftGroup<Long> group = cluster.replica(leader.id(), ledger);
+
+    cluster.onLoop(leader, () -> group.transferLeader(leader.id() % 3 + 1, results::add));
+    load(SECOND);
+
+    assertThat(results).singleElement().isInstanceOf(TransferResult.Busy.class);
+  }
+
+  /** There is no node 4, so it never catches up. */
+  private void awaitNewMemberForEver(SimRaftNode leader) {
+    RaftGroup<Long> group = cluster.replica(leader.id(), ledger);
+    cluster.onLoop(
+        leader,
+        () ->
+            group.changeMembers(
+                Membership.of(List.of(1, 2, 3, 4)),
+                result -> {
+                  if (result instanceof ChangeResult.NotCaughtUp) {
+                    awaitNewMemberForEver(leader);
+                  }
+                }));
   }
 
   private void transferTo(SimRaftNode target, SimRaftNode asked) {
