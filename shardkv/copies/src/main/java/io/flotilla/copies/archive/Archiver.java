@@ -125,11 +125,11 @@ public final class Archiver {
     backups.forEach(this::requireOwn);
     long last = pieces.last();
     next = last + 1;
-    Optional<Cut> end = Optional.empty();
+    Optional<Piece> end = Optional.empty();
     try {
       if (last > 0) {
-        end = Optional.of(pieces.read(last, Optional.empty()).to());
-        requireOwn(end.get());
+        end = Optional.of(pieces.read(last, Optional.empty()));
+        requireOwn(end.get().to());
       }
     } catch (DamagedFile damage) {
       seams.warn(Reasons.of(damage) + ", so the archive has a gap; taking a new backup");
@@ -140,7 +140,12 @@ public final class Archiver {
       seams.say("took the first backup, because %s had none", series);
       return first;
     }
-    return end.orElse(backups.get(backups.size() - 1));
+    Cut newest = backups.get(backups.size() - 1);
+    // The last archiver may have ended before it could bridge a gap.
+    if (last > 1 && !CutOrder.isWithin(end.orElseThrow().head().from(), newest)) {
+      bridgeIfDeleted(last - 1);
+    }
+    return end.map(Piece::to).orElse(newest);
   }
 
   private void requireOwn(Cut cut) {
@@ -171,7 +176,10 @@ public final class Archiver {
       Cut to = ((FeedEvent.Resolved) event).cut();
       Optional<UserList> users = changedUsers();
       piece.finish(new Piece.Tail(to, source.highestEpoch(), users));
-      bridgeDeletedPieces();
+      boolean followsOwnPiece = !storedAt.equals(Instant.EPOCH);
+      if (followsOwnPiece) {
+        bridgeIfDeleted(next - 1);
+      }
       next++;
       storedAt = to.time();
       storedUsers = users.isPresent() ? users : storedUsers;
@@ -184,12 +192,10 @@ public final class Archiver {
     }
   }
 
-  /** If somebody has deleted the archive, no backup leads to the piece that was just written. */
-  private void bridgeDeletedPieces() throws IOException {
-    boolean followsOwnPiece = !storedAt.equals(Instant.EPOCH);
-    if (followsOwnPiece && pieces.firstHead(next - 1, next - 1).isEmpty()) {
-      seams.warn(
-          pieces.path(next - 1) + ": is gone, so the archive has a gap; taking a new backup");
+  /** If somebody has deleted this piece, no backup leads to the pieces after it. */
+  private void bridgeIfDeleted(long number) throws IOException {
+    if (pieces.firstHead(number, number).isEmpty()) {
+      seams.warn(pieces.path(number) + ": is gone, so the archive has a gap; taking a new backup");
       source.backUp();
     }
   }

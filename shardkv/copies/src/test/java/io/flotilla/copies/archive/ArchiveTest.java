@@ -112,6 +112,25 @@ class ArchiveTest {
   }
 
   @Test
+  void nextArchiverBridgesADeletionIfTheLastOneCouldNot() throws IOException {
+    cluster.archive(
+        3,
+        tick -> {
+          cluster.write();
+          if (tick == 3) {
+            files.clear();
+          }
+        });
+    cluster.backups.remove(1);
+
+    cluster.archive(0, tick -> {});
+    cluster.archive(2, tick -> cluster.write());
+
+    assertThat(cluster.restore(LATEST).reached().time()).isEqualTo(cluster.now);
+    assertThat(cluster.backups).hasSize(2);
+  }
+
+  @Test
   void pieceThatIsDeletedWhileItIsWrittenMayBeRepeated() {
     cluster.storage.shared.losesUploads = true;
 
