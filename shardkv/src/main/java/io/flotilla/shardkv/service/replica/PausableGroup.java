@@ -40,7 +40,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   private final RaftGroup<KvResult> raft;
   private final EraOpener opener;
   private final WaitQueue proposals;
-  private final WaitQueue decides;
+  private final WaitQueue admissions;
   private final GatheredPrepares prepares;
   private Runnable onWait = () -> {};
   private long heldBytes;
@@ -52,7 +52,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     this.prepares =
         new GatheredPrepares((entry, callback) -> opener.propose(raft, entry, callback));
     this.proposals = room.queue(Reason.CUT_HOLD);
-    this.decides = room.queue(Reason.CUT_DRAIN);
+    this.admissions = room.queue(Reason.CUT_DRAIN);
   }
 
   /** Whether {@code what} must wait now. */
@@ -72,12 +72,12 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     }
   }
 
-  /** Ends the pause. The proposals keep their order, and the decides are admitted after them. */
+  /** Ends the pause. The proposals keep their order, and other writes are admitted after them. */
   public void resume() {
     heldBytes = 0;
     pause = Pause.NOTHING;
     proposals.review(id().gid());
-    decides.review(id().gid());
+    admissions.review(id().gid());
   }
 
   /** Returns true unless {@code what} must wait. The write is then admitted again later. */
@@ -85,7 +85,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     if (!pauses(what)) {
       return true;
     }
-    hold(decides, WaitingCall.of(operation), () -> admission.admit(operation, true));
+    hold(admissions, WaitingCall.of(operation), () -> admission.admit(operation, true));
     return false;
   }
 
