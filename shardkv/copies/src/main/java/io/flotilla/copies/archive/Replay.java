@@ -29,9 +29,9 @@ public final class Replay {
   private final Place series;
   private final Pieces pieces;
   private final ClockRegressions times;
-  private final Cut base;
   private final Instant time;
   private final List<Long> numbers = new ArrayList<>();
+  private Cut base;
   private Cut reached;
   private Duration reach = Piece.LATENESS;
   private Optional<UserList> users = Optional.empty();
@@ -179,6 +179,16 @@ public final class Replay {
     if (!isUnbroken && wasUndoneBeforeBase(piece)) {
       return true;
     }
+    if (!isUnbroken && nextBackup.isPresent() && !piece.from().time().isAfter(time)) {
+      // The backup that led here was deleted. A later one serves if nothing has changed until then.
+      Cut later = nextBackup.get();
+      isUnbroken = CutOrder.isSame(piece.from(), later) && piece.passes(later);
+      if (!isUnbroken) {
+        requireNear(later, /* isUnbroken= */ false);
+        return false;
+      }
+      beginAgain(later, piece.from());
+    }
     if (isUnbroken && CutOrder.isAtOrBefore(reached, piece.from())) {
       if (isTooLate(piece.from(), piece)) {
         return false;
@@ -195,6 +205,13 @@ public final class Replay {
     reached = piece.to();
     users = piece.tail().users().or(() -> users);
     return true;
+  }
+
+  private void beginAgain(Cut backup, Cut sameData) {
+    base = backup;
+    reached = sameData;
+    numbers.clear();
+    users = Optional.empty();
   }
 
   /** A backup after the disks went back follows pieces that have higher positions. */

@@ -168,6 +168,25 @@ class ArchiveTest {
   }
 
   @Test
+  void timeWhoseBackupIsDeletedNeedsALaterOneWithTheSameData() throws IOException {
+    cluster.archive(2, tick -> cluster.write());
+    Instant before = cluster.now;
+    cluster.write();
+    cluster.forget();
+    cluster.archive(3, tick -> {});
+    Instant idle = cluster.now;
+    Cut same = cluster.backUp();
+    cluster.archive(2, tick -> cluster.write());
+    Cut changed = cluster.backUp();
+
+    cluster.backups.remove(1);
+    assertThat(cluster.restore(idle).base()).isEqualTo(same);
+
+    cluster.backups.remove(1);
+    assertRefused(idle, Kind.BAD_INPUT, "nearest moments are " + before + " and " + changed.time());
+  }
+
+  @Test
   void timeWhileNoArchiverRanHasNoCutNearIt() throws IOException {
     cluster.archive(2, tick -> cluster.write());
     Instant stopped = cluster.now;
