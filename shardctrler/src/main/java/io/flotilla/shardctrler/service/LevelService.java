@@ -16,6 +16,8 @@ import io.flotilla.shardctrler.survey.DownLinks;
 import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.FinishUpgradeRequest;
 import io.flotilla.v1.FinishUpgradeResponse;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,11 +55,23 @@ final class LevelService {
     ASK_PAUSES.repeat(leadership, this::raiseWhileNew);
   }
 
+  /** Runs {@code then} after the first rise, unless one of these nodes has yet to confirm it. */
+  void afterConfirmation(Collection<Integer> nodes, Reply<?> reply, Runnable then) {
+    afterFirstRise(
+        reply,
+        () ->
+            nodes.stream()
+                .filter(node -> LevelRules.hasMissedRise(state.get(), node))
+                .min(Comparator.naturalOrder())
+                .map(node -> "node " + node + " has not confirmed the feature level yet")
+                .ifPresentOrElse(why -> reply.fail(Failures.unavailable(why)), then));
+  }
+
   /**
    * Runs {@code then} when a new cluster has got its level. Its first group must wait for that,
    * because the cluster would afterwards look like one that awaits the end of an upgrade.
    */
-  void afterFirstRise(Reply<?> reply, Runnable then) {
+  private void afterFirstRise(Reply<?> reply, Runnable then) {
     if (!LevelRules.isNew(state.get())) {
       then.run();
       return;

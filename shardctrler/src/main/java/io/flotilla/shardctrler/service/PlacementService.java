@@ -221,7 +221,7 @@ final class PlacementService {
                 ShardLoads.shortage(replicas)
                     .ifPresentOrElse(
                         disk -> reply.fail(Failures.invalid(disk + ", so it takes no replica")),
-                        () -> levels.afterFirstRise(reply, () -> join(join, reply))));
+                        () -> levels.afterConfirmation(ids, reply, () -> join(join, reply))));
   }
 
   /** A script that runs {@code init} and then {@code ctl join} expects only its own groups. */

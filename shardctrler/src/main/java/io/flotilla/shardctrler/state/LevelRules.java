@@ -42,6 +42,15 @@ public final class LevelRules {
   }
 
   /**
+   * Whether a node counts as outdated only because its registration has overtaken the rise. It
+   * registers again when it learns the level. No rule may ask this, because it is not stored.
+   */
+  public static boolean hasMissedRise(ControllerState state, int node) {
+    return state.isOutdated(node)
+        && state.registeredLevels.getOrDefault(node, FeatureLevel.FIRST) >= state.featureLevel();
+  }
+
+  /**
    * The command that raises the level to the highest that all nodes with a replica support, if that
    * is higher.
    *

@@ -23,6 +23,19 @@ final class LevelRulesTest {
   }
 
   @Test
+  void aCurrentNodeThatTheRiseLeftOutIsNotTakenForAnOldOne() {
+    Controller controller = new Controller();
+    controller.changed(
+        new CtrlCommand.Register(Controller.address(5), "", true, FeatureLevel.SIXTH, "", 0));
+
+    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.LATEST, List.of(1, 2, 3)));
+
+    assertThat(List.of(3, 4, 5))
+        .filteredOn(node -> LevelRules.hasMissedRise(controller.state(), node))
+        .containsExactly(4);
+  }
+
+  @Test
   void removedNamesAreStoredOnlyAtTheFifthLevel() {
     Controller controller = new Controller();
     List<Integer> nodes = List.copyOf(controller.state().nodes().keySet());

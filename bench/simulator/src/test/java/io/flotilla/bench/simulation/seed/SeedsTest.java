@@ -90,7 +90,8 @@ final class SeedsTest {
    * In the fifth, a key's watch skips versions of a shard that then leaves. In the sixth, a request
    * to transfer a leadership arrives over half a minute late. In the seventh, a healthy primary is
    * late with the cut for a promotion. In the eighth, placement moves shards with a tiny change log
-   * before the faults. In the ninth, a repaired disk is filled again at once.
+   * before the faults. In the ninth, a repaired disk is filled again at once. In the tenth, a
+   * registration overtakes the first rise of the feature level.
    */
   @ParameterizedTest
   @ValueSource(
@@ -103,7 +104,8 @@ final class SeedsTest {
         9_404_825,
         7_000_958,
         178_964_772_020L,
-        411_286_516_638L
+        411_286_516_638L,
+        9_953_718_598L
       })
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
