@@ -188,7 +188,10 @@ public final class Archiver {
       throw CopyFailure.unavailable(
           "%s: another archiver is writing there, so this one stops", series);
     } catch (NoSuchFileException gone) {
-      throw StoreFailure.passing(pieces.path(next) + ": was deleted while it was written");
+      throw StoreFailure.passing(
+          pieces.path(next)
+              + ": was deleted while it was written, and earlier moments may be gone too"
+              + " (ctl verify-backup lists what is left)");
     }
   }
 
