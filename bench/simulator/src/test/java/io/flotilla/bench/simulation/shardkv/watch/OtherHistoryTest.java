@@ -273,7 +273,7 @@ final class OtherHistoryTest {
       RestorePoint beforeTheNewBackup = new RestorePoint(series.archive().time());
 
       assertThatThrownBy(() -> series.requireRestored(beforeTheNewBackup, site.rows()))
-          .hasMessageContaining("the archive has a gap");
+          .hasMessageContaining("is in a gap of the archive");
     }
   }
 
