@@ -1,10 +1,8 @@
 package io.flotilla.shardkv.redis;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,9 +24,6 @@ public interface DataConnection {
 
   /** Whether MULTI has been given, and neither EXEC nor DISCARD since. */
   boolean isQueuing();
-
-  /** The keys of the coming EXEC. */
-  List<ByteString> queuedKeys();
 
   /**
    * Queues a command that uses no data, such as PING. EXEC calls {@code command} once if it

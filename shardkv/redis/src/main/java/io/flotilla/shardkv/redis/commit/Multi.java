@@ -93,11 +93,6 @@ public final class Multi {
 
   private Reply admit(Request request, List<ByteString> used) {
     if (isSpoiled) {
-      for (ByteString key : used) {
-        if (keys.size() < keysMax && keys.add(key)) {
-          bytes += WORD_BYTES + key.size();
-        }
-      }
       return QUEUED;
     }
     keys.addAll(used);
@@ -149,7 +144,7 @@ public final class Multi {
     return first;
   }
 
-  /** The keys of the commands, and the watched ones. A spoiled one knows up to its limit. */
+  /** The keys of the commands, and the watched ones. */
   public List<ByteString> keys() {
     return List.copyOf(keys);
   }

@@ -250,11 +250,6 @@ final class ConnectionState implements DataConnection {
   }
 
   @Override
-  public List<ByteString> queuedKeys() {
-    return multi.map(Multi::keys).orElse(List.of());
-  }
-
-  @Override
   public Reply queue(Request request, Supplier<Reply> command) {
     return multi.orElseThrow().add(request, command);
   }

@@ -151,24 +151,11 @@ final class Dispatcher {
     }
     Call call =
         new Call(known.get(), Databases.place(command, request, connection.database()), place);
-    noteReads(call);
+    place.begin(command, call.request(), data.isQueuing());
     if (command.has(Flag.SHOWS_ROLE) && !port.role().isKnown()) {
       await(port.role()::find, () -> admit(call, hasRoom));
     } else {
       admit(call, hasRoom);
-    }
-  }
-
-  private void noteReads(Call call) {
-    Command command = call.command();
-    if (command.has(Flag.ENDS_MULTI)) {
-      List<ByteString> keys = data.queuedKeys();
-      call.place().reads(() -> keys, /* isScript= */ true);
-    } else if (command.name().equals("multi") && !data.isQueuing()) {
-      call.place().beginsMulti();
-    } else {
-      call.place()
-          .reads(() -> Removals.savedKeys(command, call.request()), command.has(Flag.SCRIPT));
     }
   }
 

@@ -1,16 +1,19 @@
 package io.flotilla.shardkv.redis.port;
 
 import com.google.common.collect.LinkedListMultimap;
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.script.Programs;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,14 +26,11 @@ import java.util.stream.Stream;
  *
  * <p>A removal that had arrived before the refusal cannot have been sent in knowledge of it. A
  * later one may be the rest of a long pipeline, so a veto stays open until the connection has
- * nothing left to do. A connection that many threads share may never get there. So a veto that has
- * stopped a command already closes when no input waits, and then lets the repetition of that
- * command pass.
+ * nothing left to do, and then joins the {@link PausedVetoes}. A connection that many threads share
+ * may never get there. So a veto that has stopped a command already closes when no input waits, and
+ * then lets the repetition of that command pass.
  */
 final class RefusedReads {
-  /** Beyond this, the oldest vetoes cover only what had arrived at their refusal. */
-  private static final int VETOES_MAX = 16_384;
-
   private static final String UNREAD =
       "an earlier read of the key in this pipeline was refused, so nothing is removed";
   private static final String ABORT = "EXECABORT";
@@ -39,36 +39,12 @@ final class RefusedReads {
   private static final Pattern PASSING =
       Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
 
-  /**
-   * The error for the removals after a refused command. One before it may still wait for its turn.
-   */
-  private static final class Veto {
-    final long start;
-    final Reply error;
+  /** The fingerprints of the keys that a command would read, each with its reader. */
+  interface Reads extends Supplier<Map<Long, String>> {}
 
-    /**
-     * The scripts of a job queue share their keys, and one that is refused must not fail the
-     * others.
-     */
-    final boolean sparesScripts;
+  private final PausedVetoes paused;
 
-    /** How far the input had arrived at the refusal, or when the veto closed. */
-    long end;
-
-    boolean isOpen;
-
-    Veto(long start, Reply error, boolean sparesScripts) {
-      this.start = start;
-      this.error = error;
-      this.sparesScripts = sparesScripts;
-    }
-
-    boolean covers(long position) {
-      return start < position && (isOpen || position <= end);
-    }
-  }
-
-  /** The oldest come first. A key's fingerprint stands for it, because a key can be long. */
+  /** By the fingerprints of their keys. The oldest come first. */
   private final LinkedListMultimap<Long, Veto> vetoes = LinkedListMultimap.create();
 
   /** The open vetoes that have stopped a command, or stem from one that was stopped. */
@@ -78,11 +54,22 @@ final class RefusedReads {
   private long stoppedUpTo;
 
   /** The error for removals, if a command since the last MULTI was refused. */
-  private Optional<Reply> sinceMulti = Optional.empty();
+  private Optional<Reply.Failure> sinceMulti = Optional.empty();
 
   private long multiPosition;
   private long arrived;
   private long taken;
+  private long commandsSinceIdle;
+
+  /** Whether a queued removal may still meet its veto. */
+  private boolean awaitsExec;
+
+  /** What the commands since the last MULTI would read. */
+  private Map<Long, String> queued = new TreeMap<>();
+
+  RefusedReads(LongSupplier clock) {
+    this.paused = new PausedVetoes(clock);
+  }
 
   void countArrived(int bytes) {
     arrived += bytes;
@@ -97,49 +84,78 @@ final class RefusedReads {
     return taken;
   }
 
-  /** The command that was taken last is a MULTI. */
-  void beginMulti() {
-    multiPosition = taken;
-    sinceMulti = Optional.empty();
+  /** Notes the command that was taken last. */
+  Reads begin(Command command, Request request, boolean isQueuing) {
+    commandsSinceIdle++;
+    awaitsExec = isQueuing && command.kind() != Command.Kind.CONNECTION;
+    paused.meet(command, request, vetoes::put);
+    if (!isQueuing) {
+      queued.clear();
+      if (command.name().equals("multi")) {
+        multiPosition = taken;
+        sinceMulti = Optional.empty();
+      }
+    } else if (command.has(Command.Flag.ENDS_MULTI)) {
+      Map<Long, String> all = queued;
+      queued = new TreeMap<>();
+      return () -> all;
+    } else {
+      addReads(command, request, queued);
+    }
+    return () -> addReads(command, request, new TreeMap<>());
   }
 
-  /** Takes the failure of the command that ends at a position, and the keys that it would read. */
-  void note(
-      Supplier<List<ByteString>> keys, boolean isScript, Reply.Failure failure, long position) {
-    Optional<Reply> error =
+  private static Map<Long, String> addReads(
+      Command command, Request request, Map<Long, String> to) {
+    String reader = Removals.reader(command, request);
+    for (ByteString key : Removals.savedKeys(command, request)) {
+      if (to.size() < Veto.COUNT_MAX) {
+        to.merge(Veto.fingerprint(key), reader, Veto::merge);
+      } else {
+        to.put(Veto.EVERY_KEY, Veto.SEVERAL);
+      }
+    }
+    return to;
+  }
+
+  /** Takes the failure of the command that ends at a position. */
+  void note(Reads reads, Reply.Failure failure, long position) {
+    Optional<Reply.Failure> error =
         errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
-      // Commands that stop each other in turn must not prolong a veto for ever.
-      boolean wasStopped = failure.line().endsWith(UNREAD);
-      for (ByteString key : keys.get()) {
-        List<Veto> ofKey = vetoes.get(fingerprint(key));
-        Optional<Veto> earlier =
-            ofKey.stream()
-                .filter(old -> old.covers(position) && old.sparesScripts == isScript)
-                .findFirst();
-        if (wasStopped && earlier.isPresent()) {
-          continue;
-        }
-        earlier.ifPresent(ofKey::remove);
-        earlier.ifPresent(closing::remove);
-        Veto veto = new Veto(earlier.map(old -> old.start).orElse(position), error.get(), isScript);
-        veto.end = wasStopped ? stoppedUpTo : arrived;
-        veto.isOpen = !wasStopped || !closing.isEmpty();
-        if (wasStopped && veto.isOpen) {
-          closing.add(veto);
-        }
-        ofKey.add(veto);
-      }
+      boolean wasStopped = failure.line().contains(UNREAD);
+      reads
+          .get()
+          .forEach((key, reader) -> add(key, new Veto(position, error.get(), reader), wasStopped));
     }
   }
 
-  private static long fingerprint(ByteString key) {
-    return Hashing.farmHashFingerprint64().hashBytes(key.toByteArray()).asLong();
+  private void add(long key, Veto fresh, boolean wasStopped) {
+    Veto veto = fresh;
+    Optional<Veto> earlier =
+        vetoes.get(key).stream().filter(old -> old.covers(fresh.start)).findFirst();
+    if (earlier.isPresent()) {
+      Veto old = earlier.get();
+      old.reader = Veto.merge(old.reader, fresh.reader);
+      // Commands that stop each other in turn must not prolong a veto for ever.
+      if (wasStopped) {
+        return;
+      }
+      vetoes.remove(key, old);
+      closing.remove(old);
+      veto = new Veto(old.start, fresh.error, old.reader);
+    }
+    veto.end = wasStopped ? stoppedUpTo : arrived;
+    veto.isOpen = !wasStopped || !closing.isEmpty();
+    if (wasStopped && veto.isOpen) {
+      closing.add(veto);
+    }
+    vetoes.put(key, veto);
   }
 
   /** Damage is no limit, and its error advises the removal. */
-  private static Optional<Reply> errorAfter(Reply.Failure failure) {
+  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure) {
     Matcher passing = PASSING.matcher(failure.line());
     return passing.lookingAt()
         ? Optional.of(new Reply.Failure(passing.group(1) + " " + UNREAD))
@@ -157,12 +173,16 @@ final class RefusedReads {
     Stream<Veto> concerned =
         command.kind() == Command.Kind.ADMIN
             ? vetoes.values().stream()
-            : Removals.endangeredKeys(command, request).stream()
-                .flatMap(key -> vetoes.get(fingerprint(key)).stream());
+            : Veto.against(command, request).stream().flatMap(key -> vetoes.get(key).stream());
+    // A script does its own reading, so one refused call does not fail its other calls.
+    Optional<String> script =
+        command.has(Command.Flag.SCRIPT)
+            ? Optional.of(Programs.sha(request.word(1)))
+            : Optional.empty();
     List<Veto> stopping =
         concerned
             .filter(veto -> veto.covers(position))
-            .filter(veto -> !(veto.sparesScripts && command.has(Command.Flag.SCRIPT)))
+            .filter(veto -> !script.equals(Optional.of(veto.reader)))
             .toList();
     for (Veto veto : stopping) {
       if (veto.isOpen) {
@@ -179,6 +199,9 @@ final class RefusedReads {
    * @param isIdle whether all replies have been sent too
    */
   void caughtUp(boolean isIdle) {
+    // A client that waits for each reply has seen the refusal.
+    boolean isPipeline = commandsSinceIdle > 1;
+    commandsSinceIdle = isIdle ? 0 : commandsSinceIdle;
     if (vetoes.isEmpty()) {
       return;
     }
@@ -188,7 +211,13 @@ final class RefusedReads {
       stoppedUpTo = arrived;
     }
     closing.clear();
-    if (isIdle) {
+    if (isIdle && !awaitsExec) {
+      for (Map.Entry<Long, Veto> each : vetoes.entries()) {
+        // SAFETY redis-vetoes-outlast-a-pause: the rest of the pipeline would remove the key unread
+        if (isPipeline && each.getValue().isOpen) {
+          paused.add(each.getKey(), each.getValue());
+        }
+      }
       vetoes.clear();
     }
   }
@@ -197,8 +226,12 @@ final class RefusedReads {
   void forgetUpTo(long position) {
     while (!vetoes.isEmpty()
         && vetoes.values().get(0).end <= position
-        && (!vetoes.values().get(0).isOpen || vetoes.size() > VETOES_MAX)) {
-      closing.remove(vetoes.values().remove(0));
+        && (!vetoes.values().get(0).isOpen || vetoes.size() > Veto.COUNT_MAX)) {
+      Veto oldest = vetoes.values().remove(0);
+      closing.remove(oldest);
+      if (oldest.isOpen && vetoes.get(Veto.EVERY_KEY).stream().noneMatch(veto -> veto.isOpen)) {
+        vetoes.put(Veto.EVERY_KEY, new Veto(oldest.start, oldest.error, Veto.SEVERAL));
+      }
     }
   }
 }

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.script.Programs;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,26 @@ final class Removals {
           TAKING + "|.*(incr|decr|push).*|.*nx|append|linsert|(s|x|pf)add|xack|persist");
   private static final Pattern EXPIRY = Pattern.compile("p?expire");
 
+  private static final Pattern BULK_READ =
+      Pattern.compile(".scan|.*range.*|hgetall|hvals|smembers|m?get|dump");
+
   private Removals() {}
+
+  /** The name of the command as its client has sent it, or the SHA-1 of its script. */
+  static String reader(Command command, Request request) {
+    if (!command.has(Command.Flag.SCRIPT)) {
+      return command.name();
+    }
+    if (!ScriptSources.isByName(command)) {
+      return Programs.sha(request.word(1));
+    }
+    return request.word(1).size() == ScriptSources.SHA_CHARS ? request.keyword(1) : command.name();
+  }
+
+  /** Whether the command reads all data of its keys, at once or page by page. */
+  static boolean readsInBulk(Command command) {
+    return command.kind() == Command.Kind.READ && BULK_READ.matcher(command.name()).matches();
+  }
 
   /** The keys of which a program may believe after the request that it has another copy. */
   static List<ByteString> savedKeys(Command command, Request request) {

@@ -13,9 +13,9 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -52,7 +52,7 @@ final class ReplyQueue {
     SKIP
   }
 
-  final RefusedReads refusedReads = new RefusedReads();
+  final RefusedReads refusedReads;
 
   private final EventLoop loop;
   private final ByteStream stream;
@@ -81,6 +81,7 @@ final class ReplyQueue {
    */
   ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Refusals refusals, Runnable onReply) {
     this.loop = loop;
+    this.refusedReads = new RefusedReads(loop::nanoTime);
     this.stream = stream;
     this.memory = stream.memory();
     this.meter = meter;
@@ -95,8 +96,7 @@ final class ReplyQueue {
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
-    private Supplier<List<ByteString>> readKeys = List::of;
-    private boolean isScript;
+    private RefusedReads.Reads reads = Collections::emptyMap;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -171,14 +171,9 @@ final class ReplyQueue {
       answer(given, protocol);
     }
 
-    /** Names the keys that later commands may take for read. */
-    void reads(Supplier<List<ByteString>> keys, boolean isScript) {
-      this.readKeys = keys;
-      this.isScript = isScript;
-    }
-
-    void beginsMulti() {
-      refusedReads.beginMulti();
+    /** Names its command, whose keys later commands may take for read. */
+    void begin(Command command, Request request, boolean isQueuing) {
+      reads = refusedReads.begin(command, request, isQueuing);
     }
 
     void answer(Reply result, int protocol) {
@@ -193,10 +188,10 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
-        refusedReads.note(readKeys, isScript, failure, position);
+        refusedReads.note(reads, failure, position);
       }
       // The request no longer counts as memory of the connection.
-      readKeys = List::of;
+      reads = Collections::emptyMap;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();

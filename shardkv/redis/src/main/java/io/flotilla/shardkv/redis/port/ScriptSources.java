@@ -39,7 +39,7 @@ final class ScriptSources {
   private static final int SOURCE_BYTES_MAX = 64 << 10;
   private static final long CACHE_BYTES_MAX = 4 << 20;
   private static final int ENTRY_BYTES = 256;
-  private static final int SHA_CHARS = 40;
+  static final int SHA_CHARS = 40;
   private static final long ASK_NANOS_MAX = 250_000_000;
 
   /** The first call to a node takes four, because it opens a connection with TLS. */
@@ -112,7 +112,7 @@ final class ScriptSources {
     }
   }
 
-  private static boolean isByName(Command command) {
+  static boolean isByName(Command command) {
     return command.name().startsWith("evalsha");
   }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Test;
 class RedisRefusalsTest {
   private static final String REFUSALS = "flotilla_redis_refusals_total";
   private static final String ENDLESS = "EVAL `while true do end` 0";
+  private static final String REFUSED_READ = "HSCAN hash 0 MATCH " + "?".repeat(300);
+  private static final String DELETING_SCRIPT = "EVAL `return redis.call('del', KEYS[1])` 1 hash";
   private static final String HALF = "x".repeat(600_000);
 
   private final RedisScene redis = new RedisScene();
@@ -45,7 +48,7 @@ class RedisRefusalsTest {
             "EVAL " + "-".repeat(65_537) + " 0",
             "EVAL `string.rep('x', 4e7)` 0",
             "LCS half half",
-            "HSCAN hash 0 MATCH " + "?".repeat(300),
+            REFUSED_READ,
             "COPY half a DB 1",
             "MULTI; " + repeat(60, "GET half") + "; EXEC",
             "MULTI; " + repeat(600, "LPOS list y") + "; EXEC",
@@ -121,7 +124,6 @@ class RedisRefusalsTest {
 
   @Test
   void aPipelineRemovesNothingThatItWasRefusedToRead() {
-    String read = "HSCAN hash 0 MATCH " + "?".repeat(300);
     String many = repeat(130, "k#").replace(";", "");
     for (int node : List.of(1, RedisScene.UNORDERED)) {
       RedisLink user = redis.connect(node);
@@ -129,7 +131,9 @@ class RedisRefusalsTest {
         redis.ask(user, "HSET hash f v; SET other v");
 
         assertThat(
-                redis.ask(user, read + "; " + removal + "; HSETNX hash g v; DEL other; HLEN hash"))
+                redis.ask(
+                    user,
+                    REFUSED_READ + "; " + removal + "; HSETNX hash g v; DEL other; HLEN hash"))
             .matches("ERR a pattern .* so nothing is removed; 1; 1; 2");
         assertThat(redis.ask(user, "DEL hash")).isEqualTo("1");
       }
@@ -138,7 +142,6 @@ class RedisRefusalsTest {
 
   @Test
   void aPipelineDestroysItInNoOtherWayEither() {
-    String read = "HSCAN hash 0 MATCH " + "?".repeat(300);
     redis.ask(link, "HSET hash f v; SADD set m");
     for (int node : List.of(1, RedisScene.UNORDERED)) {
       RedisLink user = redis.connect(node);
@@ -155,9 +158,9 @@ class RedisRefusalsTest {
               "RENAME set hash; DEL set",
               "FLUSHDB",
               "MULTI; SET a 1; DEL hash; EXEC",
-              "EVAL `return redis.call('del', KEYS[1])` 1 hash",
+              DELETING_SCRIPT,
               repeat(5_000, "EXISTS " + "k".repeat(1_000)) + "; DEL hash")) {
-        assertThat(redis.ask(user, read + "; " + removal + "; HGET hash f; SCARD set"))
+        assertThat(redis.ask(user, REFUSED_READ + "; " + removal + "; HGET hash f; SCARD set"))
             .as("%.40s", removal)
             .endsWith("so nothing is removed; v; 1");
       }
@@ -165,12 +168,94 @@ class RedisRefusalsTest {
   }
 
   @Test
-  void aClientThatHasSeenTheRefusalMayRemoveTheKey() {
-    assertThat(
-            redis.ask(
-                link, "HSET hash f v; HSCAN hash 0 MATCH " + "?".repeat(300) + "; EXPIRE hash 60"))
-        .matches("1; ERR a pattern .*; 1");
+  void aClientThatWaitsForEachReplyMayRemoveTheKey() {
+    redis.ask(link, "HSET hash f v");
+    assertThat(redis.ask(link, REFUSED_READ)).startsWith("ERR a pattern");
     assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
+  }
+
+  @Test
+  void afterAPauseOfThePipelineOnlyARepetitionRemovesTheKey() {
+    for (String read : List.of(REFUSED_READ, "MULTI; " + REFUSED_READ + "; EXEC")) {
+      for (String removal :
+          List.of("DEL hash", "HGET hash g; DEL hash", "MULTI; DEL hash; EXEC", DELETING_SCRIPT)) {
+        RedisLink user = redis.connect(1);
+        assertThat(redis.ask(user, "HSET hash f v; " + read + "; EXPIRE hash 600")).endsWith("; 1");
+        redis.scene.pass(50_000 * MILLI);
+        assertThat(redis.ask(user, removal + "; HGET hash f")).endsWith("repeat this command; v");
+        assertThat(redis.ask(user, removal + "; HGET hash f")).endsWith("; nil");
+      }
+    }
+  }
+
+  @Test
+  void aTransactionThatArrivesInPiecesMeetsTheGuard() {
+    List.of("HSET hash f v; " + REFUSED_READ, "MULTI", "DEL hash")
+        .forEach(piece -> redis.ask(link, piece));
+
+    assertThat(redis.ask(link, "EXEC; HLEN hash")).endsWith("repeat this command; 1");
+  }
+
+  @Test
+  void theRepetitionRunsAlthoughTheReadIsRefusedAgain() {
+    String pipeline = "HSET hash f v; " + REFUSED_READ;
+
+    assertThat(redis.ask(link, pipeline)).startsWith("1; ");
+    assertThat(redis.ask(link, pipeline)).contains("repeat this command");
+    assertThat(redis.ask(link, pipeline)).startsWith("0; ");
+  }
+
+  @Test
+  void aNewReadOrAMinuteEndsTheGuard() {
+    redis.ask(link, "HSET hash f v; " + REFUSED_READ);
+    assertThat(redis.ask(link, "HGETALL hash; DEL hash")).isEqualTo("[f v]; 1");
+    redis.ask(link, "HSET hash f v; " + REFUSED_READ);
+    redis.scene.pass(61_000 * MILLI);
+    assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
+  }
+
+  @Test
+  void aRefusedTransactionMayBeRepeatedInSmallerParts() {
+    assertThat(redis.ask(link, "MULTI; GET a; " + repeat(16_385, "SET key# v") + "; EXEC"))
+        .contains("EXECABORT");
+    assertThat(redis.ask(link, "MULTI; GET a; SET a 1; SET key1 v; EXEC")).endsWith("[nil OK OK]");
+  }
+
+  @Test
+  void aRefusedScriptStopsOtherScriptsButNotItsOwnCalls() {
+    String scan = "EVAL `return redis.call('hscan', KEYS[1], 0, 'match', ARGV[1])` 1 hash ";
+    String refused = scan + "?".repeat(300);
+    redis.ask(link, "HSET hash f v");
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      for (String form : List.of("#", "MULTI; #; EXEC")) {
+        String pipeline =
+            Stream.of(refused, scan + "f", DELETING_SCRIPT)
+                .map(script -> form.replace("#", script))
+                .collect(joining("; "));
+        assertThat(redis.ask(redis.connect(node), pipeline + "; HLEN hash"))
+            .contains("[0 [f v]]")
+            .endsWith("so nothing is removed; 1");
+      }
+    }
+  }
+
+  @Test
+  void theGuardCoversAnyNumberOfKeys() {
+    String reads = repeat(17_000, "COPY k# to DB 1");
+    String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
+    redis.ask(link, "MSET k0 v k16999 v");
+    for (String refused : List.of(reads, "MULTI; " + reads + "; EXEC")) {
+      assertThat(
+              redis
+                  .ask(
+                      redis.connect(1),
+                      refused + "; " + filler + "; DEL k0; DEL k16999; MGET k0 k16999")
+                  .endsWith("[v v]"))
+          .isTrue();
+      RedisLink pausing = redis.connect(1);
+      redis.ask(pausing, refused);
+      assertThat(redis.ask(pausing, "DEL k0; DEL k16999; MGET k0 k16999")).endsWith("[v v]");
+    }
   }
 
   @Test
@@ -199,7 +284,7 @@ class RedisRefusalsTest {
       RedisLink user = redis.connect(node);
       for (String queued :
           List.of(
-              "HSCAN hash 0 MATCH " + "?".repeat(300),
+              REFUSED_READ,
               "HGETALL hash; GET " + "k".repeat(10_000),
               "GET " + "k".repeat(10_000) + "; HGETALL hash")) {
         assertThat(redis.ask(user, "MULTI; " + queued + "; EXEC; DEL hash; DEL none; HLEN hash"))

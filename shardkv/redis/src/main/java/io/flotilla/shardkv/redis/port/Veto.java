@@ -1,0 +1,61 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The error for the removals of one key after a refused command. A removal before that command may
+ * still wait for its turn. Owned by the loop.
+ */
+final class Veto {
+  /** A connection keeps so many. All beyond that become one veto on {@link #EVERY_KEY}. */
+  static final int COUNT_MAX = 16_384;
+
+  static final long EVERY_KEY = 0;
+
+  /** Stands for different readers, and equals none of them. */
+  static final String SEVERAL = "";
+
+  final long start;
+  final Reply.Failure error;
+
+  /** The {@linkplain Removals#reader reader} that was refused. */
+  String reader;
+
+  /** How far the input had arrived at the refusal, or when the veto closed. */
+  long end;
+
+  boolean isOpen = true;
+
+  Veto(long start, Reply.Failure error, String reader) {
+    this.start = start;
+    this.error = error;
+    this.reader = reader;
+  }
+
+  /** A key's fingerprint stands for it, because a key can be long. */
+  static long fingerprint(ByteString key) {
+    return Hashing.farmHashFingerprint64().hashBytes(key.toByteArray()).asLong();
+  }
+
+  /** The fingerprints under which a veto stops the request. A flush meets all vetoes instead. */
+  static List<Long> against(Command command, Request request) {
+    List<ByteString> keys = Removals.endangeredKeys(command, request);
+    return keys.isEmpty()
+        ? List.of()
+        : Stream.concat(keys.stream().map(Veto::fingerprint), Stream.of(EVERY_KEY)).toList();
+  }
+
+  static String merge(String reader, String other) {
+    return reader.equals(other) ? reader : SEVERAL;
+  }
+
+  boolean covers(long position) {
+    return start < position && (isOpen || position <= end);
+  }
+}
