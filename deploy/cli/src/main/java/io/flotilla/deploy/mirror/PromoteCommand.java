@@ -1,5 +1,7 @@
 package io.flotilla.deploy.mirror;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
@@ -11,9 +13,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +28,14 @@ import picocli.CommandLine.Option;
             + " Otherwise it says what is lost and goes on, so it needs neither the primary nor the mirror."
             + " It also opens a demoted cluster again, and can be run again after a failure.")
 public final class PromoteCommand extends ClientCommand {
-  /** A primary that was not named is probably lost, and a script waits for this command. */
-  private static final Duration UNNAMED_DEADLINE = Duration.ofSeconds(3);
+  /**
+   * A primary that was not named is probably lost, so a long timeout must not delay its successor.
+   * This outlasts a pause of some seconds and the elections after it.
+   */
+  private static final Duration UNNAMED_DEADLINE = Duration.ofSeconds(10);
+
+  /** A script should not wait that long again when the command tries to demote a lost primary. */
+  private static final Duration REPEATED_DEADLINE = Duration.ofSeconds(3);
 
   @Option(
       names = "--force",
@@ -75,7 +81,7 @@ public final class PromoteCommand extends ClientCommand {
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();
 
-  private final Map<String, FlotillaClient> clients = new TreeMap<>();
+  private final ListMultimap<String, FlotillaClient> clients = LinkedListMultimap.create();
 
   public PromoteCommand(Shell shell) {
     super(shell);
@@ -90,7 +96,7 @@ public final class PromoteCommand extends ClientCommand {
     PredecessorFinder others =
         new PredecessorFinder(
             from.map(named -> connect(named, timeout())),
-            known -> connect(String.join(",", known), UNNAMED_DEADLINE));
+            known -> connectUnnamed(String.join(",", known)));
     Promotion promotion =
         new Promotion(
             client,
@@ -126,8 +132,15 @@ public final class PromoteCommand extends ClientCommand {
     }
   }
 
+  private FlotillaClient connectUnnamed(String endpoints) {
+    return connect(
+        endpoints, clients.containsKey(endpoints) ? REPEATED_DEADLINE : UNNAMED_DEADLINE);
+  }
+
   private FlotillaClient connect(String endpoints, Duration deadline) {
-    return clients.computeIfAbsent(endpoints, first -> newClient(endpoints, deadline));
+    FlotillaClient client = newClient(endpoints, deadline);
+    clients.put(endpoints, client);
+    return client;
   }
 
   private FlotillaClient newClient(String endpoints, Duration deadline) {

@@ -141,6 +141,39 @@ final class MirrorCommandTest {
     }
   }
 
+  @Test
+  void aPrimaryThatIsSilentForAFewSecondsKeepsItsWrites() throws Exception {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try (RealCluster primary = start("primary", 2);
+        RealCluster standby = start("standby", 2)) {
+      TlsFiles admin = files(primary);
+      String login =
+          " --from-ca "
+              + admin.ca()
+              + " --from-cert "
+              + admin.cert()
+              + " --from-key "
+              + admin.key();
+      Future<CommandResult> mirror =
+          thread.submit(() -> run(standby, "mirror --from " + primary.endpoints().get(0) + login));
+      while (!run(standby, "ctl status").out().contains("STANDBY at")) {
+        assertThat(mirror).isNotDone();
+      }
+      mirror.cancel(true);
+      thread.submit(() -> run(primary, "put a late")).get().succeeded();
+      primary.kill(1);
+
+      Future<CommandResult> promotion = thread.submit(() -> run(standby, "ctl promote" + login));
+      Thread.sleep(4_000);
+      primary.restart(1);
+
+      assertThat(promotion.get().succeeded().err()).doesNotContain("are lost");
+      assertThat(run(standby, "get a").succeeded().out()).contains("late");
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
   private static void awaitKey(RealCluster standby, String key, Future<CommandResult> mirror)
       throws Exception {
     Instant end = Instant.now().plusSeconds(120);
