@@ -139,6 +139,9 @@ public final class ReplacementDriver {
           track, new CtrlCommand.Settle(replacement.id(), response.getMembers().getVotersList()));
     } else if (response.hasVotes()) {
       track.isTooLate = true;
+    } else if (response.getUnderWay().getReplicasDiffer()) {
+      track.isTooLate = false;
+      propose(track, new CtrlCommand.GiveUp(replacement.id(), "the replicas of the group differ"));
     } else if (response.getUnderWay().getLate() && replacement.isRemoval()) {
       // The group cannot spare the replica now, and the removal must not block its repair.
       track.isTooLate = false;

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.divergence;
 
+import com.google.common.collect.Maps;
 import io.flotilla.shardkv.digest.ChainPoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,15 +59,23 @@ final class ChainTable {
     TreeMap<Integer, Long> outvoted = new TreeMap<>();
     boolean isComplete = false;
     for (Map.Entry<Long, TreeMap<Integer, Long>> place : byPlace.entrySet()) {
-      TreeMap<Integer, Long> chains = place.getValue();
       isComplete |= isComplete(place.getKey(), voters);
-      if (chains.values().stream().distinct().count() > 1) {
-        List<Integer> minority = minority(chains, voters);
-        minority.forEach(node -> outvoted.putIfAbsent(node, place.getKey()));
-        differing.addAll(minority.isEmpty() ? chains.keySet() : minority);
+      if (differ(place.getValue())) {
+        minority(place.getValue(), voters)
+            .forEach(node -> outvoted.putIfAbsent(node, place.getKey()));
       }
     }
+    // A replica that is outvoted at one position casts no doubt on the others at another.
+    differing.addAll(outvoted.keySet());
+    byPlace.values().stream()
+        .map(chains -> Maps.filterKeys(chains, node -> !outvoted.containsKey(node)))
+        .filter(ChainTable::differ)
+        .forEach(chains -> differing.addAll(chains.keySet()));
     return new Findings(new ArrayList<>(differing), outvoted, isComplete && differing.isEmpty());
+  }
+
+  private static boolean differ(Map<Integer, Long> chains) {
+    return chains.values().stream().distinct().count() > 1;
   }
 
   /** The nodes that disagree with a majority of all voters; empty without such a majority. */

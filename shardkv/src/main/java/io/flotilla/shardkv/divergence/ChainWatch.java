@@ -16,13 +16,16 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.digest.ChainPoint;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Periodically compares this node's replicas with those of its peers. One request per peer covers
@@ -32,10 +35,10 @@ import java.util.TreeSet;
  * fetches it again; each node decides this only for its own replicas. Without a majority the
  * correct state is unknown, and nothing is discarded. Owned by the loop.
  */
-public final class ChainWatch {
+public final class ChainWatch implements ReplicaComparison {
   private static final long EVERY_NANOS = 5_000_000_000L;
 
-  /** Shorter than a round, so that rounds do not overlap. */
+  /** It is shorter than the time between two periodic rounds. */
   private static final long ANSWER_NANOS = 2_000_000_000L;
 
   private static final long NEVER = -1;
@@ -54,6 +57,8 @@ public final class ChainWatch {
   /** The index of each node's last snapshot when all voters last agreed. */
   private final TreeMap<GroupId, Map<Integer, Long>> confirmed = new TreeMap<>();
 
+  private Consumer<OpenGroup> onDifference = group -> {};
+
   public ChainWatch(NodeAccess node, Scope scope, NodeState nodeState) {
     this.node = node;
     this.scope = scope;
@@ -66,17 +71,29 @@ public final class ChainWatch {
     server.answer(Audit.CHAINS, this::chains);
   }
 
-  /** Starts the comparisons. */
-  public void start() {
-    scope.every(EVERY_NANOS, this::round);
+  /** Starts the comparisons. The listener learns of a difference before any state is discarded. */
+  public void start(Consumer<OpenGroup> listener) {
+    onDifference = listener;
+    scope.every(
+        EVERY_NANOS,
+        () -> {
+          forgetRemovedGroups();
+          round(nodeState.groups(), differs -> {});
+        });
   }
 
-  private void round() {
-    forgetRemovedGroups();
+  @Override
+  public void compare(OpenGroup group, Consumer<Boolean> then) {
+    round(List.of(group), then);
+  }
+
+  private void round(Collection<OpenGroup> groups, Consumer<Boolean> then) {
+    Round round = new Round();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
-    for (OpenGroup group : nodeState.groups()) {
+    for (OpenGroup group : groups) {
       GroupId id = group.raft().id();
       if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()) {
+        round.groups.put(id, group);
         for (int peer : nodesOf(group.raft().status().membership().all())) {
           questions.computeIfAbsent(peer, any -> ChainsRequest.newBuilder()).addGids(id.gid());
         }
@@ -85,11 +102,10 @@ public final class ChainWatch {
     questions.keySet().removeIf(peer -> peer == node.self().node() || node.find(peer).isEmpty());
     // SAFETY unheard-peers-outvote-nobody: only Raft's link shows that a peer runs on an older disk
     questions.keySet().removeAll(node.host().linksDown());
-    Round round = new Round();
     Countdown.forEach(
         questions.entrySet(),
         (each, ended) -> round.ask(each.getKey(), each.getValue().build(), ended),
-        round::end);
+        () -> round.end(then));
   }
 
   /**
@@ -141,14 +157,20 @@ public final class ChainWatch {
     return replica.build();
   }
 
-  private void judge(OpenGroup group, ChainTable table) {
+  /** Returns whether replicas differ. */
+  private boolean judge(OpenGroup group, ChainTable table) {
     GroupId id = group.raft().id();
     Membership members = group.raft().status().membership();
-    if (members.isJoint()) {
-      return; // The two majorities could disagree; wait for a later round.
-    }
     List<Integer> voters = nodesOf(members.voters());
     ChainTable.Findings findings = table.judge(voters);
+    boolean differs = !findings.differing().isEmpty();
+    // SAFETY differences-abort-moves: the destination may already hold the rows of a wrong leader
+    if (differs) {
+      onDifference.accept(group);
+    }
+    if (members.isJoint()) {
+      return differs; // The two majorities could disagree; wait for a later round.
+    }
     long index = group.machine().applied().index();
     if (findings.isUnanimous()) {
       alarms.remove(id);
@@ -156,7 +178,7 @@ public final class ChainWatch {
       if (table.isComplete(index, voters)) {
         agreed.put(id, index);
       }
-    } else if (!findings.differing().isEmpty()) {
+    } else if (differs) {
       raise(id, findings);
     }
     publishAlarms();
@@ -164,6 +186,7 @@ public final class ChainWatch {
     if (contradicted != null) {
       group.machine().outvoted(contradicted);
     }
+    return differs;
   }
 
   private static List<Integer> nodesOf(List<Integer> replicas) {
@@ -187,6 +210,13 @@ public final class ChainWatch {
   private final class Round {
     private final TreeMap<GroupId, ChainTable> tables = new TreeMap<>();
 
+    private final TreeMap<GroupId, OpenGroup> groups = new TreeMap<>();
+
+    /** Rounds can overlap, and what one has seen says nothing about a replica that was reopened. */
+    private Optional<OpenGroup> stillOpen(GroupId id) {
+      return nodeState.group(id).filter(group -> group.equals(groups.get(id)));
+    }
+
     void ask(int peer, ChainsRequest question, Runnable ended) {
       caller.ask(
           node.find(peer).orElseThrow().client(),
@@ -202,8 +232,7 @@ public final class ChainWatch {
 
     private void answered(int peer, ChainsResponse response) {
       for (ReplicaChain replica : response.getReplicasList()) {
-        nodeState
-            .group(new GroupId(replica.getGid(), replica.getIncarnation()))
+        stillOpen(new GroupId(replica.getGid(), replica.getIncarnation()))
             .ifPresent(group -> add(group, peer, replica));
       }
     }
@@ -229,9 +258,14 @@ public final class ChainWatch {
       table.addSnapshot(holder, snapshot, confirmed.getOrDefault(id, Collections.emptyMap()));
     }
 
-    private void end() {
+    private void end(Consumer<Boolean> then) {
       if (!scope.isClosed()) {
-        tables.forEach((id, table) -> nodeState.group(id).ifPresent(group -> judge(group, table)));
+        boolean differs = false;
+        for (Map.Entry<GroupId, ChainTable> each : tables.entrySet()) {
+          differs |=
+              stillOpen(each.getKey()).map(group -> judge(group, each.getValue())).orElse(false);
+        }
+        then.accept(differs);
       }
     }
   }

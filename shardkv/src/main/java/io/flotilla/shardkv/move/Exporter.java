@@ -14,6 +14,7 @@ import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.snapshot.CopyLimit;
+import io.flotilla.shardkv.divergence.ReplicaComparison;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -73,6 +74,7 @@ final class Exporter {
   private final Meter meter;
   private final CopyLimit limit;
   private final IntSupplier level;
+  private final ReplicaComparison comparison;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final TokenBucket pace = new TokenBucket();
@@ -108,6 +110,7 @@ final class Exporter {
       Meter meter,
       CopyLimit limit,
       IntSupplier level,
+      ReplicaComparison comparison,
       Runnable onNoLeader,
       Consumer<ShardStatus> onStuck) {
     this.loop = loop;
@@ -117,6 +120,7 @@ final class Exporter {
     this.meter = meter;
     this.limit = limit;
     this.level = level;
+    this.comparison = comparison;
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }
@@ -180,7 +184,7 @@ final class Exporter {
 
   private void drive(ShardExport export, OpenGroup group, GroupMembers to, Heard heard) {
     ShardState state = group.machine().shard(export.place.shard());
-    // SAFETY disputed-shards-stay: the move would delete the right rows, and keep a wrong leader's
+    // SAFETY disputed-shards-stay: the right replica may be silent now, and would lose its rows
     if (state.phase() == Phase.EXPORTING && nodeState.diverged(group.raft().id()).size() > 1) {
       later(export);
       return;
@@ -259,6 +263,11 @@ final class Exporter {
   }
 
   private void freeze(ShardExport export, OpenGroup group, ShardState state, Heard heard) {
+    // SAFETY moves-compare-first: the periodic comparison may come after the right rows are gone
+    if (export.comparedMove != heard.move()) {
+      comparison.compare(group, differs -> compared(export, heard, differs));
+      return;
+    }
     if (group.raft().pauses(Pause.FREEZES) && export.postponements++ < POSTPONEMENTS_MAX) {
       again(export, POSTPONE_NANOS, Optional.of(heard));
       return;
@@ -273,6 +282,15 @@ final class Exporter {
             later(export); // A refusal is synchronous; retrying now would recurse forever.
           }
         });
+  }
+
+  private void compared(ShardExport export, Heard heard, boolean differs) {
+    if (differs) {
+      later(export);
+    } else {
+      export.comparedMove = heard.move();
+      step(export, Optional.of(heard));
+    }
   }
 
   private static Stamp stamp(ShardExport export, OpenGroup group, ShardState state) {

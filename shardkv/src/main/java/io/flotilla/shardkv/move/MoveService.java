@@ -26,6 +26,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.host.ClusterLevel;
 import io.flotilla.raft.snapshot.CopyLimit;
+import io.flotilla.shardkv.divergence.ReplicaComparison;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -82,6 +83,7 @@ public final class MoveService {
       CopyLimit copyLimit,
       List<String> controllers,
       ClusterLevel level,
+      ReplicaComparison comparison,
       Runnable onOldMap) {
     this.level = level;
     this.loop = loop;
@@ -97,6 +99,7 @@ public final class MoveService {
             meter,
             copyLimit,
             level::value,
+            comparison,
             onOldMap,
             stuck -> report(MoveMessages.toProto(stuck)));
     this.pauses = new PauseClock(loop, meter);
@@ -130,6 +133,16 @@ public final class MoveService {
     if (group.isPresent()) {
       for (int shard = 0; shard < group.get().machine().shardBound(); shard++) {
         exporter.wake(gid, shard);
+      }
+    }
+  }
+
+  /** Asks the controller to abort the moves out of a group whose replicas differ. */
+  public void abortExports(OpenGroup group) {
+    for (int shard = 0; shard < group.machine().shardBound(); shard++) {
+      if (group.machine().shard(shard).phase().leaves()) {
+        ShardStatus status = MoveMessages.toProto(group.machine().status(shard));
+        report(status.toBuilder().setReason("the replicas of the source differ").build());
       }
     }
   }

@@ -25,6 +25,9 @@ final class ShardExport {
   /** How often its freeze has waited for a cut. */
   int postponements;
 
+  /** The move for whose freeze the replicas were found to agree; 0 for none. */
+  long comparedMove;
+
   boolean isTrimming;
 
   /** Whether changes have left no room for new rows in the last piece. */

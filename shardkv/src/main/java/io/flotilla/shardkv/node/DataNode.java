@@ -104,6 +104,7 @@ public final class DataNode {
     this.time = new TimeCheck(seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, cluster);
     scope.onClose(watch::close);
+    this.chains = new ChainWatch(node, scope, nodeState);
     this.moves =
         new MoveService(
             seams.loop(),
@@ -113,6 +114,7 @@ public final class DataNode {
             node.host().copyLimit(),
             controllers,
             node.level(),
+            chains,
             watch::refresh);
     this.settler = new Settler(node, scope, operations, watch::refresh);
     this.pins = new ViewPins(node, scope, steady);
@@ -121,7 +123,6 @@ public final class DataNode {
     this.memory = new MapMemory(seams, scope, groups::reconcile);
     FlotillaClient scans = plainCalls(scope, clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, scope, controllers);
-    this.chains = new ChainWatch(node, scope, nodeState);
     Optional<DiskHistory> disk =
         onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, space));
     this.watches =
@@ -151,7 +152,7 @@ public final class DataNode {
   private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {
     new ReplicaService(node.host(), nodeState).bind(server);
     new TransferService(nodeState).bind(server);
-    new MembersService(nodeState).bind(server);
+    new MembersService(nodeState, chains).bind(server);
     moves.bind(seams.server());
     sessions.bind(server);
     chains.bind(server);
@@ -185,7 +186,7 @@ public final class DataNode {
     watch.onMap(this::mapChanged);
     memory.recall(this::recalled);
     sessions.start();
-    chains.start();
+    chains.start(moves::abortExports);
     time.start(scope);
     watches.start(scope);
     nodeState.traffic().start(scope, seams.meter());

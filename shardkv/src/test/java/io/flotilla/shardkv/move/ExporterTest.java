@@ -67,6 +67,7 @@ class ExporterTest {
           Meter.NONE,
           new CopyLimit(loop),
           () -> FeatureLevel.THIRD,
+          (alone, then) -> then.accept(false),
           () -> oldMaps++,
           stuck::add);
 

@@ -64,6 +64,7 @@ class MoveServiceTest {
           new CopyLimit(loop),
           List.of(DEAD, CONTROLLER),
           new ClusterLevel(),
+          (alone, then) -> then.accept(false),
           () -> {});
   private final List<GroupCommandResponse> answers = new ArrayList<>();
   private final List<RpcFailure> failures = new ArrayList<>();
@@ -248,6 +249,7 @@ class MoveServiceTest {
             new CopyLimit(loop),
             List.of(CONTROLLER, "away:1"),
             new ClusterLevel(),
+            (alone, then) -> then.accept(false),
             () -> {})
         .opened(busy.open());
     busy.apply(new KvCommand.BeginImport(List.of(busy.stamp(1, SHARD, 1)), 0));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -152,6 +153,90 @@ final class DivergedPlacementTest {
   }
 
   @Test
+  void shardsStayWhileOnlyTheWrongLeaderAndItsCopyAnswer() {
+    placeByHand();
+    JoinRequest.Builder join = JoinRequest.newBuilder();
+    join.addGroupsBuilder().setGid(2).addNodes(spare().id());
+    ClusterNode absent = diverge();
+    ClusterNode right = replica(false);
+    outrunTheLog();
+    simulation.runFor(3 * MINUTE / 2);
+    absent.restart();
+    simulation.runFor(MINUTE / 2);
+    right.process().crash(false);
+
+    await(admin.join(join.build()));
+    await(admin.leave(LeaveRequest.newBuilder().addGids(1).build()));
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).hasSize(2);
+  }
+
+  @Test
+  void aReplacementThatHasBegunEndsWhenTheReplicasDiffer() {
+    ClusterNode target = spare();
+    replica(false).process().crash(false);
+    ClusterNode right = replica(false);
+    target.process().crash(false);
+    await(admin.replace(1, right.id(), target.id()));
+    simulation.runFor(MINUTE / 20);
+
+    corruptTheLeaderUnnoticed();
+    simulation.runFor(MINUTE / 60);
+    target.restart();
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).hasSize(2).contains(right);
+  }
+
+  @Test
+  void aMoveRightAfterTheFaultTakesTheRightRows() {
+    placeByHand();
+    JoinRequest.Builder join = JoinRequest.newBuilder();
+    join.addGroupsBuilder().setGid(2).addNodes(spare().id());
+    int shard = KeySlot.shard(KEY, cluster.config().shards());
+    await(admin.pin(shard));
+    await(admin.join(join.build()));
+    simulation.runFor(MINUTE / 3);
+    await(admin.unpin(shard));
+    corruptTheLeaderUnnoticed();
+
+    await(admin.move(shard, 2));
+    simulation.runFor(MINUTE);
+
+    assertIsRight();
+    assertThat(spare().state().orElseThrow().group(2).orElseThrow().machine().servedShards())
+        .contains(shard);
+  }
+
+  @Test
+  void aShrinkRightAfterTheFaultKeepsTheRightReplica() {
+    await(admin.pin(KeySlot.shard(KEY, cluster.config().shards())));
+    await(admin.resize(ResizeRequest.newBuilder().setShrinkReplicas(2).build()));
+    pause(false);
+    simulation.runFor(MINUTE);
+    pause(true);
+    orderShrink();
+    corruptTheLeaderUnnoticed();
+
+    pause(false);
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).hasSize(2);
+    assertThat(diverged()).hasSize(2);
+  }
+
+  @Test
+  void aReplacementRightAfterTheFaultCopiesNoWrongLeader() {
+    corruptTheLeaderUnnoticed();
+
+    await(admin.replace(1, replica(false).id(), spare().id()));
+    simulation.runFor(MINUTE);
+
+    assertIsRight();
+  }
+
+  @Test
   void theAlarmOfANodeEndsWhenItsReplicaIsRemoved() {
     int spare = spare().id();
     diverge();
@@ -209,9 +294,13 @@ final class DivergedPlacementTest {
   }
 
   private void corruptTheLeader() {
+    corruptTheLeaderUnnoticed();
+    simulation.runFor(MINUTE / 3);
+  }
+
+  private void corruptTheLeaderUnnoticed() {
     FlippedMemory.flip(replica(true), GROUP, KEY, cluster.config().shards());
     await(client.append(KEY, MORE));
-    simulation.runFor(MINUTE / 3);
   }
 
   private List<Integer> diverged() {
