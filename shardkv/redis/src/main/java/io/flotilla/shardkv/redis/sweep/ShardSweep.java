@@ -27,18 +27,16 @@ final class ShardSweep {
   private static final long LOOK_PAUSE_NANOS = 2_000_000;
   private static final int NOTES_MAX = 1_024;
 
-  /** So many pauses outlast the 70 s of a large write, which would begin again without its note. */
-  private static final int NOTE_PAUSES = 3;
+  /** A large write may take so long, and would begin again without its note. */
+  private static final long NOTE_NANOS = 70_000_000_000L;
 
   /** What one sweep of a shard leaves for the next. */
   static final class Findings {
     /** The shard's counter at the start of a sweep that has found nothing to do. */
     private long tidyAt = -1;
 
-    /**
-     * The notes whose writers may still have been at work, and in how many passes each was found.
-     */
-    private Map<PageKey, Integer> notes = new LinkedHashMap<>();
+    /** The notes whose writers may still have been at work, and when each was first found. */
+    private Map<PageKey, Long> notes = new LinkedHashMap<>();
   }
 
   private final Scope scope;
@@ -46,7 +44,7 @@ final class ShardSweep {
   private final PageReaper reaper;
   private final LocalShard shard;
   private final Findings findings;
-  private final Map<PageKey, Integer> notes = new LinkedHashMap<>();
+  private final Map<PageKey, Long> notes = new LinkedHashMap<>();
   private Runnable done = () -> {};
   private long counter;
   private boolean isTidy = true;
@@ -117,11 +115,11 @@ final class ShardSweep {
   private void clear(PageKey note) {
     isTidy = false;
     Runnable next = () -> lookLater(after(note.bytes()));
-    int pauses = findings.notes.getOrDefault(note, 0);
+    long foundNanos = findings.notes.getOrDefault(note, scope.nanoTime());
     if (notes.size() < NOTES_MAX) {
-      notes.put(note, pauses + 1);
+      notes.put(note, foundNanos);
     }
-    if (pauses < NOTE_PAUSES) {
+    if (scope.nanoTime() - foundNanos < NOTE_NANOS) {
       next.run();
     } else {
       Futures.continueOn(
