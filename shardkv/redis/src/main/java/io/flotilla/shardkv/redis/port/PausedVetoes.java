@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * resumes it. Owned by the loop.
  */
 final class PausedVetoes {
-  /** This outlasts a pause of a client or a network, and bounds the errors after an outage. */
+  /** This outlasts a pause of a client or a network. A later write belongs to other work. */
   private static final long KEPT_NANOS = 60_000_000_000L;
 
   private static final String ADVICE = "; if you have seen that refusal, repeat this command";
@@ -50,11 +50,10 @@ final class PausedVetoes {
       return;
     }
     expire();
-    String reader = Removals.reader(command, request);
     for (ByteString saved : Removals.savedKeys(command, request)) {
       long key = Veto.fingerprint(saved);
       find(key)
-          .filter(veto -> veto.reader.equals(reader) || Removals.readsInBulk(command))
+          .filter(veto -> veto.reader.equals(command.name()) || Removals.readsInBulk(command))
           .ifPresent(lifted -> byKey.remove(key));
     }
     boolean isFlush = command.kind() == Command.Kind.ADMIN;
@@ -84,7 +83,11 @@ final class PausedVetoes {
   }
 
   private static Veto withAdvice(Veto veto) {
-    String line = veto.error.line().replace(ADVICE, "") + ADVICE;
-    return new Veto(veto.start, new Reply.Failure(line, veto.error.refusal()), Veto.SEVERAL);
+    String line = veto.error.line() + ADVICE;
+    return new Veto(
+        veto.start,
+        new Reply.Failure(line, veto.error.refusal()),
+        Veto.SEVERAL,
+        /* outlastsPause= */ false);
   }
 }

@@ -7,6 +7,7 @@ import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Programs;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,9 @@ import java.util.stream.Stream;
  *
  * <p>A removal that had arrived before the refusal cannot have been sent in knowledge of it. A
  * later one may be the rest of a long pipeline, so a veto stays open until the connection has
- * nothing left to do, and then joins the {@link PausedVetoes}. A connection that many threads share
- * may never get there. So a veto that has stopped a command already closes when no input waits, and
- * then lets the repetition of that command pass.
+ * nothing left to do, and may then join the {@link PausedVetoes}. A connection that many threads
+ * share may never get there. So a veto that has stopped a command already closes when no input
+ * waits, and then lets the repetition of that command pass.
  */
 final class RefusedReads {
   private static final String UNREAD =
@@ -39,8 +40,15 @@ final class RefusedReads {
   private static final Pattern PASSING =
       Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
 
-  /** The fingerprints of the keys that a command would read, each with its reader. */
-  interface Reads extends Supplier<Map<Long, String>> {}
+  /**
+   * What a command would read.
+   *
+   * @param readers by the fingerprints of their keys
+   * @param isPlain whether it is neither a script nor an EXEC
+   */
+  record Reads(Supplier<Map<Long, String>> readers, boolean isPlain) {
+    static final Reads NONE = new Reads(Collections::emptyMap, false);
+  }
 
   private final PausedVetoes paused;
 
@@ -98,11 +106,13 @@ final class RefusedReads {
     } else if (command.has(Command.Flag.ENDS_MULTI)) {
       Map<Long, String> all = queued;
       queued = new TreeMap<>();
-      return () -> all;
+      return new Reads(() -> all, /* isPlain= */ false);
     } else {
       addReads(command, request, queued);
+      return Reads.NONE;
     }
-    return () -> addReads(command, request, new TreeMap<>());
+    return new Reads(
+        () -> addReads(command, request, new TreeMap<>()), !command.has(Command.Flag.SCRIPT));
   }
 
   private static Map<Long, String> addReads(
@@ -125,9 +135,11 @@ final class RefusedReads {
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
       boolean wasStopped = failure.line().contains(UNREAD);
-      reads
-          .get()
-          .forEach((key, reader) -> add(key, new Veto(position, error.get(), reader), wasStopped));
+      // After an outage, a script or an EXEC, programs often go on with a write of the same key.
+      boolean lasts = reads.isPlain() && error.get().refusal().isPresent();
+      for (Map.Entry<Long, String> read : reads.readers().get().entrySet()) {
+        add(read.getKey(), new Veto(position, error.get(), read.getValue(), lasts), wasStopped);
+      }
     }
   }
 
@@ -144,7 +156,7 @@ final class RefusedReads {
       }
       vetoes.remove(key, old);
       closing.remove(old);
-      veto = new Veto(old.start, fresh.error, old.reader);
+      veto = new Veto(old.start, fresh.error, old.reader, old.outlastsPause || fresh.outlastsPause);
     }
     veto.end = wasStopped ? stoppedUpTo : arrived;
     veto.isOpen = !wasStopped || !closing.isEmpty();
@@ -214,7 +226,7 @@ final class RefusedReads {
     if (isIdle && !awaitsExec) {
       for (Map.Entry<Long, Veto> each : vetoes.entries()) {
         // SAFETY redis-vetoes-outlast-a-pause: the rest of the pipeline would remove the key unread
-        if (isPipeline && each.getValue().isOpen) {
+        if (isPipeline && each.getValue().isOpen && each.getValue().outlastsPause) {
           paused.add(each.getKey(), each.getValue());
         }
       }
@@ -230,7 +242,9 @@ final class RefusedReads {
       Veto oldest = vetoes.values().remove(0);
       closing.remove(oldest);
       if (oldest.isOpen && vetoes.get(Veto.EVERY_KEY).stream().noneMatch(veto -> veto.isOpen)) {
-        vetoes.put(Veto.EVERY_KEY, new Veto(oldest.start, oldest.error, Veto.SEVERAL));
+        vetoes.put(
+            Veto.EVERY_KEY,
+            new Veto(oldest.start, oldest.error, Veto.SEVERAL, oldest.outlastsPause));
       }
     }
   }

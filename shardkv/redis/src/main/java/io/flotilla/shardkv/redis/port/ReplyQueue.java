@@ -13,7 +13,6 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -96,7 +95,7 @@ final class ReplyQueue {
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
-    private RefusedReads.Reads reads = Collections::emptyMap;
+    private RefusedReads.Reads reads = RefusedReads.Reads.NONE;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -191,7 +190,7 @@ final class ReplyQueue {
         refusedReads.note(reads, failure, position);
       }
       // The request no longer counts as memory of the connection.
-      reads = Collections::emptyMap;
+      reads = RefusedReads.Reads.NONE;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();

@@ -23,6 +23,7 @@ final class Veto {
 
   final long start;
   final Reply.Failure error;
+  final boolean outlastsPause;
 
   /** The {@linkplain Removals#reader reader} that was refused. */
   String reader;
@@ -32,10 +33,11 @@ final class Veto {
 
   boolean isOpen = true;
 
-  Veto(long start, Reply.Failure error, String reader) {
+  Veto(long start, Reply.Failure error, String reader, boolean outlastsPause) {
     this.start = start;
     this.error = error;
     this.reader = reader;
+    this.outlastsPause = outlastsPause;
   }
 
   /** A key's fingerprint stands for it, because a key can be long. */

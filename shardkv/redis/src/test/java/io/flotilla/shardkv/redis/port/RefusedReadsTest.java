@@ -14,7 +14,7 @@ final class RefusedReadsTest {
   private static final Command DEL = Command.onKey("del", 2, Command.Kind.WRITE);
   private static final Request REMOVAL = Request.of("DEL", "k");
   private static final RefusedReads.Reads READ =
-      () -> Map.of(Veto.fingerprint(REMOVAL.word(1)), "get");
+      new RefusedReads.Reads(() -> Map.of(Veto.fingerprint(REMOVAL.word(1)), "get"), true);
 
   @ParameterizedTest
   @CsvSource({

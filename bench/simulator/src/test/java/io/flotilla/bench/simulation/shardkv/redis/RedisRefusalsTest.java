@@ -176,7 +176,7 @@ class RedisRefusalsTest {
 
   @Test
   void afterAPauseOfThePipelineOnlyARepetitionRemovesTheKey() {
-    for (String read : List.of(REFUSED_READ, "MULTI; " + REFUSED_READ + "; EXEC")) {
+    for (String read : List.of(REFUSED_READ, "COPY hash to DB 1")) {
       for (String removal :
           List.of("DEL hash", "HGET hash g; DEL hash", "MULTI; DEL hash; EXEC", DELETING_SCRIPT)) {
         RedisLink user = redis.connect(1);
@@ -218,7 +218,7 @@ class RedisRefusalsTest {
   void aRefusedTransactionMayBeRepeatedInSmallerParts() {
     assertThat(redis.ask(link, "MULTI; GET a; " + repeat(16_385, "SET key# v") + "; EXEC"))
         .contains("EXECABORT");
-    assertThat(redis.ask(link, "MULTI; GET a; SET a 1; SET key1 v; EXEC")).endsWith("[nil OK OK]");
+    assertThat(redis.ask(link, "MULTI; SET a 1; SET key1 v; EXEC")).endsWith("[OK OK]");
   }
 
   @Test
@@ -243,19 +243,14 @@ class RedisRefusalsTest {
   void theGuardCoversAnyNumberOfKeys() {
     String reads = repeat(17_000, "COPY k# to DB 1");
     String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
+    String removals = "DEL k0; DEL k16999; MGET k0 k16999";
     redis.ask(link, "MSET k0 v k16999 v");
     for (String refused : List.of(reads, "MULTI; " + reads + "; EXEC")) {
-      assertThat(
-              redis
-                  .ask(
-                      redis.connect(1),
-                      refused + "; " + filler + "; DEL k0; DEL k16999; MGET k0 k16999")
-                  .endsWith("[v v]"))
-          .isTrue();
-      RedisLink pausing = redis.connect(1);
-      redis.ask(pausing, refused);
-      assertThat(redis.ask(pausing, "DEL k0; DEL k16999; MGET k0 k16999")).endsWith("[v v]");
+      String replies = redis.ask(redis.connect(1), refused + "; " + filler + "; " + removals);
+      assertThat(replies.substring(replies.lastIndexOf(';'))).isEqualTo("; [v v]");
     }
+    redis.ask(link, reads);
+    assertThat(redis.ask(link, removals)).endsWith("[v v]");
   }
 
   @Test
