@@ -76,6 +76,9 @@
       <includes>
         <include>flotilla-client-${project.version}*.jar</include>
       </includes>
+      <excludes>
+        <exclude>*-${project.version}-SNAPSHOT*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -85,6 +88,9 @@
       <includes>
         <include>flotilla-testkit-${project.version}*.jar</include>
       </includes>
+      <excludes>
+        <exclude>*-${project.version}-SNAPSHOT*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -94,6 +100,9 @@
       <includes>
         <include>flotilla-telemetry-${project.version}*.jar</include>
       </includes>
+      <excludes>
+        <exclude>*-${project.version}-SNAPSHOT*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -103,6 +112,9 @@
       <includes>
         <include>flotilla-spring-boot-starter-${project.version}*.jar</include>
       </includes>
+      <excludes>
+        <exclude>*-${project.version}-SNAPSHOT*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
