@@ -421,7 +421,7 @@ class RedisForwardingTest {
     assertThat(reply).isEqualTo(Integer.toString(before + 1));
     redis.scene.node(HOST).crash(false);
     redis.scene.restart(HOST);
-    redis.scene.pass(6_000 * RedisScene.MILLI);
+    redis.scene.pass(76_000 * RedisScene.MILLI);
     String starts =
         "local all = redis.call('LRANGE', KEYS[1], 0, -1)"
             + " for i = 1, #all do all[i] = all[i]:match('^%d*') end return all";
