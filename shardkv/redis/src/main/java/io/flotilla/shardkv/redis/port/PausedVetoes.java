@@ -6,7 +6,6 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -56,8 +55,7 @@ final class PausedVetoes {
           .filter(veto -> veto.reader.equals(command.name()) || Removals.readsInBulk(command))
           .ifPresent(lifted -> byKey.remove(key));
     }
-    boolean isFlush = command.kind() == Command.Kind.ADMIN;
-    for (long key : isFlush ? List.copyOf(byKey.keySet()) : Veto.against(command, request)) {
+    for (long key : Veto.against(command, request)) {
       Optional<Veto> veto = find(key);
       if (veto.isPresent()) {
         put(key, Optional.empty());

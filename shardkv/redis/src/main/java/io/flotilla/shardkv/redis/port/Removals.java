@@ -45,7 +45,7 @@ final class Removals {
   /** The keys of which a program may believe after the request that it has another copy. */
   static List<ByteString> savedKeys(Command command, Request request) {
     boolean saves =
-        command.kind() == Command.Kind.READ
+        (command.kind() == Command.Kind.READ && !command.name().equals("watch"))
             || command.has(Command.Flag.STORES)
             || command.has(Command.Flag.SCRIPT)
             || SAVING.matcher(command.name()).matches();

@@ -45,7 +45,7 @@ final class Veto {
     return Hashing.farmHashFingerprint64().hashBytes(key.toByteArray()).asLong();
   }
 
-  /** The fingerprints under which a veto stops the request. A flush meets all vetoes instead. */
+  /** The fingerprints under which a veto stops the request. */
   static List<Long> against(Command command, Request request) {
     List<ByteString> keys = Removals.endangeredKeys(command, request);
     return keys.isEmpty()

@@ -173,7 +173,7 @@ class RedisScriptsTest {
   void anErrorKeepsTheWritesAndALimitUndoesThoseOfItsScriptOrExec() {
     String raises = "EVAL `redis.call('incr', KEYS[1]) error('no')` 1 k";
     String exceeds = "EVAL `redis.call('incr', KEYS[1]) string.rep('x', 1e9)` 1 k";
-    String all = String.join("; ", COUNT, raises, exceeds, COUNT);
+    String all = String.join("; ", COUNT, raises, exceeds, "INCR k");
 
     assertThat(ask(all)).matches("1; ERR user_script:1: no script: .*; ERR .* no effect; 3");
     assertThat(ask("MULTI; " + all + "; EXEC; GET k")).endsWith("no effect; 3");
