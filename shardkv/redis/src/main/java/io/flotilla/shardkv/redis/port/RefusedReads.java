@@ -137,8 +137,11 @@ final class RefusedReads {
       boolean wasStopped = failure.line().contains(UNREAD);
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && error.get().refusal().isPresent();
+      // A script that has read too much may delete the data when it gets other arguments.
+      boolean sparesNone = !reads.isPlain() && failure.refusal().equals(Optional.of(Refusal.WORK));
       for (Map.Entry<Long, String> read : reads.readers().get().entrySet()) {
-        add(read.getKey(), new Veto(position, error.get(), read.getValue(), lasts), wasStopped);
+        String reader = sparesNone ? Veto.SEVERAL : read.getValue();
+        add(read.getKey(), new Veto(position, error.get(), reader, lasts), wasStopped);
       }
     }
   }
@@ -186,7 +189,7 @@ final class RefusedReads {
         command.kind() == Command.Kind.ADMIN
             ? vetoes.values().stream()
             : Veto.against(command, request).stream().flatMap(key -> vetoes.get(key).stream());
-    // A script does its own reading, so one refused call does not fail its other calls.
+    // One job that is too large must not fail the other calls of the script that adds it.
     Optional<String> script =
         command.has(Command.Flag.SCRIPT)
             ? Optional.of(Programs.sha(request.word(1)))

@@ -240,6 +240,15 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aScriptThatHasReadTooMuchStopsItsOwnCallsToo() {
+    String any = "EVAL `return redis.call(unpack(ARGV))` 1 events ";
+    redis.ask(link, repeat(60, "RPUSH events " + HALF));
+
+    assertThat(redis.ask(link, any + "LRANGE events 0 -1; " + any + "DEL events; LLEN events"))
+        .endsWith("so nothing is removed; 60");
+  }
+
+  @Test
   void theGuardCoversAnyNumberOfKeys() {
     String reads = repeat(17_000, "COPY k# to DB 1");
     String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
