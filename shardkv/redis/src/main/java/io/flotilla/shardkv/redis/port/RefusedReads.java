@@ -40,6 +40,10 @@ final class RefusedReads {
   private static final Pattern PASSING =
       Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
 
+  /** The errors for a value that is too large to be written. */
+  private static final Pattern LARGE_VALUE =
+      Pattern.compile("an element of a collection has at most|string exceeds maximum");
+
   /**
    * What a command would read.
    *
@@ -137,8 +141,8 @@ final class RefusedReads {
       boolean wasStopped = failure.line().contains(UNREAD);
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && error.get().refusal().isPresent();
-      // A script that has read too much may delete the data when it gets other arguments.
-      boolean sparesNone = !reads.isPlain() && failure.refusal().equals(Optional.of(Refusal.WORK));
+      // A script that has failed to read may delete the data when it gets other arguments.
+      boolean sparesNone = !reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find();
       for (Map.Entry<Long, String> read : reads.readers().get().entrySet()) {
         String reader = sparesNone ? Veto.SEVERAL : read.getValue();
         add(read.getKey(), new Veto(position, error.get(), reader, lasts), wasStopped);

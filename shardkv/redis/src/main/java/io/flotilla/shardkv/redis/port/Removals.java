@@ -24,12 +24,21 @@ final class Removals {
   private static final Pattern BULK_READ =
       Pattern.compile(".scan|.*range.*|hgetall|hvals|smembers|m?get|dump");
 
+  /** Smaller arguments are far below the limits of an element and of a string. */
+  private static final int LARGE_CALL_BYTES = 512 << 10;
+
   private Removals() {}
 
-  /** The name of the command as its client has sent it, or the SHA-1 of its script. */
+  /**
+   * The name of the command as its client has sent it, or the SHA-1 of its script. Only a call that
+   * can be refused for its own size names its script.
+   */
   static String reader(Command command, Request request) {
     if (!command.has(Command.Flag.SCRIPT)) {
       return command.name();
+    }
+    if (request.words().stream().mapToLong(ByteString::size).sum() < LARGE_CALL_BYTES) {
+      return Veto.SEVERAL;
     }
     if (!ScriptSources.isByName(command)) {
       return Programs.sha(request.word(1));

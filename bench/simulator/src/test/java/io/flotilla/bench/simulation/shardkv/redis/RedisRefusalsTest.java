@@ -222,18 +222,18 @@ class RedisRefusalsTest {
   }
 
   @Test
-  void aRefusedScriptStopsOtherScriptsButNotItsOwnCalls() {
-    String scan = "EVAL `return redis.call('hscan', KEYS[1], 0, 'match', ARGV[1])` 1 hash ";
-    String refused = scan + "?".repeat(300);
+  void aCallThatIsTooLargeStopsOtherScriptsButNotItsOwn() {
+    String store = "EVAL `redis.call('hset', KEYS[1], 'f', ARGV[1]) return 'stored'` 1 hash ";
+    String refused = store + HALF + HALF;
     redis.ask(link, "HSET hash f v");
     for (int node : List.of(1, RedisScene.UNORDERED)) {
       for (String form : List.of("#", "MULTI; #; EXEC")) {
         String pipeline =
-            Stream.of(refused, scan + "f", DELETING_SCRIPT)
+            Stream.of(refused, store + "v", DELETING_SCRIPT)
                 .map(script -> form.replace("#", script))
                 .collect(joining("; "));
         assertThat(redis.ask(redis.connect(node), pipeline + "; HLEN hash"))
-            .contains("[0 [f v]]")
+            .contains("stored")
             .endsWith("so nothing is removed; 1");
       }
     }
@@ -246,6 +246,28 @@ class RedisRefusalsTest {
 
     assertThat(redis.ask(link, any + "LRANGE events 0 -1; " + any + "DEL events; LLEN events"))
         .endsWith("so nothing is removed; 60");
+  }
+
+  @Test
+  void soDoesAScriptThatHasMetAnotherLimit() {
+    String any = "EVAL `return redis.call(unpack(ARGV))` 1 hash ";
+    String scan = any + "HSCAN hash 0 MATCH " + "?".repeat(300);
+    redis.ask(link, "HSET hash f v");
+
+    assertThat(redis.ask(link, scan + "; " + any + "DEL hash; HLEN hash"))
+        .endsWith("so nothing is removed; 1");
+  }
+
+  @Test
+  void soDoesAScriptThatHasMetAnOutage() {
+    String any = "EVAL `return redis.call(unpack(ARGV))` 1 hash ";
+    redis.ask(link, "HSET hash f v");
+    redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
+
+    // A command on all keys keeps the two calls from failing as one batch.
+    assertThat(redis.ask(link, any + "HGETALL hash; DBSIZE; " + any + "DEL hash"))
+        .startsWith("CLUSTERDOWN")
+        .endsWith("so nothing is removed");
   }
 
   @Test
