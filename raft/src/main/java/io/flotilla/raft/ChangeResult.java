@@ -28,7 +28,7 @@ public sealed interface ChangeResult {
   /**
    * Aborted before the voters changed: these new voters did not catch up. They stay learners, so a
    * retry continues where this change stopped. If voters were only to be removed, these are the
-   * remaining ones that lag.
+   * remaining ones that lag, or none if a later decision has ended the wait.
    */
   record NotCaughtUp(List<Integer> nodes) implements ChangeResult {
     public NotCaughtUp {

@@ -1,6 +1,7 @@
 package io.flotilla.raft;
 
 import io.flotilla.base.check.Check;
+import java.util.List;
 
 /**
  * Identifies one replica of a group and is never reused. An initial voter's number is its node id;
@@ -36,6 +37,11 @@ public final class ReplicaNumber {
   /** The node of a replica; 0 for the number 0, which means no replica. */
   public static int node(int replica) {
     return replica & NODE_MAX;
+  }
+
+  /** The nodes of these replicas, in their order. */
+  public static List<Integer> nodes(List<Integer> replicas) {
+    return replicas.stream().map(ReplicaNumber::node).toList();
   }
 
   /** The admission number of a replica. */

@@ -69,16 +69,16 @@ final class Reconfiguration {
   }
 
   /**
-   * Aborts the current change if it waits for new voters and {@code next} is a later decision.
-   * Otherwise a learner that responds but never catches up, for example on a full disk, would block
-   * every change, including its own removal.
+   * Aborts the current change if it waits for voters to catch up and {@code next} is a later
+   * decision. Otherwise a learner that responds but never catches up, for example on a full disk,
+   * would block every change, including its own removal.
    */
   private void abortIfSupersededBy(Membership next) {
     Membership now = replica.membership();
     if (!now.isJoint() && wanted.filter(it -> it.decision() < next.decision()).isPresent()) {
-      List<Integer> newcomers = without(wanted.get().voters(), now.voters());
-      if (!newcomers.isEmpty()) {
-        end(new ChangeResult.NotCaughtUp(newcomers));
+      List<Integer> voters = wanted.get().voters();
+      if (!voters.equals(now.voters())) {
+        end(new ChangeResult.NotCaughtUp(without(voters, now.voters())));
       }
     }
   }

@@ -372,6 +372,23 @@ class MembershipChangeTest {
     assertThat(leader.changes()).endsWith(new ChangeResult.Done(back));
   }
 
+  @Test
+  void aLaterDecisionEndsAShrinkThatWaits() {
+    CoreCluster cluster = withSpares(0);
+    CoreNode leader = cluster.electLeader();
+    cluster.runMillis(200);
+    int lagging = leader.id() % 3 + 1;
+    cluster.block((from, out) -> from == lagging);
+    Membership two = Membership.of(List.of(leader.id(), lagging));
+    leader.change(two.decidedBy(2));
+    cluster.runMillis(100);
+    assertThat(leader.changes()).isEmpty();
+
+    leader.change(two.decidedBy(3));
+
+    assertThat(leader.changes()).contains(new ChangeResult.NotCaughtUp(List.of()));
+  }
+
   private static CoreCluster withSpares(int spares) {
     return new CoreCluster(
         new SnapshotHeader(LogPosition.ZERO, THREE), spares, 5, CoreCluster.CONFIG);

@@ -15,7 +15,6 @@ import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.shardctrler.state.Seats;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -48,6 +47,7 @@ public final class ReplacementDriver {
   private static final class Track {
     boolean isBusy;
     boolean isTooLate;
+    boolean isDespiteDifference;
 
     /** Whether the group's last response showed progress. */
     boolean isMoving;
@@ -86,10 +86,18 @@ public final class ReplacementDriver {
     }
   }
 
+  /**
+   * Lets a group's running replacement pass although its replicas differ. The next leader does not
+   * know that and gives it up, so that the operator has to repeat the order.
+   */
+  public void acceptDifference(int gid) {
+    Optional.ofNullable(state.get().replacements().live().get(gid))
+        .ifPresent(replacement -> track(replacement).isDespiteDifference = true);
+  }
+
   private void pump() {
     List<Replacement> live = live();
     tracks.keySet().retainAll(live.stream().map(Replacement::id).toList());
-    live.forEach(each -> tracks.computeIfAbsent(each.id(), id -> new Track()));
     // Each replacement copies a whole group. A stalled one yields its slot.
     live.stream()
         .sorted(Comparator.comparing(this::track, TURNS))
@@ -103,14 +111,17 @@ public final class ReplacementDriver {
   }
 
   private Track track(Replacement replacement) {
-    return Objects.requireNonNull(tracks.get(replacement.id()));
+    return tracks.computeIfAbsent(replacement.id(), id -> new Track());
   }
 
   private void ask(Replacement replacement, Track track) {
     track.isBusy = true;
     track.turn = ++turns;
     GroupMembers group = state.get().group(replacement.gid()).orElseThrow();
-    GroupMembersRequest wanted = GroupVoters.request(group, replacement, track.isTooLate);
+    GroupMembersRequest wanted =
+        GroupVoters.request(group, replacement, track.isTooLate).toBuilder()
+            .setDespiteDifference(track.isDespiteDifference)
+            .build();
     if (replacement.gid() == Seats.GID) {
       GroupMembersResponse response = own.apply(wanted);
       loop.execute(() -> answered(replacement, track, Optional.of(response)));

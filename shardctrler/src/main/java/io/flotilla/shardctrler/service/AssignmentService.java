@@ -1,24 +1,30 @@
 package io.flotilla.shardctrler.service;
 
+import com.google.common.collect.Maps;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlCommand.Assign;
 import io.flotilla.shardctrler.command.CtrlCommand.Replace;
 import io.flotilla.shardctrler.routing.Failures;
+import io.flotilla.shardctrler.service.ControllerReplica.Drivers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.survey.ShardLoads;
 import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.ReplaceRequest;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Assigns single shards and replicas, but only where there is room. A shard goes only to a group
@@ -36,18 +42,21 @@ final class AssignmentService {
   private final ControllerMachine machine;
   private final Survey survey;
   private final ChangeService changes;
+  private final Supplier<Optional<Drivers>> drivers;
 
   AssignmentService(
       EventLoop loop,
       ControllerLog log,
       ControllerMachine machine,
       Survey survey,
-      ChangeService changes) {
+      ChangeService changes,
+      Supplier<Optional<Drivers>> drivers) {
     this.loop = loop;
     this.log = log;
     this.machine = machine;
     this.survey = survey;
     this.changes = changes;
+    this.drivers = drivers;
   }
 
   /** Moves a shard. The response comes before the caller's deadline. */
@@ -60,15 +69,57 @@ final class AssignmentService {
   /** Moves a replica, unless the node that should take it is above its quota. */
   void replace(ReplaceRequest request, Reply<ChangeResponse> reply) {
     Replace replace = new Replace(request.getGid(), request.getFrom(), request.getTo());
-    survey.replicas(
-        Stream.ofNullable(machine.state().nodes().get(request.getTo())).toList(),
-        replicas -> {
-          Optional<String> shortage = ShardLoads.shortage(replicas);
-          if (shortage.isEmpty()) {
-            changes.change(replace, reply);
-          } else {
-            reply.fail(Failures.invalid(shortage.get() + ", so it takes no replica"));
-          }
+    survey
+        .before(reply.call())
+        .replicas(
+            nodesToAsk(replace),
+            replicas -> {
+              Optional<String> shortage =
+                  ShardLoads.shortage(Maps.filterKeys(replicas, node -> node == replace.to()));
+              if (shortage.isPresent()) {
+                reply.fail(Failures.invalid(shortage.get() + ", so it takes no replica"));
+              } else if (settlesDifference(replace, replicas.values())) {
+                replaceDespiteDifference(replace, reply);
+              } else {
+                changes.change(replace, reply);
+              }
+            });
+  }
+
+  /** The old node may be dead, and its peers know if it differs from them. */
+  private List<NodeAddress> nodesToAsk(Replace replace) {
+    Optional<GroupMembers> group =
+        Optional.ofNullable(machine.state().map().groups().get(replace.gid()));
+    Set<Integer> nodes = new TreeSet<>(group.map(GroupMembers::nodeIds).orElse(List.of()));
+    nodes.remove(replace.from());
+    nodes.add(replace.to());
+    return machine.state().nodes().values().stream()
+        .filter(each -> nodes.contains(each.node()))
+        .toList();
+  }
+
+  /** A replacement that is ordered after an alarm is how an operator chooses between replicas. */
+  private static boolean settlesDifference(Replace replace, Collection<ReplicasResponse> answers) {
+    return answers.stream()
+        .flatMap(node -> node.getReplicasList().stream())
+        .filter(replica -> replica.getGid() == replace.gid())
+        .anyMatch(
+            replica ->
+                replica.getDivergedCount() > 1
+                    || replica.getDivergedList().contains(replace.from()));
+  }
+
+  private void replaceDespiteDifference(Replace replace, Reply<ChangeResponse> reply) {
+    String warning =
+        "the replicas of group "
+            + replace.gid()
+            + " differ, and the new one copies the leader's data";
+    log.change(
+        replace,
+        reply::fail,
+        result -> {
+          drivers.get().ifPresent(each -> each.replacements().acceptDifference(replace.gid()));
+          reply.answer(ChangeService.response(result).addWarnings(warning).build());
         });
   }
 

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.call.Reply;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.command.CtrlResult.Changed;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.CancelRequest;
@@ -41,17 +42,14 @@ final class ChangeService {
 
   /** Proposes {@code command} and responds with the resulting map version. */
   void change(CtrlCommand command, Reply<ChangeResponse> reply) {
-    log.change(
-        command,
-        reply::fail,
-        result -> {
-          Changed changed = (Changed) result;
-          reply.answer(
-              ChangeResponse.newBuilder()
-                  .setVersion(changed.version())
-                  .addAllWarnings(changed.warnings())
-                  .build());
-        });
+    log.change(command, reply::fail, result -> reply.answer(response(result).build()));
+  }
+
+  static ChangeResponse.Builder response(CtrlResult result) {
+    Changed changed = (Changed) result;
+    return ChangeResponse.newBuilder()
+        .setVersion(changed.version())
+        .addAllWarnings(changed.warnings());
   }
 
   static CtrlCommand.Join join(JoinRequest request) {

@@ -155,7 +155,7 @@ final class ControllerService implements ControllerBackend {
     this.survey = new Survey(loop, rpc);
     this.duplicates = new DuplicateNodeCheck(survey);
     this.changes = new ChangeService(log);
-    this.assignments = new AssignmentService(loop, log, machine, survey, changes);
+    this.assignments = new AssignmentService(loop, log, machine, survey, changes, drivers);
     this.rebalancing = new RebalanceService(log, machine, placement);
     this.placement = placement;
     this.resizes = new ResizeService(machine::state, log, levels, survey, placement);

@@ -150,11 +150,7 @@ final class ResizeService {
   }
 
   private ChangeResponse.Builder response(CtrlCommand command, CtrlResult result) {
-    CtrlResult.Changed changed = (CtrlResult.Changed) result;
-    ChangeResponse.Builder response =
-        ChangeResponse.newBuilder()
-            .setVersion(changed.version())
-            .addAllWarnings(changed.warnings());
+    ChangeResponse.Builder response = ChangeService.response(result);
     if (command instanceof CtrlCommand.Drain drain && drain.drained()) {
       response.addAllWarnings(placement.drainWarnings(drain.nodes()));
     }

@@ -14,6 +14,7 @@ final class ChainTable {
   private final TreeMap<Long, TreeMap<Integer, Long>> byPlace = new TreeMap<>();
   private final TreeMap<Integer, Long> snapshots = new TreeMap<>();
   private final TreeSet<Integer> copies = new TreeSet<>();
+  private final TreeSet<Integer> disputed = new TreeSet<>();
 
   /**
    * The result of a round.
@@ -42,6 +43,15 @@ final class ChainTable {
     if (index.stream().allMatch(known -> known != 0 && known != confirmed.getOrDefault(node, 0L))) {
       copies.add(node);
     }
+  }
+
+  /** Notes the nodes that a replica has earlier found to differ without a majority. */
+  void addDispute(List<Integer> nodes) {
+    disputed.addAll(nodes);
+  }
+
+  List<Integer> disputed() {
+    return List.copyOf(disputed);
   }
 
   /** The index of each node's last snapshot. */

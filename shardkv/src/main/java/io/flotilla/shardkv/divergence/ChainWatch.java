@@ -9,6 +9,7 @@ import io.flotilla.internal.v1.ChainPointMessage;
 import io.flotilla.internal.v1.ChainsRequest;
 import io.flotilla.internal.v1.ChainsResponse;
 import io.flotilla.internal.v1.ReplicaChain;
+import io.flotilla.internal.v1.SuspectMove;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
@@ -57,6 +58,7 @@ public final class ChainWatch implements ReplicaComparison {
   /** The index of each node's last snapshot when all voters last agreed. */
   private final TreeMap<GroupId, Map<Integer, Long>> confirmed = new TreeMap<>();
 
+  private final SuspectMoves suspects = new SuspectMoves();
   private Consumer<OpenGroup> onDifference = group -> {};
 
   public ChainWatch(NodeAccess node, Scope scope, NodeState nodeState) {
@@ -78,23 +80,28 @@ public final class ChainWatch implements ReplicaComparison {
         EVERY_NANOS,
         () -> {
           forgetRemovedGroups();
-          round(nodeState.groups(), differs -> {});
+          round(nodeState.groups(), ended -> {});
         });
   }
 
   @Override
-  public void compare(OpenGroup group, Consumer<Boolean> then) {
-    round(List.of(group), then);
+  public void compare(OpenGroup group, Consumer<Outcome> then) {
+    round(List.of(group), ended -> then.accept(ended.outcome(group)));
   }
 
-  private void round(Collection<OpenGroup> groups, Consumer<Boolean> then) {
+  @Override
+  public boolean suspects(int shard, long epoch) {
+    return suspects.contains(shard, epoch);
+  }
+
+  private void round(Collection<OpenGroup> groups, Consumer<Round> then) {
     Round round = new Round();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
     for (OpenGroup group : groups) {
       GroupId id = group.raft().id();
       if (agreed.getOrDefault(id, NEVER) != group.machine().applied().index()) {
         round.groups.put(id, group);
-        for (int peer : nodesOf(group.raft().status().membership().all())) {
+        for (int peer : ReplicaNumber.nodes(group.raft().status().membership().all())) {
           questions.computeIfAbsent(peer, any -> ChainsRequest.newBuilder()).addGids(id.gid());
         }
       }
@@ -104,7 +111,7 @@ public final class ChainWatch implements ReplicaComparison {
     questions.keySet().removeAll(node.host().linksDown());
     Countdown.forEach(
         questions.entrySet(),
-        (each, ended) -> round.ask(each.getKey(), each.getValue().build(), ended),
+        (each, ended) -> round.ask(each.getKey(), each.getValue(), ended),
         () -> round.end(then));
   }
 
@@ -134,6 +141,7 @@ public final class ChainWatch implements ReplicaComparison {
   }
 
   private ChainsResponse chains(ChainsRequest request) {
+    suspects.addAll(request.getSuspectsList());
     List<Integer> gids = request.getGidsList();
     Iterable<OpenGroup> wanted =
         gids.isEmpty()
@@ -141,10 +149,10 @@ public final class ChainWatch implements ReplicaComparison {
             : gids.stream().flatMap(gid -> nodeState.group(gid).stream()).toList();
     ChainsResponse.Builder response = ChainsResponse.newBuilder();
     wanted.forEach(group -> response.addReplicas(chainOf(group)));
-    return response.build();
+    return response.addAllSuspects(suspects.undecided(nodeState.map())).build();
   }
 
-  private static ReplicaChain chainOf(OpenGroup group) {
+  private ReplicaChain chainOf(OpenGroup group) {
     ReplicaChain.Builder replica =
         ReplicaChain.newBuilder()
             .setGid(group.gid())
@@ -154,18 +162,24 @@ public final class ChainWatch implements ReplicaComparison {
       replica.addPoints(
           ChainPointMessage.newBuilder().setPlace(point.place()).setChain(point.chain()));
     }
+    if (nodeState.isDisputed(group.raft().id())) {
+      replica.addAllDisputed(nodeState.diverged(group.raft().id()));
+    }
     return replica.build();
   }
 
-  /** Returns whether replicas differ. */
-  private boolean judge(OpenGroup group, ChainTable table) {
+  /**
+   * Returns whether replicas differ. Those in the table have learned of the moves in {@code told}.
+   */
+  private boolean judge(OpenGroup group, ChainTable table, List<SuspectMove> told) {
     GroupId id = group.raft().id();
     Membership members = group.raft().status().membership();
-    List<Integer> voters = nodesOf(members.voters());
+    List<Integer> voters = ReplicaNumber.nodes(members.voters());
     ChainTable.Findings findings = table.judge(voters);
     boolean differs = !findings.differing().isEmpty();
     // SAFETY differences-abort-moves: the destination may already hold the rows of a wrong leader
     if (differs) {
+      suspects.addLeaving(group.machine());
       onDifference.accept(group);
     }
     if (members.isJoint()) {
@@ -180,17 +194,19 @@ public final class ChainWatch implements ReplicaComparison {
       }
     } else if (differs) {
       raise(id, findings);
+    } else if (!table.disputed().isEmpty()) {
+      // SAFETY disputes-are-passed-on: a new copy agrees with its wrong source
+      alarms.putIfAbsent(id, table.disputed());
     }
     publishAlarms();
-    Long contradicted = findings.outvoted().get(node.self().node());
-    if (contradicted != null) {
-      group.machine().outvoted(contradicted);
+    // SAFETY suspect-moves-are-told-first: after the repair, no leader would see a difference
+    if (differs && !told.containsAll(suspects.undecided(nodeState.map()))) {
+      compare(group, again -> {});
+    } else {
+      Optional.ofNullable(findings.outvoted().get(node.self().node()))
+          .ifPresent(group.machine()::outvoted);
     }
     return differs;
-  }
-
-  private static List<Integer> nodesOf(List<Integer> replicas) {
-    return replicas.stream().map(ReplicaNumber::node).toList();
   }
 
   private void raise(GroupId id, ChainTable.Findings findings) {
@@ -211,17 +227,20 @@ public final class ChainWatch implements ReplicaComparison {
     private final TreeMap<GroupId, ChainTable> tables = new TreeMap<>();
 
     private final TreeMap<GroupId, OpenGroup> groups = new TreeMap<>();
+    private final List<SuspectMove> told = suspects.undecided(nodeState.map());
+    private final Set<Integer> heard = new TreeSet<>(List.of(node.self().node()));
+    private boolean differs;
 
     /** Rounds can overlap, and what one has seen says nothing about a replica that was reopened. */
     private Optional<OpenGroup> stillOpen(GroupId id) {
       return nodeState.group(id).filter(group -> group.equals(groups.get(id)));
     }
 
-    void ask(int peer, ChainsRequest question, Runnable ended) {
+    void ask(int peer, ChainsRequest.Builder question, Runnable ended) {
       caller.ask(
           node.find(peer).orElseThrow().client(),
           Audit.CHAINS,
-          question,
+          question.addAllSuspects(told).build(),
           ANSWER_NANOS,
           response -> {
             answered(peer, response);
@@ -231,6 +250,8 @@ public final class ChainWatch implements ReplicaComparison {
     }
 
     private void answered(int peer, ChainsResponse response) {
+      heard.add(peer);
+      suspects.addAll(response.getSuspectsList());
       for (ReplicaChain replica : response.getReplicasList()) {
         stillOpen(new GroupId(replica.getGid(), replica.getIncarnation()))
             .ifPresent(group -> add(group, peer, replica));
@@ -251,6 +272,7 @@ public final class ChainWatch implements ReplicaComparison {
           replica.getPointsList().stream()
               .map(point -> new ChainPoint(point.getPlace(), point.getChain()))
               .toList());
+      table.addDispute(replica.getDisputedList());
       OptionalLong snapshot =
           replica.hasSnapshotIndex()
               ? OptionalLong.of(replica.getSnapshotIndex())
@@ -258,14 +280,29 @@ public final class ChainWatch implements ReplicaComparison {
       table.addSnapshot(holder, snapshot, confirmed.getOrDefault(id, Collections.emptyMap()));
     }
 
-    private void end(Consumer<Boolean> then) {
+    /** The outcome of a round for this one group. */
+    Outcome outcome(OpenGroup group) {
+      if (differs) {
+        return Outcome.DIFFER;
+      }
+      boolean wasAsked = groups.containsKey(group.raft().id());
+      List<Integer> voters = ReplicaNumber.nodes(group.raft().status().membership().voters());
+      // SAFETY silence-is-no-agreement: a wrong leader would compare itself with nobody
+      if (wasAsked && 2 * voters.stream().filter(heard::contains).count() <= voters.size()) {
+        return Outcome.UNKNOWN;
+      }
+      return Outcome.AGREE;
+    }
+
+    private void end(Consumer<Round> then) {
       if (!scope.isClosed()) {
-        boolean differs = false;
         for (Map.Entry<GroupId, ChainTable> each : tables.entrySet()) {
           differs |=
-              stillOpen(each.getKey()).map(group -> judge(group, each.getValue())).orElse(false);
+              stillOpen(each.getKey())
+                  .map(group -> judge(group, each.getValue(), told))
+                  .orElse(false);
         }
-        then.accept(differs);
+        then.accept(this);
       }
     }
   }

@@ -5,6 +5,18 @@ import java.util.function.Consumer;
 
 /** Compares the replicas of a group before a step that deletes some copies of its data. */
 public interface ReplicaComparison {
-  /** Tells {@code then} whether any differ, perhaps at once. A silent replica is left out. */
-  void compare(OpenGroup group, Consumer<Boolean> then);
+  /** What a comparison has found. */
+  enum Outcome {
+    /** A majority of the voters has answered, and no difference has shown. */
+    AGREE,
+    DIFFER,
+    /** Too few have answered. */
+    UNKNOWN
+  }
+
+  /** Calls {@code then} once, perhaps at once. */
+  void compare(OpenGroup group, Consumer<Outcome> then);
+
+  /** Whether replicas of the source have differed during the move of a shard to this epoch. */
+  boolean suspects(int shard, long epoch);
 }

@@ -163,7 +163,8 @@ final class Exporter {
     ShardState state = group.machine().shard(shard);
     Optional<GroupMembers> destination = destination(state);
     Optional<Heard> known = heard.filter(h -> h.move() == state.transit().move());
-    if (state.transit().isStuck()) {
+    // SAFETY stuck-and-suspect-moves-stop: this leader would complete a copy that has wrong rows
+    if (state.transit().isStuck() || comparison.suspects(shard, state.transit().epoch())) {
       onStuck.accept(group.machine().status(shard));
       later(export);
     } else if (destination.isEmpty()) {
@@ -185,7 +186,7 @@ final class Exporter {
   private void drive(ShardExport export, OpenGroup group, GroupMembers to, Heard heard) {
     ShardState state = group.machine().shard(export.place.shard());
     // SAFETY disputed-shards-stay: the right replica may be silent now, and would lose its rows
-    if (state.phase() == Phase.EXPORTING && nodeState.diverged(group.raft().id()).size() > 1) {
+    if (state.phase() == Phase.EXPORTING && nodeState.isDisputed(group.raft().id())) {
       later(export);
       return;
     }
@@ -265,7 +266,7 @@ final class Exporter {
   private void freeze(ShardExport export, OpenGroup group, ShardState state, Heard heard) {
     // SAFETY moves-compare-first: the periodic comparison may come after the right rows are gone
     if (export.comparedMove != heard.move()) {
-      comparison.compare(group, differs -> compared(export, heard, differs));
+      comparison.compare(group, outcome -> compared(export, heard, outcome));
       return;
     }
     if (group.raft().pauses(Pause.FREEZES) && export.postponements++ < POSTPONEMENTS_MAX) {
@@ -284,8 +285,8 @@ final class Exporter {
         });
   }
 
-  private void compared(ShardExport export, Heard heard, boolean differs) {
-    if (differs) {
+  private void compared(ShardExport export, Heard heard, ReplicaComparison.Outcome outcome) {
+    if (outcome != ReplicaComparison.Outcome.AGREE) {
       later(export);
     } else {
       export.comparedMove = heard.move();

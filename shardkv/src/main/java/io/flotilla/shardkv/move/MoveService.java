@@ -101,7 +101,7 @@ public final class MoveService {
             level::value,
             comparison,
             onOldMap,
-            stuck -> report(MoveMessages.toProto(stuck)));
+            stuck -> requestAbort(MoveMessages.toProto(stuck)));
     this.pauses = new PauseClock(loop, meter);
     this.controllers = new Endpoints(List.copyOf(controllers));
   }
@@ -141,10 +141,17 @@ public final class MoveService {
   public void abortExports(OpenGroup group) {
     for (int shard = 0; shard < group.machine().shardBound(); shard++) {
       if (group.machine().shard(shard).phase().leaves()) {
-        ShardStatus status = MoveMessages.toProto(group.machine().status(shard));
-        report(status.toBuilder().setReason("the replicas of the source differ").build());
+        requestAbort(MoveMessages.toProto(group.machine().status(shard)));
       }
     }
+  }
+
+  /** The state of a shard names every reason for an abort, except a difference of its replicas. */
+  private void requestAbort(ShardStatus status) {
+    report(
+        status.getReason().isEmpty()
+            ? status.toBuilder().setReason("the replicas of the source differ").build()
+            : status);
   }
 
   private void changed(int gid, int shard, ShardState before, ShardState after) {

@@ -62,6 +62,7 @@ public final class DataNode {
   private final MapWatch watch;
   private final SessionIssuer sessions;
   private final ChainWatch chains;
+  private final MembersService members;
   private final WatchService watches;
   private final Settler settler;
   private final CutService cuts;
@@ -105,6 +106,7 @@ public final class DataNode {
     this.watch = MapWatch.at(clientSeams, clientConfig, cluster);
     scope.onClose(watch::close);
     this.chains = new ChainWatch(node, scope, nodeState);
+    this.members = new MembersService(nodeState, chains);
     this.moves =
         new MoveService(
             seams.loop(),
@@ -152,7 +154,7 @@ public final class DataNode {
   private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {
     new ReplicaService(node.host(), nodeState).bind(server);
     new TransferService(nodeState).bind(server);
-    new MembersService(nodeState, chains).bind(server);
+    members.bind(server);
     moves.bind(seams.server());
     sessions.bind(server);
     chains.bind(server);
@@ -186,7 +188,11 @@ public final class DataNode {
     watch.onMap(this::mapChanged);
     memory.recall(this::recalled);
     sessions.start();
-    chains.start(moves::abortExports);
+    chains.start(
+        differing -> {
+          moves.abortExports(differing);
+          members.abortReplacement(differing);
+        });
     time.start(scope);
     watches.start(scope);
     nodeState.traffic().start(scope, seams.meter());

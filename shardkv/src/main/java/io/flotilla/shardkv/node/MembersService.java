@@ -9,20 +9,17 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.VoterChanges;
 import io.flotilla.shardkv.divergence.ReplicaComparison;
+import io.flotilla.shardkv.divergence.ReplicaComparison.Outcome;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Applies the controller's membership changes to groups led by this node. Owned by the loop. */
 final class MembersService {
   private final NodeState nodeState;
   private final ReplicaComparison comparison;
   private final VoterChanges changes = new VoterChanges();
-
-  /** The last decision of each group that needed the agreement of its replicas. */
-  private final TreeMap<GroupId, Integer> guarded = new TreeMap<>();
 
   MembersService(NodeState nodeState, ReplicaComparison comparison) {
     this.comparison = comparison;
@@ -33,41 +30,39 @@ final class MembersService {
     server.bind(Group.CHANGE_MEMBERS, this::serve);
   }
 
+  /** A change that has begun would end by itself, also if the controller cannot ask again. */
+  void abortReplacement(OpenGroup differing) {
+    // SAFETY differences-abort-replacements: a wrong copy would replace the right voter
+    changes.abortIf(differing.raft(), request -> needsAgreement(differing, request));
+  }
+
   private void serve(GroupMembersRequest request, Reply<GroupMembersResponse> reply) {
     Optional<OpenGroup> group = find(request).filter(OpenGroup::isLedHere);
     // SAFETY voters-are-compared-before-they-leave: the last one with the right data could go
-    if (group.filter(led -> needsAgreement(led, request)).isPresent()) {
-      guarded.put(group.orElseThrow().raft().id(), request.getDecision());
-      comparison.compare(
-          group.orElseThrow(), differs -> reply.answer(differs ? refusal() : change(request)));
+    if (group.filter(each -> needsAgreement(each, request)).isPresent()) {
+      OpenGroup led = group.orElseThrow();
+      comparison.compare(led, outcome -> reply.answer(changeAfter(outcome, led, request)));
     } else {
       reply.answer(change(request));
     }
   }
 
-  /**
-   * Neither a rollback nor the refill of a lost disk gives up data. A replacement that begins after
-   * an alarm is how an operator settles the difference.
-   */
-  private boolean needsAgreement(OpenGroup group, GroupMembersRequest request) {
-    GroupId id = group.raft().id();
-    List<Integer> now = nodesOf(group.raft().status().membership().voters());
-    List<Integer> wanted = nodesOf(request.getVotersList());
-    if (request.getUnless() != 0 || wanted.containsAll(now)) {
-      return false;
+  /** Neither a rollback nor the refill of a lost disk gives up data. */
+  private static boolean needsAgreement(OpenGroup group, GroupMembersRequest request) {
+    List<Integer> now = ReplicaNumber.nodes(group.raft().status().membership().voters());
+    return request.getUnless() == 0
+        && !request.getDespiteDifference()
+        && !ReplicaNumber.nodes(request.getVotersList()).containsAll(now);
+  }
+
+  private GroupMembersResponse changeAfter(
+      Outcome outcome, OpenGroup group, GroupMembersRequest request) {
+    boolean differs = outcome == Outcome.DIFFER || nodeState.isDisputed(group.raft().id());
+    if (outcome == Outcome.AGREE && !differs) {
+      return change(request);
     }
-    return now.containsAll(wanted)
-        || nodeState.diverged(id).isEmpty()
-        || guarded.getOrDefault(id, 0) == request.getDecision();
-  }
-
-  private static List<Integer> nodesOf(List<Integer> replicas) {
-    return replicas.stream().map(ReplicaNumber::node).toList();
-  }
-
-  private static GroupMembersResponse refusal() {
     GroupMembersResponse.Builder response = GroupMembersResponse.newBuilder();
-    response.getUnderWayBuilder().setLate(true).setReplicasDiffer(true);
+    response.getUnderWayBuilder().setLate(differs).setReplicasDiffer(differs);
     return response.build();
   }
 

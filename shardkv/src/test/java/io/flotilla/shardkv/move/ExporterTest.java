@@ -67,7 +67,7 @@ class ExporterTest {
           Meter.NONE,
           new CopyLimit(loop),
           () -> FeatureLevel.THIRD,
-          (alone, then) -> then.accept(false),
+          new LoneReplica(),
           () -> oldMaps++,
           stuck::add);
 

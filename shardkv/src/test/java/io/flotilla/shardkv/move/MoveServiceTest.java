@@ -64,7 +64,7 @@ class MoveServiceTest {
           new CopyLimit(loop),
           List.of(DEAD, CONTROLLER),
           new ClusterLevel(),
-          (alone, then) -> then.accept(false),
+          new LoneReplica(),
           () -> {});
   private final List<GroupCommandResponse> answers = new ArrayList<>();
   private final List<RpcFailure> failures = new ArrayList<>();
@@ -249,7 +249,7 @@ class MoveServiceTest {
             new CopyLimit(loop),
             List.of(CONTROLLER, "away:1"),
             new ClusterLevel(),
-            (alone, then) -> then.accept(false),
+            new LoneReplica(),
             () -> {})
         .opened(busy.open());
     busy.apply(new KvCommand.BeginImport(List.of(busy.stamp(1, SHARD, 1)), 0));

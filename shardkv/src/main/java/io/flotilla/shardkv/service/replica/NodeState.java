@@ -65,6 +65,11 @@ public final class NodeState {
     return diverged.getOrDefault(group, List.of());
   }
 
+  /** Whether replicas were found to differ, and no majority has singled out one of them. */
+  public boolean isDisputed(GroupId group) {
+    return diverged(group).size() > 1;
+  }
+
   /** The feature level that proposals may use. */
   public int level() {
     return level.getAsInt();

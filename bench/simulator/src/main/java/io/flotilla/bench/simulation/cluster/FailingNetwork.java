@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -8,6 +9,8 @@ import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Lets the calls and frames that one node sends fail within its own process. */
 public final class FailingNetwork {
@@ -27,6 +30,7 @@ public final class FailingNetwork {
   private static final Fault NONE = new Fault() {};
 
   private Fault fault = NONE;
+  private final Set<String> refused = new TreeSet<>();
 
   FailingNetwork() {}
 
@@ -35,7 +39,13 @@ public final class FailingNetwork {
     fault = lasting;
   }
 
+  /** The calls of this method are not sent until {@link #repair}. */
+  public void refuse(Method<?, ?> method) {
+    refused.add(method.name());
+  }
+
   public void repair() {
+    refused.clear();
     fault = NONE;
   }
 
@@ -44,7 +54,10 @@ public final class FailingNetwork {
       @Override
       public void ask(
           String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-        Optional<RpcFailure> failure = fault.call();
+        Optional<RpcFailure> failure =
+            refused.contains(method)
+                ? Optional.of(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "injected failure"))
+                : fault.call();
         if (failure.isEmpty()) {
           rpc.ask(address, method, request, timeoutNanos, reply);
         } else if (failure.get().isDefinite()) {

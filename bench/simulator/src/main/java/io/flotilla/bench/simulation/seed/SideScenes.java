@@ -33,6 +33,10 @@ final class SideScenes {
         RefusedAttempts.judge(seed);
         run.reached("side scene of the client", 1);
       }
+      case 0, 14 -> {
+        DivergedReplicas.judge(seed);
+        run.reached("side scene of diverged replicas", 1);
+      }
       default -> {}
     }
   }

@@ -9,6 +9,7 @@
  * │   ├ SmallStore, StoreRows     a store against a sorted map
  * │   ├ RedisPipelines            the Redis port against a RedisModel
  * │   ├ MembershipFaults          lost changes of members, and broken snapshots
+ * │   ├ DivergedReplicas          a flipped bit during a move or a replacement
  * │   └ RefusedAttempts           a client whose attempts are refused or unanswered
  * ├ ScenarioRun, Scenario, Scene  one scripted run, its script, its cluster
  * ├ SeedResult, Failure           the result and the violated rule

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.call.InternalApi.Group;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.FlippedMemory;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
@@ -14,6 +16,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.service.ControllerConfig;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
@@ -27,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's value goes wrong while one follower is down, so only the other has the right one. */
 @Tag("slow")
@@ -153,6 +158,23 @@ final class DivergedPlacementTest {
   }
 
   @Test
+  void aCopyThatHasNeverMetTheRightReplicaKeepsTheAlarm() {
+    ClusterNode absent = diverge();
+    ClusterNode wrong = replica(true);
+    outrunTheLog();
+    simulation.runFor(3 * MINUTE / 2);
+    replica(false).process().crash(false);
+    absent.restart();
+    simulation.runFor(MINUTE / 2);
+
+    wrong.process().crash(false);
+    wrong.restart();
+    simulation.runFor(MINUTE / 2);
+
+    assertThat(diverged()).hasSize(2).contains(wrong.id());
+  }
+
+  @Test
   void shardsStayWhileOnlyTheWrongLeaderAndItsCopyAnswer() {
     placeByHand();
     JoinRequest.Builder join = JoinRequest.newBuilder();
@@ -184,6 +206,33 @@ final class DivergedPlacementTest {
     corruptTheLeaderUnnoticed();
     simulation.runFor(MINUTE / 60);
     target.restart();
+    simulation.runFor(MINUTE);
+
+    assertThat(holders()).hasSize(2).contains(right);
+  }
+
+  @ParameterizedTest(name = "under another leader: {0}")
+  @ValueSource(booleans = {false, true})
+  void aReplacementEndsAlsoIfTheControllerCannotAskMeanwhile(boolean changesLeader) {
+    ClusterNode target = spare();
+    replica(false).process().crash(false);
+    ClusterNode right = replica(false);
+    target.process().crash(false);
+    await(admin.replace(1, right.id(), target.id()));
+    simulation.runFor(MINUTE / 120);
+    cluster.nodes().forEach(node -> node.network().refuse(Group.CHANGE_MEMBERS));
+    corruptTheLeaderUnnoticed();
+    NodeState leader = replica(true).state().orElseThrow();
+    assertThat(simulation.runUntil(() -> leader.isDisputed(GROUP), MINUTE)).isTrue();
+
+    target.restart();
+    simulation.runFor(MINUTE / 3);
+    if (changesLeader) {
+      leader.group(1).orElseThrow().raft().transferLeader(right.id(), result -> {});
+      simulation.runFor(MINUTE / 60);
+      assertThat(replica(true)).isSameAs(right);
+    }
+    cluster.nodes().forEach(node -> node.network().repair());
     simulation.runFor(MINUTE);
 
     assertThat(holders()).hasSize(2).contains(right);
@@ -244,7 +293,8 @@ final class DivergedPlacementTest {
     assertThat(wrong.state().orElseThrow().diverged(GROUP)).hasSize(2);
 
     await(admin.transferLeader(1, replica(false).id()));
-    await(admin.replace(1, wrong.id(), spare));
+    assertThat(await(admin.replace(1, wrong.id(), spare)).getWarningsList())
+        .anyMatch(line -> line.contains("the replicas of group 1 differ"));
     simulation.runFor(MINUTE);
 
     assertThat(holders()).doesNotContain(wrong);

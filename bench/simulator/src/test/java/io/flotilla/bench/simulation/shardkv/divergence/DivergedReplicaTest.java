@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.FlippedMemory;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;

@@ -1,10 +1,9 @@
-package io.flotilla.bench.simulation.shardkv.divergence;
+package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -13,7 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** A bit flip in memory, which no checksum of files or frames detects. */
-final class FlippedMemory {
+public final class FlippedMemory {
   private FlippedMemory() {}
 
   /**
@@ -21,13 +20,13 @@ final class FlippedMemory {
    * are not shared with other replicas, and the value must be long enough that reads do not copy
    * it.
    */
-  static void flip(ClusterNode node, GroupId group, ByteString key, int shards) {
+  public static void flip(ClusterNode node, GroupId group, ByteString key, int shards) {
     KvMachine machine = node.state().orElseThrow().group(group.gid()).orElseThrow().machine();
     try {
       ByteString value = machine.reads().get(KeySlot.shard(key, shards), key).orElseThrow().value();
       UnsafeByteOperations.unsafeWriteTo(value, new Flip());
     } catch (StoreDamage damage) {
-      throw new AssertionError("the replica is damaged already", damage);
+      throw new IllegalStateException("the replica is damaged already", damage);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
