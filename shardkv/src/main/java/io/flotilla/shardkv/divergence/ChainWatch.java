@@ -199,12 +199,15 @@ public final class ChainWatch implements ReplicaComparison {
       alarms.putIfAbsent(id, table.disputed());
     }
     publishAlarms();
+    boolean mustTellPeers = differs && !told.containsAll(suspects.undecided(nodeState.map()));
     // SAFETY suspect-moves-are-told-first: after the repair, no leader would see a difference
-    if (differs && !told.containsAll(suspects.undecided(nodeState.map()))) {
+    if (mustTellPeers) {
       compare(group, again -> {});
-    } else {
-      Optional.ofNullable(findings.outvoted().get(node.self().node()))
-          .ifPresent(group.machine()::outvoted);
+      return true;
+    }
+    Long contradicted = findings.outvoted().get(node.self().node());
+    if (contradicted != null) {
+      group.machine().outvoted(contradicted);
     }
     return differs;
   }
