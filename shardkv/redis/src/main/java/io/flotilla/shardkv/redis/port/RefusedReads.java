@@ -122,6 +122,9 @@ final class RefusedReads {
   private static Map<Long, String> addReads(
       Command command, Request request, Map<Long, String> to) {
     String reader = Removals.reader(command, request);
+    if (command.has(Command.Flag.SCRIPT)) {
+      to.put(Veto.UNDECLARED, reader);
+    }
     for (ByteString key : Removals.savedKeys(command, request)) {
       if (to.size() < Veto.COUNT_MAX) {
         to.merge(Veto.fingerprint(key), reader, Veto::merge);
@@ -139,13 +142,21 @@ final class RefusedReads {
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
       boolean wasStopped = failure.line().contains(UNREAD);
+      boolean isLimit = error.get().refusal().isPresent();
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
-      boolean lasts = reads.isPlain() && error.get().refusal().isPresent();
-      // A script that has failed to read may delete the data when it gets other arguments.
-      boolean sparesNone = !reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find();
-      for (Map.Entry<Long, String> read : reads.readers().get().entrySet()) {
-        String reader = sparesNone ? Veto.SEVERAL : read.getValue();
+      boolean lasts = reads.isPlain() && isLimit;
+      boolean isLargeValue = LARGE_VALUE.matcher(failure.line()).find();
+      Map<Long, String> readers = new TreeMap<>(reads.readers().get());
+      boolean hasScript = readers.remove(Veto.UNDECLARED) != null;
+      for (Map.Entry<Long, String> read : readers.entrySet()) {
+        // A script that has failed to read may delete the data when it gets other arguments.
+        String reader = reads.isPlain() || isLargeValue ? read.getValue() : Veto.SEVERAL;
         add(read.getKey(), new Veto(position, error.get(), reader, lasts), wasStopped);
+      }
+      // A script may use any key. But the outage of one group must not fail the writes to all.
+      if (isLimit && !isLargeValue && (hasScript || !readers.isEmpty())) {
+        Veto wide = new Veto(position, error.get(), Veto.SEVERAL, /* outlastsPause= */ false);
+        add(hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED, wide, wasStopped);
       }
     }
   }

@@ -5,8 +5,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The error for the removals of one key after a refused command. A removal before that command may
@@ -17,6 +17,9 @@ final class Veto {
   static final int COUNT_MAX = 16_384;
 
   static final long EVERY_KEY = 0;
+
+  /** Stands for the keys that a script uses without declaring them. */
+  static final long UNDECLARED = 1;
 
   /** Stands for different readers, and equals none of them. */
   static final String SEVERAL = "";
@@ -47,10 +50,15 @@ final class Veto {
 
   /** The fingerprints under which a veto stops the request. */
   static List<Long> against(Command command, Request request) {
-    List<ByteString> keys = Removals.endangeredKeys(command, request);
-    return keys.isEmpty()
-        ? List.of()
-        : Stream.concat(keys.stream().map(Veto::fingerprint), Stream.of(EVERY_KEY)).toList();
+    List<Long> keys = new ArrayList<>();
+    Removals.endangeredKeys(command, request).forEach(key -> keys.add(fingerprint(key)));
+    if (command.has(Command.Flag.SCRIPT) && command.kind() == Command.Kind.WRITE) {
+      keys.add(UNDECLARED);
+    }
+    if (!keys.isEmpty()) {
+      keys.add(EVERY_KEY);
+    }
+    return keys;
   }
 
   static String merge(String reader, String other) {

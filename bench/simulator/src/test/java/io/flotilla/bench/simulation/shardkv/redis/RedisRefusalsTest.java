@@ -271,6 +271,26 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void theGuardCoversKeysThatAScriptDoesNotDeclare() {
+    String any = "EVAL `return redis.call(unpack(ARGV))` ";
+    List<String> forms =
+        List.of("#", any + "0 #", any + "1 other #", "MULTI; " + any + "0 #; EXEC");
+    redis.ask(link, repeat(60, "RPUSH events " + HALF));
+
+    for (String read : forms) {
+      for (String removal : forms) {
+        String pipeline =
+            read.replace("#", "LRANGE events 0 -1") + "; " + removal.replace("#", "DEL events");
+        RedisLink fresh = redis.connect(1);
+        assertThat(redis.ask(fresh, pipeline + "; LLEN events"))
+            .as(pipeline)
+            .endsWith("so nothing is removed; 60");
+        assertThat(redis.ask(fresh, any + "0 SET other v")).isEqualTo("OK");
+      }
+    }
+  }
+
+  @Test
   void theGuardCoversAnyNumberOfKeys() {
     String reads = repeat(17_000, "COPY k# to DB 1");
     String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
