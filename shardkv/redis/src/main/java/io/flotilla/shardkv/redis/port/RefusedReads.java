@@ -123,7 +123,7 @@ final class RefusedReads {
       Command command, Request request, Map<Long, String> to) {
     String reader = Removals.reader(command, request);
     if (command.has(Command.Flag.SCRIPT)) {
-      to.put(Veto.UNDECLARED, reader);
+      to.merge(Veto.UNDECLARED, reader, Veto::merge);
     }
     for (ByteString key : Removals.savedKeys(command, request)) {
       if (to.size() < Veto.COUNT_MAX) {
@@ -145,17 +145,18 @@ final class RefusedReads {
       boolean isLimit = error.get().refusal().isPresent();
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && isLimit;
-      boolean isLargeValue = LARGE_VALUE.matcher(failure.line()).find();
       Map<Long, String> readers = new TreeMap<>(reads.readers().get());
-      boolean hasScript = readers.remove(Veto.UNDECLARED) != null;
-      for (Map.Entry<Long, String> read : readers.entrySet()) {
-        // A script that has failed to read may delete the data when it gets other arguments.
-        String reader = reads.isPlain() || isLargeValue ? read.getValue() : Veto.SEVERAL;
-        add(read.getKey(), new Veto(position, error.get(), reader, lasts), wasStopped);
+      // A script that has failed to read may delete the data when it gets other arguments.
+      if (!reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find()) {
+        readers.replaceAll((key, reader) -> Veto.SEVERAL);
       }
+      Optional<String> ofAll = readers.values().stream().reduce(Veto::merge);
+      boolean hasScript = readers.remove(Veto.UNDECLARED) != null;
+      readers.forEach(
+          (key, reader) -> add(key, new Veto(position, error.get(), reader, lasts), wasStopped));
       // A script may use any key. But the outage of one group must not fail the writes to all.
-      if (isLimit && !isLargeValue && (hasScript || !readers.isEmpty())) {
-        Veto wide = new Veto(position, error.get(), Veto.SEVERAL, /* outlastsPause= */ false);
+      if (isLimit && ofAll.isPresent()) {
+        Veto wide = new Veto(position, error.get(), ofAll.get(), /* outlastsPause= */ false);
         add(hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED, wide, wasStopped);
       }
     }

@@ -291,6 +291,15 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aScriptWhoseArchiveIsTooLargeKeepsItsUndeclaredSource() {
+    String archive =
+        "EVAL `redis.call('rpush','archive',table.concat(redis.call('lrange','q',0,-1)))` 0";
+    redis.ask(link, repeat(2, "RPUSH q " + HALF));
+
+    assertThat(redis.ask(link, archive + "; DEL q; LLEN q")).endsWith("so nothing is removed; 2");
+  }
+
+  @Test
   void theGuardCoversAnyNumberOfKeys() {
     String reads = repeat(17_000, "COPY k# to DB 1");
     String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
