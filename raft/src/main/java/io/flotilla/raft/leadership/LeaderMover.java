@@ -101,7 +101,8 @@ public final class LeaderMover {
   private boolean mayGoHome(Group group) {
     return group.replica.ticksSinceElected() >= homeAfterTicks
         && !group.replica.isGroupQuiescent()
-        && links.writeDelayMillisOf(group.home) < HOME_DELAY_MILLIS_MAX;
+        && links.writeDelayMillisOf(group.home) < HOME_DELAY_MILLIS_MAX
+        && !slow.hasSlowLinkTo(group.home);
   }
 
   private void leave(Group group, Runnable ended) {

@@ -75,6 +75,11 @@ public final class SlownessDetector {
         .orElse(links.writeDelayMillisOf(peer) >= WriteDelay.SLOW_MILLIS);
   }
 
+  /** Whether the last round trip was slow. The peer's own verdict comes many seconds later. */
+  boolean hasSlowLinkTo(int peer) {
+    return speeds.lagMillis(peer).orElse(0) >= SLOW_LINK_MILLIS;
+  }
+
   /** The zone of this node or of a peer; empty if it has none or is silent. */
   String zoneOf(int peer) {
     return peer == node ? zone : speeds.of(peer).map(SpeedReport::getZone).orElse("");

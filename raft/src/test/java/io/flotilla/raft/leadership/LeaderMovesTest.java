@@ -115,6 +115,27 @@ class LeaderMovesTest {
     assertThat(leader()).isSameAs(home);
   }
 
+  @Test // the node would find itself slow within seconds, and hand the group over again
+  void leadershipGoesHomeOnlyOverAFastLink() {
+    ledger.at(2);
+    begin();
+    load(40 * SECOND);
+    SimRaftNode home = cluster.node(2);
+    home.crash(true);
+    load(5 * SECOND);
+    home.restart();
+    load(22 * SECOND);
+    int terms = ledger.terms();
+
+    home.process().lag(160 * MILLI);
+    load(20 * SECOND);
+    assertThat(ledger.terms()).isEqualTo(terms);
+
+    home.process().lag(0);
+    load(40 * SECOND);
+    assertThat(leader()).isSameAs(home);
+  }
+
   @Test // otherwise the group would wait for an election timeout
   void stoppingNodeTransfersLeadershipFirst() {
     SimRaftNode leaving = begin();

@@ -91,7 +91,8 @@ final class SeedsTest {
    * to transfer a leadership arrives over half a minute late. In the seventh, a healthy primary is
    * late with the cut for a promotion. In the eighth, placement moves shards with a tiny change log
    * before the faults. In the ninth, a repaired disk is filled again at once. In the tenth, a
-   * registration overtakes the first rise of the feature level.
+   * registration overtakes the first rise of the feature level. In the eleventh, a group is due to
+   * go home just as that node finds its link slow.
    */
   @ParameterizedTest
   @ValueSource(
@@ -105,7 +106,8 @@ final class SeedsTest {
         7_000_958,
         178_964_772_020L,
         411_286_516_638L,
-        9_953_718_598L
+        9_953_718_598L,
+        380_664_462_465L
       })
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
