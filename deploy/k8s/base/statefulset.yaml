@@ -60,7 +60,7 @@ spec:
                     app.kubernetes.io/name: flotilla
       containers:
         - name: flotilla
-          image: flotilla:0.7.2
+          image: flotilla:0.7.3-SNAPSHOT
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             - name: POD
