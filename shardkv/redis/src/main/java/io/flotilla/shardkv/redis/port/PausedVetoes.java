@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class PausedVetoes {
   /** This outlasts a pause of a client or a network. A later write belongs to other work. */
-  private static final long KEPT_NANOS = 60_000_000_000L;
+  static final long KEPT_NANOS = 60_000_000_000L;
 
   private static final String ADVICE = "; if you have seen that refusal, repeat this command";
 

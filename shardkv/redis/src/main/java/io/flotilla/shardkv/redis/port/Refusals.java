@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.redis.port;
 
+import com.google.common.base.Ascii;
 import io.flotilla.base.Meter;
+import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.Optional;
 
@@ -26,6 +28,18 @@ final class Refusals {
               meter.count(METRIC, reason.name(), 1);
               warn(what);
             });
+  }
+
+  /** A key may be a secret, so the line names only the client and the command. */
+  void warnOfUnread(Command removal, String address) {
+    warnings.warn(
+        "unread removal",
+        "the Redis client at "
+            + address
+            + " has run "
+            + Ascii.toUpperCase(removal.name())
+            + " after a failed read or script. Unless it had seen that error, it may have removed"
+            + " or overwritten data that it has not read; put a read and its removal into one MULTI");
   }
 
   /** An error may quote its client, so the log gets only these words. */

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 final class RefusedReads {
   private static final String UNREAD =
-      "an earlier read of the key in this pipeline was refused, so nothing is removed";
+      "an earlier read or script in this pipeline was refused, so nothing is removed";
   private static final String ABORT = "EXECABORT";
 
   /** The errors after which libraries repeat a command. They may repeat the removal too. */
@@ -54,6 +54,7 @@ final class RefusedReads {
     static final Reads NONE = new Reads(Collections::emptyMap, false);
   }
 
+  final UnreadKeys unread;
   private final PausedVetoes paused;
 
   /** By the fingerprints of their keys. The oldest come first. */
@@ -80,6 +81,7 @@ final class RefusedReads {
   private Map<Long, String> queued = new TreeMap<>();
 
   RefusedReads(LongSupplier clock) {
+    this.unread = new UnreadKeys(clock);
     this.paused = new PausedVetoes(clock);
   }
 
@@ -100,6 +102,7 @@ final class RefusedReads {
   Reads begin(Command command, Request request, boolean isQueuing) {
     commandsSinceIdle++;
     awaitsExec = isQueuing && command.kind() != Command.Kind.CONNECTION;
+    unread.meet(command, request);
     paused.meet(command, request, vetoes::put);
     if (!isQueuing) {
       queued.clear();
@@ -146,6 +149,12 @@ final class RefusedReads {
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && isLimit;
       Map<Long, String> readers = new TreeMap<>(reads.readers().get());
+      readers.forEach(
+          (key, reader) -> {
+            if (key != Veto.UNDECLARED) {
+              unread.add(key, reader, position);
+            }
+          });
       // A script that has failed to read may delete the data when it gets other arguments.
       if (!reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find()) {
         readers.replaceAll((key, reader) -> Veto.SEVERAL);
@@ -157,7 +166,9 @@ final class RefusedReads {
       // A script may use any key. But the outage of one group must not fail the writes to all.
       if (isLimit && ofAll.isPresent()) {
         Veto wide = new Veto(position, error.get(), ofAll.get(), /* outlastsPause= */ false);
-        add(hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED, wide, wasStopped);
+        long key = hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED;
+        add(key, wide, wasStopped);
+        unread.add(key, wide.reader, position);
       }
     }
   }
@@ -183,6 +194,11 @@ final class RefusedReads {
       closing.add(veto);
     }
     vetoes.put(key, veto);
+  }
+
+  /** A script keeps its writes after an error of its own, and an unknown outcome may be a write. */
+  static boolean mayHaveWritten(Reply result) {
+    return !(result instanceof Reply.Failure failure) || errorAfter(failure).isEmpty();
   }
 
   /** Damage is no limit, and its error advises the removal. */

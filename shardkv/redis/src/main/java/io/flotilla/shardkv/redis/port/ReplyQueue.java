@@ -15,6 +15,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -59,6 +60,7 @@ final class ReplyQueue {
   private final Meter meter;
   private final Refusals refusals;
   private final Runnable onReply;
+  private final Consumer<Command> onUnreadRemoval;
   private final ArrayDeque<Place> places = new ArrayDeque<>();
 
   /** The messages for a subscriber that leave before all replies. */
@@ -77,8 +79,15 @@ final class ReplyQueue {
 
   /**
    * @param onReply runs when a command has got its reply, or waits for room
+   * @param onUnreadRemoval takes a command that has run on one of the {@link UnreadKeys}
    */
-  ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Refusals refusals, Runnable onReply) {
+  ReplyQueue(
+      EventLoop loop,
+      ByteStream stream,
+      Meter meter,
+      Refusals refusals,
+      Runnable onReply,
+      Consumer<Command> onUnreadRemoval) {
     this.loop = loop;
     this.refusedReads = new RefusedReads(loop::nanoTime);
     this.stream = stream;
@@ -86,6 +95,7 @@ final class ReplyQueue {
     this.meter = meter;
     this.refusals = refusals;
     this.onReply = onReply;
+    this.onUnreadRemoval = onUnreadRemoval;
   }
 
   /** The place of one command in the order. */
@@ -96,6 +106,7 @@ final class ReplyQueue {
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
     private RefusedReads.Reads reads = RefusedReads.Reads.NONE;
+    private Optional<Command> unreadRemoval = Optional.empty();
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -146,6 +157,9 @@ final class ReplyQueue {
 
     @Override
     public Optional<Reply> vetoOn(Command command, Request request) {
+      if (refusedReads.unread.areEndangeredBy(command, request, position)) {
+        unreadRemoval = Optional.of(command);
+      }
       return refusedReads.vetoOn(command, request, position);
     }
 
@@ -176,6 +190,10 @@ final class ReplyQueue {
     }
 
     void answer(Reply result, int protocol) {
+      // SAFETY redis-unread-removals-warn: a paused pipeline would lose its data without a trace
+      if (RefusedReads.mayHaveWritten(result)) {
+        unreadRemoval.ifPresent(onUnreadRemoval);
+      }
       if (isDiscarded) {
         return;
       } else if (result.equals(LEFT)) {

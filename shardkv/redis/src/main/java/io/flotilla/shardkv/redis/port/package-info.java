@@ -18,6 +18,7 @@
  * │ └ RefusedReads        stops the removal of what a pipeline was refused to read
  * │   ├ Veto              the error for the removals of one key
  * │   ├ PausedVetoes      those of a pipeline that may have ended, or only paused
+ * │   ├ UnreadKeys        the keys whose removal causes a warning if no veto stops it
  * │   └ Removals          which commands save the data of their keys, and which destroy it
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ PortCommands        the table of commands, with their flags and handlers

@@ -1,0 +1,98 @@
+package io.flotilla.bench.simulation.shardkv.redis;
+
+import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.scene.RedisScene;
+import io.flotilla.bench.simulation.workload.redis.RedisLink;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The warning for a removal that runs after a failed read, in virtual time. */
+@Tag("slow")
+class RedisUnreadRemovalsTest {
+  private static final String REFUSED_READ = "HSCAN hash 0 MATCH " + "?".repeat(300);
+  private static final String SCRIPT = "EVAL `return redis.call(unpack(ARGV))` ";
+  private static final List<String> FORMS =
+      List.of("#", "MULTI; #; EXEC", SCRIPT + "1 hash #", SCRIPT + "0 #");
+
+  private final RedisScene redis = new RedisScene();
+  private final RedisLink link = redis.connect(1);
+
+  @Test
+  void aRemovalAfterAPauseIsStoppedOrWarnedOf() {
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      for (String read : FORMS) {
+        for (String removal : FORMS) {
+          for (String rest : List.of("", "; PING", "; HDEL hash f")) {
+            RedisLink user = redis.connect(node);
+            redis.ask(user, "HSET hash f v");
+            redis.ask(user, read.replace("#", REFUSED_READ) + rest);
+            long refusals = redis.simulation.meter().counted("flotilla_redis_refusals_total");
+            long warnings = warningsOf(user, removal.replace("#", "DEL hash"));
+
+            if (redis.ask(link, "HLEN hash").equals("0")) {
+              assertThat(warnings).as("%s%s, then %s", read, rest, removal).isEqualTo(1);
+            } else {
+              assertThat(redis.simulation.meter().counted("flotilla_redis_refusals_total"))
+                  .isGreaterThan(refusals);
+            }
+            passAMinute();
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFlushIsWarnedOf() {
+    redis.ask(link, "SELECT 1; HSET hash f v; " + REFUSED_READ);
+
+    assertThat(warningsOf(link, "FLUSHDB")).isEqualTo(1);
+  }
+
+  @Test
+  void soIsTheRemovalOfAnyOfManyKeys() {
+    for (int i = 0; i < 100; i++) {
+      redis.ask(link, "COPY k" + i + " to DB 1");
+    }
+
+    assertThat(warningsOf(link, "DEL k99")).isEqualTo(1);
+  }
+
+  @Test
+  void afterAnOutageOnlyARemovalThatRunsIsWarnedOf() {
+    String count = SCRIPT + "1 counter INCR counter";
+    redis.ask(link, "HSET hash f v");
+    redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
+    assertThat(warningsOf(link, count + "; HGETALL hash; DBSIZE; DEL hash")).isZero();
+    List.of(2, 3, 4).forEach(redis.scene::restart);
+    redis.scene.pass(10_000 * MILLI);
+
+    assertThat(warningsOf(link, count)).isZero();
+    assertThat(warningsOf(link, "DEL hash")).isEqualTo(1);
+  }
+
+  @Test
+  void otherWritesCauseNoWarning() {
+    redis.ask(link, "HSET hash f v");
+    redis.ask(link, REFUSED_READ);
+    assertThat(warningsOf(link, "DEL other; HSETNX hash g v")).isZero();
+    assertThat(warningsOf(link, "HGETALL hash; HDEL hash g")).isZero();
+
+    redis.ask(link, REFUSED_READ);
+    passAMinute();
+    assertThat(warningsOf(link, "DEL hash")).isZero();
+  }
+
+  private long warningsOf(RedisLink user, String commands) {
+    long before = redis.simulation.meter().counted("redis warnings");
+    redis.ask(user, commands);
+    return redis.simulation.meter().counted("redis warnings") - before;
+  }
+
+  private void passAMinute() {
+    redis.scene.pass(61_000 * MILLI);
+  }
+}
