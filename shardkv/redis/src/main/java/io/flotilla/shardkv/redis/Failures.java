@@ -32,8 +32,7 @@ public final class Failures {
       case RESERVED -> reply("READONLY", message);
       // The port checks all else before it sends a transaction.
       case INVALID_ARGUMENT -> Refusal.BYTES.error(asBytes(message));
-      case UNSUPPORTED -> Refusal.OTHER.error(asBytes(message));
-      default -> reply("ERR", message);
+      default -> Refusal.OTHER.error(asBytes(message));
     };
   }
 

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
 /** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
 public final class Multi {
   static final Reply QUEUED = new Reply.Status("QUEUED");
-  public static final Reply NOT_ALLOWED = Reply.error("Command not allowed inside a transaction");
+  public static final Reply NOT_ALLOWED =
+      Refusal.OTHER.error("Command not allowed inside a transaction");
 
   /**
    * More than a transaction can write, because the pages of collections are written before it. The

@@ -6,12 +6,13 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.commands.CommandTable;
-import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.forward.ForwardingSession;
 import io.flotilla.shardkv.redis.forward.Hosts;
 import io.flotilla.shardkv.redis.keyspace.Cursors;
 import io.flotilla.shardkv.redis.keyspace.Keyspace;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.scheduling.InboundJobs;
@@ -60,13 +61,15 @@ public final class DataCommands {
   public static Reply unknown(Request request, boolean isQueuing) {
     // Redis refuses these two inside MULTI as well, in these words.
     if (isQueuing && List.of("save", "shutdown").contains(request.keyword(0))) {
-      return Multi.NOT_ALLOWED;
+      return Reply.error("Command not allowed inside a transaction");
     }
-    return Reply.error(
+    String message =
         "unknown command '"
             + request.quoted(0)
             + "': Flotilla serves strings, hashes, sets, lists, sorted sets, streams, transactions and"
-            + " scripts, but no consumer groups or server commands");
+            + " scripts, but no consumer groups or server commands";
+    boolean isInRedis = RedisCommands.find(RedisCommands.nameOf(request)).isPresent();
+    return isInRedis ? Refusal.MISSING.error(message) : Reply.error(message);
   }
 
   /**

@@ -17,6 +17,7 @@ import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
+import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -140,6 +141,15 @@ final class Dispatcher {
     Optional<PortCommands.Entry> known = PortCommands.find(request, data.isQueuing());
     count(request, known.isPresent());
     if (known.isEmpty()) {
+      // SAFETY redis-missing-reads-are-guarded: the pipeline would remove what SORT has not
+      // returned
+      Removals.standInFor(request)
+          .ifPresent(
+              read ->
+                  place.begin(
+                      read,
+                      Databases.place(read, request, connection.database()),
+                      data.isQueuing()));
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
@@ -307,7 +317,7 @@ final class Dispatcher {
 
   private void execute(Call call) {
     if (call.command().has(Flag.NO_MULTI) && data.isQueuing()) {
-      refuse(Reply.error("Command not allowed inside a transaction"), call.place());
+      refuse(Refusal.OTHER.error("Command not allowed inside a transaction"), call.place());
     } else {
       call.entry().handler().accept(this, call);
     }

@@ -52,7 +52,8 @@ final class PausedVetoes {
     for (ByteString saved : Removals.savedKeys(command, request)) {
       long key = Veto.fingerprint(saved);
       find(key)
-          .filter(veto -> veto.reader.equals(command.name()) || Removals.readsInBulk(command))
+          .filter(
+              veto -> veto.reader.startsWith(command.name() + " ") || Removals.readsInBulk(command))
           .ifPresent(lifted -> byKey.remove(key));
     }
     for (long key : Veto.against(command, request)) {

@@ -58,7 +58,9 @@ final class Refusals {
           Optional.of("to flush the whole store; keep a cache in one of the databases 1 to 15");
       case DAMAGE ->
           Optional.of("a command on a damaged collection; restore it, or remove it with DEL");
-      case OTHER -> Optional.of("a command that Redis would run, such as one with an empty key");
+      case OTHER ->
+          Optional.of(
+              "a command that Redis would run, such as one with an empty key, KEYS inside MULTI, or a removal after a failed read");
       // MissingCommands counts and logs these by name.
       case MISSING -> Optional.empty();
     };

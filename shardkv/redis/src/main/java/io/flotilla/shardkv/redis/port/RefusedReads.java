@@ -33,8 +33,9 @@ import java.util.stream.Stream;
  */
 final class RefusedReads {
   private static final String UNREAD =
-      "an earlier read or script in this pipeline was refused, so nothing is removed";
+      "an earlier read or script in this pipeline has failed, so nothing is removed";
   private static final String ABORT = "EXECABORT";
+  private static final String UNKNOWN = "UNKNOWN ";
 
   /** The errors after which libraries repeat a command. They may repeat the removal too. */
   private static final Pattern PASSING =
@@ -124,11 +125,15 @@ final class RefusedReads {
 
   private static Map<Long, String> addReads(
       Command command, Request request, Map<Long, String> to) {
+    List<ByteString> saved = Removals.savedKeys(command, request);
+    if (saved.isEmpty() && !command.has(Command.Flag.SCRIPT)) {
+      return to;
+    }
     String reader = Removals.reader(command, request);
     if (command.has(Command.Flag.SCRIPT)) {
       to.merge(Veto.UNDECLARED, reader, Veto::merge);
     }
-    for (ByteString key : Removals.savedKeys(command, request)) {
+    for (ByteString key : saved) {
       if (to.size() < Veto.COUNT_MAX) {
         to.merge(Veto.fingerprint(key), reader, Veto::merge);
       } else {
@@ -149,12 +154,7 @@ final class RefusedReads {
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && isLimit;
       Map<Long, String> readers = new TreeMap<>(reads.readers().get());
-      readers.forEach(
-          (key, reader) -> {
-            if (key != Veto.UNDECLARED) {
-              unread.add(key, reader, position);
-            }
-          });
+      unread.addAll(readers, position);
       // A script that has failed to read may delete the data when it gets other arguments.
       if (!reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find()) {
         readers.replaceAll((key, reader) -> Veto.SEVERAL);
@@ -198,11 +198,17 @@ final class RefusedReads {
 
   /** A script keeps its writes after an error of its own, and an unknown outcome may be a write. */
   static boolean mayHaveWritten(Reply result) {
-    return !(result instanceof Reply.Failure failure) || errorAfter(failure).isEmpty();
+    return !(result instanceof Reply.Failure failure)
+        || failure.line().startsWith(UNKNOWN)
+        || errorAfter(failure).isEmpty();
   }
 
   /** Damage is no limit, and its error advises the removal. */
   private static Optional<Reply.Failure> errorAfter(Reply.Failure failure) {
+    // SAFETY redis-unknown-copies-are-guarded: the source would go, although no copy may exist
+    if (failure.line().startsWith(UNKNOWN)) {
+      return Optional.of(new Reply.Failure("TRYAGAIN " + UNREAD));
+    }
     Matcher passing = PASSING.matcher(failure.line());
     return passing.lookingAt()
         ? Optional.of(new Reply.Failure(passing.group(1) + " " + UNREAD))

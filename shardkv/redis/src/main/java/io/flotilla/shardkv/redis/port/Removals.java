@@ -7,6 +7,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Which commands save the data of their keys, and which may destroy it. Pure. */
@@ -24,18 +25,23 @@ final class Removals {
   private static final Pattern BULK_READ =
       Pattern.compile(".scan|.*range.*|hgetall|hvals|smembers|m?get|dump");
 
+  /** These return or copy data in Redis. */
+  private static final Pattern MISSING_READ =
+      Pattern.compile(
+          "(sort|fcall|bit|geo(?!add)).*|getbit|migrate|move|swapdb|pf(count|merge)|x(readgroup|.*claim)");
+
   /** Smaller arguments are far below the limits of an element and of a string. */
   private static final int LARGE_CALL_BYTES = 512 << 10;
 
   private Removals() {}
 
   /**
-   * The name of the command as its client has sent it, or the SHA-1 of its script. Only a call that
+   * The name of the command and a hash of its words, or the SHA-1 of its script. Only a call that
    * can be refused for its own size names its script.
    */
   static String reader(Command command, Request request) {
     if (!command.has(Command.Flag.SCRIPT)) {
-      return command.name();
+      return command.name() + " " + request.words().hashCode();
     }
     if (request.words().stream().mapToLong(ByteString::size).sum() < LARGE_CALL_BYTES) {
       return Veto.SEVERAL;
@@ -44,6 +50,19 @@ final class Removals {
       return Programs.sha(request.word(1));
     }
     return request.word(1).size() == ScriptSources.SHA_CHARS ? request.keyword(1) : command.name();
+  }
+
+  /** A read in the place of a command that the port lacks. Any of its arguments may be a key. */
+  static Optional<Command> standInFor(Request request) {
+    return Optional.of(request.keyword(0))
+        .filter(name -> MISSING_READ.matcher(name).matches())
+        .map(name -> new Command(name, -1, Command.Kind.READ, 1, -1, 1));
+  }
+
+  /** Whether the request sets a deadline that lies ahead. */
+  static boolean givesLifetime(Command command, Request request) {
+    return EXPIRY.matcher(command.name()).matches()
+        && DecimalValue.parse(request.word(2)).orElse(0) > 0;
   }
 
   /** Whether the command reads all data of its keys, at once or page by page. */
@@ -64,10 +83,7 @@ final class Removals {
   /** The keys whose data the request may remove or overwrite unseen. */
   static List<ByteString> endangeredKeys(Command command, Request request) {
     // A lifetime leaves the program time to read again, and a counter without one would never end.
-    boolean givesLifetime =
-        EXPIRY.matcher(command.name()).matches()
-            && DecimalValue.parse(request.word(2)).orElse(0) > 0;
-    if (givesLifetime || HARMLESS.matcher(command.name()).matches()) {
+    if (givesLifetime(command, request) || HARMLESS.matcher(command.name()).matches()) {
       return List.of();
     }
     return command.keys(request).stream()

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -26,6 +27,18 @@ final class UnreadKeys {
     this.clock = clock;
   }
 
+  /** Takes the readers of a failed command. A script that declares no key may have read any. */
+  void addAll(Map<Long, String> readers, long position) {
+    readers.forEach(
+        (key, reader) -> {
+          if (key != Veto.UNDECLARED) {
+            add(key, reader, position);
+          } else if (readers.size() == 1) {
+            add(Veto.EVERY_KEY, reader, position);
+          }
+        });
+  }
+
   /** Takes the failed read that ends at a position. */
   void add(long key, String reader, long position) {
     byKey.merge(
@@ -34,7 +47,7 @@ final class UnreadKeys {
         (old, fresh) -> new Unread(old.reader, Math.min(old.position, position), fresh.sinceNanos));
   }
 
-  /** Forgets the keys that the request reads again. Another failure brings them back. */
+  /** Forgets the keys whose read the request repeats. Another read may return only a part. */
   void meet(Command command, Request request) {
     if (byKey.isEmpty()) {
       return;
@@ -45,7 +58,7 @@ final class UnreadKeys {
     for (ByteString saved : Removals.savedKeys(command, request)) {
       long key = Veto.fingerprint(saved);
       Unread unread = byKey.get(key);
-      if (unread != null && (unread.reader.equals(reader) || Removals.readsInBulk(command))) {
+      if (unread != null && unread.reader.equals(reader)) {
         byKey.remove(key);
       }
     }
@@ -56,10 +69,21 @@ final class UnreadKeys {
     if (byKey.isEmpty()) {
       return false;
     }
-    Collection<Long> keys =
-        command.kind() == Command.Kind.ADMIN ? byKey.keySet() : Veto.against(command, request);
-    return keys.stream()
+    return endangeredKeys(command, request).stream()
         .map(byKey::get)
         .anyMatch(unread -> unread != null && unread.position < position);
+  }
+
+  /** These are more than a veto covers, because a needless warning breaks no program. */
+  private Collection<Long> endangeredKeys(Command command, Request request) {
+    if (Removals.givesLifetime(command, request)) {
+      return List.of(Veto.fingerprint(request.word(1)), Veto.EVERY_KEY);
+    }
+    boolean isFlushOrKeylessScript =
+        command.kind() == Command.Kind.ADMIN
+            || (command.kind() == Command.Kind.WRITE
+                && command.has(Command.Flag.SCRIPT)
+                && command.keys(request).isEmpty());
+    return isFlushOrKeylessScript ? byKey.keySet() : Veto.against(command, request);
   }
 }

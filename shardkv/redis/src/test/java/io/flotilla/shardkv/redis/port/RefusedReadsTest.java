@@ -21,6 +21,7 @@ final class RefusedReadsTest {
     "TRYAGAIN the rate is used up, TRYAGAIN",
     "CLUSTERDOWN no leader, CLUSTERDOWN",
     "EXECABORT Transaction discarded because of: TRYAGAIN no room, TRYAGAIN",
+    "UNKNOWN the command may have been executed, TRYAGAIN",
     "WRONGTYPE no list, none"
   })
   void aRemovalThatHasArrivedSharesThePassingErrorOfItsRead(String error, String code) {

@@ -349,6 +349,31 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aCommandThatThePortLacksGuardsItsKeysToo() {
+    for (String read :
+        List.of(
+            "SORT list",
+            "MIGRATE host 1 list 0 10 COPY",
+            "FCALL drain 1 list",
+            "MULTI; SORT list; EXEC",
+            "MULTI; LRANGE list 0 -1; DBSIZE; EXEC",
+            "MULTI; LRANGE list 0 -1; PUBSUB NUMPAT; EXEC",
+            "MULTI; LRANGE list 0 -1; LASTSAVE; EXEC")) {
+      String filled = "SELECT 1; DEL list; RPUSH list 1; ";
+
+      assertThat(redis.ask(redis.connect(1), filled + read + "; DEL list; DEL other; LLEN list"))
+          .as(read)
+          .endsWith("so nothing is removed; 0; 1");
+    }
+  }
+
+  @Test
+  void aProbeForAFeatureHoldsNoScriptBack() {
+    assertThat(redis.ask(link, "MODULE LIST; SLOWLOG GET 1; SORT; " + DELETING_SCRIPT))
+        .endsWith("; 0");
+  }
+
+  @Test
   void anExecThatRedisWouldAbortTooHoldsNoRemovalBack() {
     redis.ask(link, "SET a 1; GET " + "k".repeat(10_000));
 

@@ -8,6 +8,9 @@ import io.flotilla.bench.simulation.workload.redis.RedisLink;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warning for a removal that runs after a failed read, in virtual time. */
 @Tag("slow")
@@ -45,15 +48,22 @@ class RedisUnreadRemovalsTest {
     }
   }
 
-  @Test
-  void aFlushIsWarnedOf() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FLUSHDB",
+        "PEXPIRE hash 1",
+        "HSCAN hash 0 MATCH none; DEL hash",
+        "GET hash; DEL hash"
+      })
+  void otherWaysToLoseTheKeyAreWarnedOf(String removal) {
     redis.ask(link, "SELECT 1; HSET hash f v; " + REFUSED_READ);
 
-    assertThat(warningsOf(link, "FLUSHDB")).isEqualTo(1);
+    assertThat(warningsOf(link, removal)).isEqualTo(1);
   }
 
   @Test
-  void soIsTheRemovalOfAnyOfManyKeys() {
+  void theWarningCoversAnyNumberOfKeys() {
     for (int i = 0; i < 100; i++) {
       redis.ask(link, "COPY k" + i + " to DB 1");
     }
@@ -63,15 +73,19 @@ class RedisUnreadRemovalsTest {
 
   @Test
   void afterAnOutageOnlyARemovalThatRunsIsWarnedOf() {
-    String count = SCRIPT + "1 counter INCR counter";
-    redis.ask(link, "HSET hash f v");
-    redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
-    assertThat(warningsOf(link, count + "; HGETALL hash; DBSIZE; DEL hash")).isZero();
-    List.of(2, 3, 4).forEach(redis.scene::restart);
-    redis.scene.pass(10_000 * MILLI);
+    String repeated = SCRIPT + "1 counter INCR counter; LRANGE list 0 -1; DEL list";
+    sendInAnOutage(repeated + "; HGETALL hash; DBSIZE; DEL hash");
 
-    assertThat(warningsOf(link, count)).isZero();
+    assertThat(warningsOf(link, repeated)).isZero();
     assertThat(warningsOf(link, "DEL hash")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({SCRIPT + "0 GET k, DEL k", "GET k, " + SCRIPT + "0 DEL k"})
+  void aScriptThatDeclaresNoKeyCountsAsUsingAll(String read, String removal) {
+    sendInAnOutage(read);
+
+    assertThat(warningsOf(link, removal)).isEqualTo(1);
   }
 
   @Test
@@ -79,11 +93,17 @@ class RedisUnreadRemovalsTest {
     redis.ask(link, "HSET hash f v");
     redis.ask(link, REFUSED_READ);
     assertThat(warningsOf(link, "DEL other; HSETNX hash g v")).isZero();
-    assertThat(warningsOf(link, "HGETALL hash; HDEL hash g")).isZero();
 
-    redis.ask(link, REFUSED_READ);
     passAMinute();
     assertThat(warningsOf(link, "DEL hash")).isZero();
+  }
+
+  private void sendInAnOutage(String commands) {
+    redis.ask(link, "HSET hash f v");
+    redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
+    assertThat(warningsOf(link, commands)).isZero();
+    List.of(2, 3, 4).forEach(redis.scene::restart);
+    redis.scene.pass(10_000 * MILLI);
   }
 
   private long warningsOf(RedisLink user, String commands) {
