@@ -163,8 +163,10 @@ final class RefusedReads {
       boolean hasScript = readers.remove(Veto.UNDECLARED) != null;
       readers.forEach(
           (key, reader) -> add(key, new Veto(position, error.get(), reader, lasts), wasStopped));
+      // A program may ignore a missing command on every run, and its scripts must still work.
+      boolean isMissing = reads.isPlain() && failure.refusal().equals(Optional.of(Refusal.MISSING));
       // A script may use any key. But the outage of one group must not fail the writes to all.
-      if (isLimit && ofAll.isPresent()) {
+      if (isLimit && !isMissing && ofAll.isPresent()) {
         Veto wide = new Veto(position, error.get(), ofAll.get(), /* outlastsPause= */ false);
         long key = hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED;
         add(key, wide, wasStopped);

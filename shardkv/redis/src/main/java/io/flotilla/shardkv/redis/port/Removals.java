@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.List;
@@ -28,7 +29,7 @@ final class Removals {
   /** These return or copy data in Redis. */
   private static final Pattern MISSING_READ =
       Pattern.compile(
-          "(sort|fcall|bit|geo(?!add)).*|getbit|migrate|move|swapdb|pf(count|merge)|x(readgroup|.*claim)");
+          "(sort|fcall|geo(?!add)).*|migrate|move|swapdb|pf(count|merge)|x(info|readgroup|.*claim)");
 
   /** Smaller arguments are far below the limits of an element and of a string. */
   private static final int LARGE_CALL_BYTES = 512 << 10;
@@ -55,7 +56,8 @@ final class Removals {
   /** A read in the place of a command that the port lacks. Any of its arguments may be a key. */
   static Optional<Command> standInFor(Request request) {
     return Optional.of(request.keyword(0))
-        .filter(name -> MISSING_READ.matcher(name).matches())
+        .filter(
+            name -> RedisCommands.find(name).isPresent() && MISSING_READ.matcher(name).matches())
         .map(name -> new Command(name, -1, Command.Kind.READ, 1, -1, 1));
   }
 

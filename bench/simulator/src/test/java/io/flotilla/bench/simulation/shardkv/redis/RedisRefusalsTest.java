@@ -215,6 +215,13 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aNewReadEndsTheGuardOfSeveralCalls() {
+    redis.ask(link, "SET k v; COPY k a DB 1; COPY k b DB 1");
+
+    assertThat(redis.ask(link, "COPY k c; DEL k")).isEqualTo("1; 1");
+  }
+
+  @Test
   void aRefusedTransactionMayBeRepeatedInSmallerParts() {
     assertThat(redis.ask(link, "MULTI; GET a; " + repeat(16_385, "SET key# v") + "; EXEC"))
         .contains("EXECABORT");
@@ -369,7 +376,7 @@ class RedisRefusalsTest {
 
   @Test
   void aProbeForAFeatureHoldsNoScriptBack() {
-    assertThat(redis.ask(link, "MODULE LIST; SLOWLOG GET 1; SORT; " + DELETING_SCRIPT))
+    assertThat(redis.ask(link, "MODULE LIST; PFCOUNT h; SORTED hash; SORT; " + DELETING_SCRIPT))
         .endsWith("; 0");
   }
 
