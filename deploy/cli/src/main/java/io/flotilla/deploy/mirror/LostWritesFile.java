@@ -103,6 +103,7 @@ final class LostWritesFile implements LostWriteSink, AutoCloseable {
     close();
     savedDigest = OptionalLong.of(digest);
     shell.say("saved %s in %s", Plural.of(writes, "lost write"), target);
+    shell.say("to replay them, run flotilla import --format jsonl with that file at the primary");
   }
 
   /** Drops a list that is not finished. */

@@ -119,6 +119,7 @@ final class MirrorCommandTest {
       assertThat(run(successor, "ctl promote").succeeded().err()).contains("later writes are lost");
       assertThat(run(successor, "ctl promote" + from).err())
           .contains("takes no writes", "--lost-writes");
+      assertThat(run(successor, "ctl promote" + from).err()).contains("--lost-writes");
       run(successor, "put b new").succeeded();
 
       CommandResult stopped = run(successor, "mirror" + from);

@@ -86,7 +86,9 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
       SiteRegistry.noteDemoted(primary.link(), old);
     }
     listener.tell("the old primary " + old.name() + " takes no writes");
-    if (old.role() == ClusterRole.PRIMARY) {
+    boolean mayLackWrites =
+        primary.promotion().filter(state -> !state.getPrimaryFenced()).isPresent();
+    if (old.role() == ClusterRole.PRIMARY || (old.role() == ClusterRole.DEMOTED && mayLackWrites)) {
       listener.tell(
           "it still has any writes that were not copied; flotilla mirror --lost-writes FILE saves them");
     }

@@ -31,7 +31,7 @@ record PromotionPlan(Optional<Site> primary, Optional<String> obstacle) {
                 + cut
                 + " is "
                 + age
-                + " s old, and all later writes are lost");
+                + " s old, and all later writes are lost unless the primary's disks survive; flotilla mirror --lost-writes FILE then saves them");
   }
 
   /** The answer to a dry run. */
