@@ -141,8 +141,7 @@ final class Dispatcher {
     Optional<PortCommands.Entry> known = PortCommands.find(request, data.isQueuing());
     count(request, known.isPresent());
     if (known.isEmpty()) {
-      // SAFETY redis-missing-reads-are-guarded: the pipeline would remove what SORT has not
-      // returned
+      // SAFETY redis-missing-reads-are-guarded: the pipeline would remove the key of a SORT unread
       Removals.standInFor(request)
           .ifPresent(
               read ->
