@@ -84,7 +84,8 @@ final class Writes {
     if (request.hasPut() && check == 0) {
       return hinted(group.machine(), Intake.command(request, now));
     }
-    KvCommand command = expiry.dated(group, now, hinted(group.machine(), undated(operation, now)));
+    KvCommand command =
+        expiry.dated(group, now, hinted(group.machine(), undated(group, operation, now)));
     return check != 0 && command instanceof KvCommand.Dated dated ? dated.checked(check) : command;
   }
 
@@ -171,7 +172,7 @@ final class Writes {
     }
   }
 
-  private KvCommand undated(PendingOperation operation, TimeBounds now) {
+  private KvCommand undated(OpenGroup group, PendingOperation operation, TimeBounds now) {
     Operation request = operation.request();
     if (request.hasDeleteRange()) {
       return RangeSteps.command(request, level.getAsInt());
@@ -179,7 +180,10 @@ final class Writes {
     if (request.hasDecide()) {
       KvCommand.Decide decide =
           TransactionIntake.decide(request, operation.mayWaitForLock(), now, level.getAsInt());
-      return locks.mustYield(operation, decide.part()) ? decide.aborted() : decide;
+      boolean mustAbort =
+          locks.mustYield(operation, decide.part())
+              || expiry.missesHeldLease(group, decide.part(), now);
+      return mustAbort ? decide.aborted() : decide;
     }
     return request.hasPrepare()
         ? TransactionIntake.prepare(request, now, level.getAsInt())

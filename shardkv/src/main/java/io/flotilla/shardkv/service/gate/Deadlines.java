@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service.gate;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.KeyHead;
@@ -30,6 +31,18 @@ final class Deadlines {
   /** Adds the lifetime that a key of a served shard has now. */
   void addKey(int shard, ByteString key) throws StoreDamage {
     add(shard, key, Lifetime.of(machine.reads().get(shard, key)));
+  }
+
+  /** Adds the leases that the writes of a part name, as far as their shards are served here. */
+  void addLeases(Part part) throws StoreDamage {
+    for (Branch branch : Branch.values()) {
+      for (Part.Write write : part.writes(branch)) {
+        int shard = write.key().shard();
+        if (machine.shard(shard).phase().serves()) {
+          add(shard, write.key().bytes(), new Lifetime(0, write.lease()));
+        }
+      }
+    }
   }
 
   /** Adds the lifetimes in the ranges of a part, as far as their shards are served here. */

@@ -11,7 +11,6 @@ import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.expiry.ReapScheduler;
 import io.flotilla.shardkv.expiry.Reaper;
 import io.flotilla.shardkv.rules.LockIndex;
-import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.Part;
@@ -212,13 +211,26 @@ public final class ExpiryGate {
     for (Part.Claim claim : prepare.part().claims()) {
       deadlines.addKey(shard, claim.key().bytes());
     }
-    for (Branch branch : Branch.values()) {
-      for (Part.Write write : prepare.part().writes(branch)) {
-        deadlines.add(shard, write.key().bytes(), new Lifetime(0, write.lease()));
-      }
-    }
+    deadlines.addLeases(prepare.part());
     deadlines.addRanges(prepare.part());
     return deadlines.anyHeldBack(now.earliest());
+  }
+
+  /**
+   * Whether an undated command would call a lease expired that a lock holds back. Once the feature
+   * level has risen, its owner could still renew it.
+   */
+  public boolean missesHeldLease(OpenGroup group, Part part, TimeBounds now) {
+    if (clock(group).dates()) {
+      return false;
+    }
+    try {
+      Deadlines deadlines = new Deadlines(group.machine());
+      deadlines.addLeases(part);
+      return deadlines.anyHeldBack(now.earliest());
+    } catch (StoreDamage damage) {
+      return true;
+    }
   }
 
   /** Whether a get has found a key that expires. */
