@@ -54,6 +54,12 @@ public final class ZoneLeaders {
   private boolean restsUnder(LeaderZones zones) {
     Supplier<List<String>> strays = () -> zones.equals(setting.get()) ? strays(zones) : List.of();
     await(ARRIVE_NANOS, strays);
+    // An operator's delayed request rightly transfers a group out of its zone, and it must return.
+    long delayNanos = cluster.simulation().network().longDelayNanosLeft();
+    if (delayNanos > 0 && !zones.names().isEmpty()) {
+      cluster.simulation().runFor(delayNanos + SECOND);
+      await(ARRIVE_NANOS, strays);
+    }
     for (long passed = 0; passed < REST_NANOS && !zones.names().isEmpty(); passed += STEP_NANOS) {
       cluster.simulation().runFor(STEP_NANOS);
       Check.that(strays.get().isEmpty(), "leader zones: no rest: %s", strays.get());

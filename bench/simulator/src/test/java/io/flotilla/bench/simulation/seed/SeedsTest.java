@@ -84,30 +84,23 @@ final class SeedsTest {
     runSeedsOfCommit(SAMPLE, SEEDS_OF_COMMIT - SAMPLE);
   }
 
-  /**
-   * The first switches over between distant zones with the tightest window of Raft. The second
-   * increments 010, the third meets two silent ports, and the fourth watches thousands of changes.
-   * In the fifth, a key's watch skips versions of a shard that then leaves. In the sixth, a request
-   * to transfer a leadership arrives over half a minute late. In the seventh, a healthy primary is
-   * late with the cut for a promotion. In the eighth, placement moves shards with a tiny change log
-   * before the faults. In the ninth, a repaired disk is filled again at once. In the tenth, a
-   * registration overtakes the first rise of the feature level. In the eleventh, a group is due to
-   * go home just as that node finds its link slow.
-   */
   @ParameterizedTest
   @ValueSource(
       longs = {
-        3_158_737_231L,
-        8_600_028,
-        8_601_218,
-        8_601_434,
-        9_301_200,
-        9_404_825,
-        7_000_958,
-        178_964_772_020L,
-        411_286_516_638L,
-        9_953_718_598L,
-        380_664_462_465L
+        3_158_737_231L, // Distant zones switch over with the tightest window of Raft.
+        8_600_028, // A client increments 010.
+        8_601_218, // A client meets two silent ports.
+        8_601_434, // A watch gets thousands of changes.
+        9_301_200, // A key's watch skips versions of a shard that then leaves.
+        9_404_825, // A delayed request transfers a leadership before a node is slowed down.
+        7_000_958, // A healthy primary is late with the cut for a promotion.
+        178_964_772_020L, // Placement moves shards with a tiny change log before the faults.
+        411_286_516_638L, // A repaired disk is filled again at once.
+        9_953_718_598L, // A registration overtakes the first rise of the feature level.
+        380_664_462_465L, // A group is due to go home just as that node finds its link slow.
+        357_564_360_917L, // A lock holds a due lease back while the feature level rises.
+        357_564_360_861L, // A delayed request transfers a leadership out of its zone.
+        3_630_756_386L // A mirror starts while distant leaders rest after a cut.
       })
   void seedsWithRareCombinationsHold(long seed) {
     assumeFalse(areSeedsChosen());
