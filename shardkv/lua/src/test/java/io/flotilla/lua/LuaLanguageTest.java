@@ -29,7 +29,13 @@ class LuaLanguageTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"cjson.new()", "coroutine.wrap(type)", "loadstring('')", "string.dump(type)"})
+      strings = {
+        "cjson.new()",
+        "coroutine.wrap(type)",
+        "loadstring('')",
+        "string.dump(type)",
+        "(function(...) return arg.n end)()"
+      })
   void whatIsLeftOutSaysSo(String source) {
     assertThatThrownBy(() -> Examples.run("pcall(function() " + source + " end)"))
         .isInstanceOf(LeftOut.class)
