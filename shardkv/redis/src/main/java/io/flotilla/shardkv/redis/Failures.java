@@ -8,13 +8,22 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * The error replies for failures of the store. Libraries repeat a command after TRYAGAIN and
  * CLUSTERDOWN, so only a command that certainly had no effect gets one of these. Pure.
  */
 public final class Failures {
+  private static final Pattern OF_STORE =
+      Pattern.compile("(UNKNOWN|CLUSTERDOWN|TRYAGAIN|OOM|READONLY) ");
+
   private Failures() {}
+
+  /** Whether the error says that the store cannot serve the command at present. */
+  public static boolean isOfStore(Reply.Failure failure) {
+    return OF_STORE.matcher(failure.line()).lookingAt();
+  }
 
   /** The reply for a failed call of the node's client. */
   public static Reply of(Throwable thrown) {

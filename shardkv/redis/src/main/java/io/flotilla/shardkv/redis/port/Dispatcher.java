@@ -220,8 +220,9 @@ final class Dispatcher {
 
   /** The same for a request of which only the name is known. */
   void refuse(String name, Reply error, Place place) {
-    PortCommands.command(name)
-        .ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
+    Optional<Command> known = PortCommands.command(name);
+    place.beginSkipped(known);
+    known.ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
   }
 
   private void refuse(Command command, Reply error, Place place) {

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class PausedVetoes {
   /** This outlasts a pause of a client or a network. A later write belongs to other work. */
-  static final long KEPT_NANOS = 60_000_000_000L;
+  private static final long KEPT_NANOS = 60_000_000_000L;
 
   private static final String ADVICE = "; if you have seen that refusal, repeat this command";
 
@@ -52,8 +52,7 @@ final class PausedVetoes {
     for (ByteString saved : Removals.savedKeys(command, request)) {
       long key = Veto.fingerprint(saved);
       find(key)
-          .filter(
-              veto -> veto.reader.startsWith(command.name() + " ") || Removals.readsInBulk(command))
+          .filter(veto -> veto.reader.equals(command.name()) || Removals.readsInBulk(command))
           .ifPresent(lifted -> byKey.remove(key));
     }
     for (long key : Veto.against(command, request)) {

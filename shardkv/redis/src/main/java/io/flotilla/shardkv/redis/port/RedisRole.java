@@ -104,12 +104,14 @@ public final class RedisRole implements NodeRole {
         clusterAddress.map(
             address -> new Topology(seams, nodeState, node.identity().node(), address));
     topology.ifPresent(it -> it.bind(new LoopServer(seams.loop(), seams.server())));
+    Warnings warnings = new Warnings(seams.loop()::nanoTime, log);
     ScriptSources scripts =
         new ScriptSources(
             seams,
             options.lanes(),
             () -> Topology.otherNodes(nodeState, node.identity().node()),
-            nodeState::distanceNanos);
+            nodeState::distanceNanos,
+            warnings);
     scripts.bind(new LoopServer(seams.loop(), seams.server()));
     Channels channels =
         new Channels(
@@ -121,7 +123,6 @@ public final class RedisRole implements NodeRole {
                 nodeState::distanceNanos),
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
-    Warnings warnings = new Warnings(seams.loop()::nanoTime, log);
     Function<Optional<Topology>, PortContext> faces =
         its -> face(node, nodeState, client, scripts, channels, missing, warnings, its);
     PortContext single = faces.apply(Optional.empty());

@@ -32,6 +32,7 @@ final class Refusals {
 
   /** A key may be a secret, so the line names only the client and the command. */
   void warnOfUnread(Command removal, String address) {
+    meter.count("flotilla_redis_unread_removals_total", 1);
     warnings.warn(
         "unread removal",
         "the Redis client at "

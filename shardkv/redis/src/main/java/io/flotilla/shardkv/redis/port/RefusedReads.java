@@ -35,7 +35,6 @@ final class RefusedReads {
   private static final String UNREAD =
       "an earlier read or script in this pipeline has failed, so nothing is removed";
   private static final String ABORT = "EXECABORT";
-  private static final String UNKNOWN = "UNKNOWN ";
 
   /** The errors after which libraries repeat a command. They may repeat the removal too. */
   private static final Pattern PASSING =
@@ -53,9 +52,10 @@ final class RefusedReads {
    */
   record Reads(Supplier<Map<Long, String>> readers, boolean isPlain) {
     static final Reads NONE = new Reads(Collections::emptyMap, false);
+    static final Reads ANY =
+        new Reads(() -> Collections.singletonMap(Veto.EVERY_KEY, Veto.SEVERAL), false);
   }
 
-  final UnreadKeys unread;
   private final PausedVetoes paused;
 
   /** By the fingerprints of their keys. The oldest come first. */
@@ -82,7 +82,6 @@ final class RefusedReads {
   private Map<Long, String> queued = new TreeMap<>();
 
   RefusedReads(LongSupplier clock) {
-    this.unread = new UnreadKeys(clock);
     this.paused = new PausedVetoes(clock);
   }
 
@@ -103,7 +102,6 @@ final class RefusedReads {
   Reads begin(Command command, Request request, boolean isQueuing) {
     commandsSinceIdle++;
     awaitsExec = isQueuing && command.kind() != Command.Kind.CONNECTION;
-    unread.meet(command, request);
     paused.meet(command, request, vetoes::put);
     if (!isQueuing) {
       queued.clear();
@@ -125,15 +123,11 @@ final class RefusedReads {
 
   private static Map<Long, String> addReads(
       Command command, Request request, Map<Long, String> to) {
-    List<ByteString> saved = Removals.savedKeys(command, request);
-    if (saved.isEmpty() && !command.has(Command.Flag.SCRIPT)) {
-      return to;
-    }
     String reader = Removals.reader(command, request);
     if (command.has(Command.Flag.SCRIPT)) {
       to.merge(Veto.UNDECLARED, reader, Veto::merge);
     }
-    for (ByteString key : saved) {
+    for (ByteString key : Removals.savedKeys(command, request)) {
       if (to.size() < Veto.COUNT_MAX) {
         to.merge(Veto.fingerprint(key), reader, Veto::merge);
       } else {
@@ -146,7 +140,8 @@ final class RefusedReads {
   /** Takes the failure of the command that ends at a position. */
   void note(Reads reads, Reply.Failure failure, long position) {
     Optional<Reply.Failure> error =
-        errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
+        errorAfter(failure, reads)
+            .or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
       boolean wasStopped = failure.line().contains(UNREAD);
@@ -154,7 +149,6 @@ final class RefusedReads {
       // After an outage, a script or an EXEC, programs often go on with a write of the same key.
       boolean lasts = reads.isPlain() && isLimit;
       Map<Long, String> readers = new TreeMap<>(reads.readers().get());
-      unread.addAll(readers, position);
       // A script that has failed to read may delete the data when it gets other arguments.
       if (!reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find()) {
         readers.replaceAll((key, reader) -> Veto.SEVERAL);
@@ -168,9 +162,7 @@ final class RefusedReads {
       // A script may use any key. But the outage of one group must not fail the writes to all.
       if (isLimit && !isMissing && ofAll.isPresent()) {
         Veto wide = new Veto(position, error.get(), ofAll.get(), /* outlastsPause= */ false);
-        long key = hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED;
-        add(key, wide, wasStopped);
-        unread.add(key, wide.reader, position);
+        add(hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED, wide, wasStopped);
       }
     }
   }
@@ -198,17 +190,14 @@ final class RefusedReads {
     vetoes.put(key, veto);
   }
 
-  /** A script keeps its writes after an error of its own, and an unknown outcome may be a write. */
-  static boolean mayHaveWritten(Reply result) {
-    return !(result instanceof Reply.Failure failure)
-        || failure.line().startsWith(UNKNOWN)
-        || errorAfter(failure).isEmpty();
-  }
-
   /** Damage is no limit, and its error advises the removal. */
-  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure) {
+  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure, Reads reads) {
+    // The scripts of a queue's producers must not stop those of its workers, which free space.
+    if (failure.line().startsWith("OOM ") && reads.isPlain()) {
+      return Optional.of(new Reply.Failure("OOM " + UNREAD));
+    }
     // SAFETY redis-unknown-copies-are-guarded: the source would go, although no copy may exist
-    if (failure.line().startsWith(UNKNOWN)) {
+    if (failure.line().startsWith("UNKNOWN ")) {
       return Optional.of(new Reply.Failure("TRYAGAIN " + UNREAD));
     }
     Matcher passing = PASSING.matcher(failure.line());

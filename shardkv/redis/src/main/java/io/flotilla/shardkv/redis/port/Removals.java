@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.redis.Command;
-import io.flotilla.shardkv.redis.RedisCommands;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.script.Programs;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Which commands save the data of their keys, and which may destroy it. Pure. */
 final class Removals {
@@ -26,10 +26,9 @@ final class Removals {
   private static final Pattern BULK_READ =
       Pattern.compile(".scan|.*range.*|hgetall|hvals|smembers|m?get|dump");
 
-  /** These return or copy data in Redis. */
-  private static final Pattern MISSING_READ =
-      Pattern.compile(
-          "(sort|fcall|geo(?!add)).*|migrate|move|swapdb|pf(count|merge)|x(info|readgroup|.*claim)");
+  /** These missing commands can read more keys than their stand-ins have. */
+  private static final Pattern WIDE_READ =
+      Pattern.compile("(sort|fcall).*|migrate|swapdb|xreadgroup");
 
   /** Smaller arguments are far below the limits of an element and of a string. */
   private static final int LARGE_CALL_BYTES = 512 << 10;
@@ -37,12 +36,12 @@ final class Removals {
   private Removals() {}
 
   /**
-   * The name of the command and a hash of its words, or the SHA-1 of its script. Only a call that
+   * The name of the command as its client has sent it, or the SHA-1 of its script. Only a call that
    * can be refused for its own size names its script.
    */
   static String reader(Command command, Request request) {
     if (!command.has(Command.Flag.SCRIPT)) {
-      return command.name() + " " + request.words().hashCode();
+      return command.name();
     }
     if (request.words().stream().mapToLong(ByteString::size).sum() < LARGE_CALL_BYTES) {
       return Veto.SEVERAL;
@@ -53,12 +52,33 @@ final class Removals {
     return request.word(1).size() == ScriptSources.SHA_CHARS ? request.keyword(1) : command.name();
   }
 
-  /** A read in the place of a command that the port lacks. Any of its arguments may be a key. */
+  /** A read in the place of a missing command that returns or copies data in Redis. */
   static Optional<Command> standInFor(Request request) {
-    return Optional.of(request.keyword(0))
-        .filter(
-            name -> RedisCommands.find(name).isPresent() && MISSING_READ.matcher(name).matches())
-        .map(name -> new Command(name, -1, Command.Kind.READ, 1, -1, 1));
+    String name = request.keyword(0);
+    Optional<Command> read =
+        switch (name) {
+          case "sort", "sort_ro", "move", "xclaim", "xautoclaim" -> read(name, 1, 1);
+          case "geosearchstore", "xinfo" -> read(name, 2, 2);
+          case "migrate" -> read(name, 3, 3);
+          case "pfcount", "pfmerge" -> read(name, 1, -1);
+          case "fcall", "fcall_ro" -> read(name, 3, 0);
+          case "xreadgroup" -> read(name, 5, 0).map(it -> it.with(Command.Flag.STREAM_KEYS));
+          case "swapdb" -> read(name, 0, 0);
+          default ->
+              name.startsWith("geo") && !name.equals("geoadd")
+                  ? read(name, 1, 1)
+                  : Optional.empty();
+        };
+    return read.filter(command -> request.size() >= command.firstKey());
+  }
+
+  private static Optional<Command> read(String name, int firstKey, int lastKey) {
+    return Optional.of(new Command(name, -1, Command.Kind.READ, firstKey, lastKey, 1));
+  }
+
+  /** Whether the command can read keys that it does not name. */
+  static boolean readsAnyKey(Command command) {
+    return command.has(Command.Flag.SCRIPT) || WIDE_READ.matcher(command.name()).matches();
   }
 
   /** Whether the request sets a deadline that lies ahead. */
@@ -75,11 +95,26 @@ final class Removals {
   /** The keys of which a program may believe after the request that it has another copy. */
   static List<ByteString> savedKeys(Command command, Request request) {
     boolean saves =
-        (command.kind() == Command.Kind.READ && !command.name().equals("watch"))
-            || command.has(Command.Flag.STORES)
-            || command.has(Command.Flag.SCRIPT)
-            || SAVING.matcher(command.name()).matches();
+        alwaysSaves(command) || command.has(Command.Flag.SCRIPT) || hasGetOption(command, request);
     return saves ? command.keys(request) : List.of();
+  }
+
+  /** Whether the command returns or copies data, whatever its arguments are. */
+  static boolean alwaysSaves(Command command) {
+    return (command.kind() == Command.Kind.READ && !command.name().equals("watch"))
+        || command.has(Command.Flag.STORES)
+        || SAVING.matcher(command.name()).matches();
+  }
+
+  private static boolean hasGetOption(Command command, Request request) {
+    int firstOption =
+        switch (command.name()) {
+          case "set" -> 3;
+          case "bitfield" -> 2;
+          default -> request.size();
+        };
+    return IntStream.range(firstOption, request.size())
+        .anyMatch(at -> request.keyword(at).equals("get"));
   }
 
   /** The keys whose data the request may remove or overwrite unseen. */

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -54,6 +55,7 @@ final class ReplyQueue {
 
   final RefusedReads refusedReads;
 
+  private final UnreadKeys unread;
   private final EventLoop loop;
   private final ByteStream stream;
   private final CallerMemory memory;
@@ -90,6 +92,7 @@ final class ReplyQueue {
       Consumer<Command> onUnreadRemoval) {
     this.loop = loop;
     this.refusedReads = new RefusedReads(loop::nanoTime);
+    this.unread = new UnreadKeys(loop::nanoTime);
     this.stream = stream;
     this.memory = stream.memory();
     this.meter = meter;
@@ -106,6 +109,7 @@ final class ReplyQueue {
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
     private RefusedReads.Reads reads = RefusedReads.Reads.NONE;
+    private Supplier<List<UnreadKeys.Read>> possibleReads = List::of;
     private Optional<Command> unreadRemoval = Optional.empty();
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
@@ -157,7 +161,7 @@ final class ReplyQueue {
 
     @Override
     public Optional<Reply> vetoOn(Command command, Request request) {
-      if (refusedReads.unread.areEndangeredBy(command, request, position)) {
+      if (unread.areEndangeredBy(command, request, position)) {
         unreadRemoval = Optional.of(command);
       }
       return refusedReads.vetoOn(command, request, position);
@@ -187,11 +191,21 @@ final class ReplyQueue {
     /** Names its command, whose keys later commands may take for read. */
     void begin(Command command, Request request, boolean isQueuing) {
       reads = refusedReads.begin(command, request, isQueuing);
+      possibleReads = unread.begin(command, request, isQueuing, position);
+    }
+
+    /** The same for a request that was too large to keep, whose keys are unknown. */
+    void beginSkipped(Optional<Command> command) {
+      possibleReads = () -> List.of(UnreadKeys.Read.ANY);
+      // SAFETY redis-skipped-reads-are-guarded: the pipeline would remove the key of a huge HMGET
+      if (command.filter(Removals::alwaysSaves).isPresent()) {
+        reads = RefusedReads.Reads.ANY;
+      }
     }
 
     void answer(Reply result, int protocol) {
       // SAFETY redis-unread-removals-warn: a paused pipeline would lose its data without a trace
-      if (RefusedReads.mayHaveWritten(result)) {
+      if (UnreadKeys.mayHaveWritten(result)) {
         unreadRemoval.ifPresent(onUnreadRemoval);
       }
       if (isDiscarded) {
@@ -206,9 +220,11 @@ final class ReplyQueue {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
         refusedReads.note(reads, failure, position);
+        unread.note(possibleReads, failure, position);
       }
       // The request no longer counts as memory of the connection.
       reads = RefusedReads.Reads.NONE;
+      possibleReads = List::of;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();
@@ -319,6 +335,7 @@ final class ReplyQueue {
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
       Place first = places.remove();
       refusedReads.forgetUpTo(first.position);
+      unread.forgetUpTo(first.position);
       queuedBytes -= first.reply.size();
       ready = first.isSilent ? ready : ready.concat(first.reply);
       if (confirmation.isPresent() && confirmation.get().equals(first)) {

@@ -50,23 +50,30 @@ final class ScriptSources {
   private static final Reply TOO_LONG =
       Refusal.BYTES.error("a script has at most " + SOURCE_BYTES_MAX + " bytes");
 
+  private static final String EVICTED =
+      "the Redis port has dropped a loaded script, because all of them exceed 4 MiB. Its calls get"
+          + " NOSCRIPT, while the rest of their pipeline or MULTI runs; pass changing values as"
+          + " arguments, and not in the text of a script";
+
   private final EventLoop loop;
   private final Caller caller;
   private final ScriptLanes lanes;
   private final LongSupplier distance;
   private final Supplier<Map<Integer, String>> otherNodes;
-  private final Map<String, ByteString> loaded = newCache();
+  private final Map<String, ByteString> loaded;
 
   /**
    * These are apart, so that a client that makes a new script for each EVAL evicts no loaded one.
    */
-  private final Map<String, ByteString> evaluated = newCache();
+  private final Map<String, ByteString> evaluated = newCache(() -> {});
 
   ScriptSources(
       Seams seams,
       ScriptLanes lanes,
       Supplier<Map<Integer, String>> otherNodes,
-      LongSupplier distance) {
+      LongSupplier distance,
+      Warnings warnings) {
+    this.loaded = newCache(() -> warnings.warn(EVICTED));
     this.distance = distance;
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
@@ -74,11 +81,17 @@ final class ScriptSources {
     this.otherNodes = otherNodes;
   }
 
-  private static Map<String, ByteString> newCache() {
+  private static Map<String, ByteString> newCache(Runnable onEvicted) {
     return CacheBuilder.newBuilder()
         .concurrencyLevel(1)
         .maximumWeight(CACHE_BYTES_MAX)
         .weigher((String sha, ByteString source) -> ENTRY_BYTES + source.size())
+        .removalListener(
+            removed -> {
+              if (removed.wasEvicted()) {
+                onEvicted.run();
+              }
+            })
         .build()
         .asMap();
   }

@@ -61,13 +61,8 @@ final class Veto {
     return keys;
   }
 
-  /** Different calls of one command keep its name, which ends with a space. */
   static String merge(String reader, String other) {
-    if (reader.equals(other)) {
-      return reader;
-    }
-    String name = reader.substring(0, reader.indexOf(' ') + 1);
-    return other.startsWith(name) ? name : SEVERAL;
+    return reader.equals(other) ? reader : SEVERAL;
   }
 
   boolean covers(long position) {

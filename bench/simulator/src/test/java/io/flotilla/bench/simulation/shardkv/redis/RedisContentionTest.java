@@ -124,6 +124,7 @@ class RedisContentionTest {
 
     assertThat(full.ask(link, "GET k; APPEND k x; GET k")).matches("v; OOM [^\\n]*; v");
     assertThat(full.ask(link, "GET k; SET l x; GET l; DEL m")).matches("v; OOM [^\\n]*; nil; 0");
+    assertThat(full.ask(link, "COPY k l; DEL k; GET k")).endsWith("nothing is removed; v");
     assertThat(full.ask(link, "GETDEL k; EXISTS k")).isEqualTo("v; 0");
 
     assertThat(full.ask(link, "RPUSH list x; HSET hash x y")).matches("OOM [^;]*;.*OOM .*");

@@ -359,9 +359,10 @@ class RedisRefusalsTest {
   void aCommandThatThePortLacksGuardsItsKeysToo() {
     for (String read :
         List.of(
-            "SORT list",
+            "SORT list BY other",
             "MIGRATE host 1 list 0 10 COPY",
-            "FCALL drain 1 list",
+            "FCALL drain 1 list other",
+            "XREADGROUP GROUP other c COUNT 1 STREAMS list >",
             "MULTI; SORT list; EXEC",
             "MULTI; LRANGE list 0 -1; DBSIZE; EXEC",
             "MULTI; LRANGE list 0 -1; PUBSUB NUMPAT; EXEC",
@@ -375,8 +376,19 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aReadThatIsTooLargeToKeepGuardsAllKeys() {
+    String words = (" " + HALF).repeat(36);
+    redis.ask(link, "HSET hash f v");
+
+    assertThat(redis.ask(link, "HMGET hash" + words + "; DEL hash; HLEN hash"))
+        .endsWith("so nothing is removed; 1");
+    assertThat(redis.ask(link, "RPUSH list" + words + "; DEL hash")).endsWith("; 1");
+  }
+
+  @Test
   void aProbeForAFeatureHoldsNoScriptBack() {
-    assertThat(redis.ask(link, "MODULE LIST; PFCOUNT h; SORTED hash; SORT; " + DELETING_SCRIPT))
+    assertThat(
+            redis.ask(link, "MODULE LIST; PFCOUNT h; SORTED hash; SORT; FCALL; " + DELETING_SCRIPT))
         .endsWith("; 0");
   }
 

@@ -73,7 +73,7 @@ class RedisUnreadRemovalsTest {
 
   @Test
   void afterAnOutageOnlyARemovalThatRunsIsWarnedOf() {
-    String repeated = SCRIPT + "1 counter INCR counter; LRANGE list 0 -1; DEL list";
+    String repeated = "LRANGE list 0 -1; DEL list";
     sendInAnOutage(repeated + "; HGETALL hash; DBSIZE; DEL hash");
 
     assertThat(warningsOf(link, repeated)).isZero();
@@ -81,11 +81,50 @@ class RedisUnreadRemovalsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({SCRIPT + "0 GET k, DEL k", "GET k, " + SCRIPT + "0 DEL k"})
-  void aScriptThatDeclaresNoKeyCountsAsUsingAll(String read, String removal) {
+  @CsvSource({
+    SCRIPT + "1 other GET k, DEL k",
+    "GET k, " + SCRIPT + "1 other DEL k",
+    SCRIPT + "1 k GET k, " + SCRIPT + "1 k DEL k",
+    "SET k v GET, DEL k",
+    "BITFIELD k GET u8 0, DEL k",
+    "SELECT 1; KEYS *, FLUSHDB",
+    "GET k; STRLEN k, GET k; DEL k",
+    "GET k, SET other v; MULTI; DEL k; EXEC; GET k"
+  })
+  void eachKindOfReadCountsAfterAnyPause(String read, String removal) {
     sendInAnOutage(read);
+    passAMinute();
 
     assertThat(warningsOf(link, removal)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SCRIPT + "1 k INCR k", "MULTI; GET k; DEL k; EXEC", "SET k GET"})
+  void aRepetitionCausesNoWarning(String commands) {
+    sendInAnOutage(commands);
+
+    assertThat(warningsOf(link, commands + "; DEL k")).isZero();
+  }
+
+  @Test
+  void aReadOfUnknownKeysCountsForAll() {
+    String huge = SCRIPT + "0" + (" " + "x".repeat(1 << 20)).repeat(21);
+    List<String> reads = List.of("SORT ids GET k*", "FCALL drain 0", "SWAPDB 0 1", huge);
+
+    reads.forEach(read -> redis.ask(redis.connect(1), read + "; DEL k1"));
+
+    assertThat(redis.simulation.meter().counted("flotilla_redis_unread_removals_total"))
+        .isEqualTo(reads.size());
+  }
+
+  @Test
+  void theEvictionOfALoadedScriptIsWarnedOf() {
+    String load = "SCRIPT LOAD --" + "x".repeat(65_000);
+    for (int i = 0; i < 64; i++) {
+      assertThat(warningsOf(link, load + i)).isZero();
+    }
+
+    assertThat(warningsOf(link, load)).isPositive();
   }
 
   @Test
@@ -94,7 +133,10 @@ class RedisUnreadRemovalsTest {
     redis.ask(link, REFUSED_READ);
     assertThat(warningsOf(link, "DEL other; HSETNX hash g v")).isZero();
 
-    passAMinute();
+    for (int second = 0; second < 61; second++) {
+      redis.scene.pass(1_000 * MILLI);
+      redis.ask(link, "PING");
+    }
     assertThat(warningsOf(link, "DEL hash")).isZero();
   }
 
