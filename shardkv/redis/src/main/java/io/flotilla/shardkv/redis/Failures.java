@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 public final class Failures {
   private static final Pattern OF_STORE =
-      Pattern.compile("(UNKNOWN|CLUSTERDOWN|TRYAGAIN|OOM|READONLY) ");
+      Pattern.compile("(EXECABORT[^:]*: )?(UNKNOWN|CLUSTERDOWN|TRYAGAIN|OOM|READONLY) ");
 
   private Failures() {}
 

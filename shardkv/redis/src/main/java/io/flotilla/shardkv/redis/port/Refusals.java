@@ -39,8 +39,8 @@ final class Refusals {
             + address
             + " has run "
             + Ascii.toUpperCase(removal.name())
-            + " after a failed read or script. Unless it had seen that error, it may have removed"
-            + " or overwritten data that it has not read; put a read and its removal into one MULTI");
+            + " after a failed command. Unless it had seen that error, it may have removed"
+            + " or overwritten data that it has not read or copied; put both into one MULTI");
   }
 
   /** An error may quote its client, so the log gets only these words. */

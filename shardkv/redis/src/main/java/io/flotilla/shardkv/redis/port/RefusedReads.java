@@ -140,8 +140,7 @@ final class RefusedReads {
   /** Takes the failure of the command that ends at a position. */
   void note(Reads reads, Reply.Failure failure, long position) {
     Optional<Reply.Failure> error =
-        errorAfter(failure, reads)
-            .or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
+        errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
     if (error.isPresent()) {
       sinceMulti = position > multiPosition ? error : sinceMulti;
       boolean wasStopped = failure.line().contains(UNREAD);
@@ -191,11 +190,7 @@ final class RefusedReads {
   }
 
   /** Damage is no limit, and its error advises the removal. */
-  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure, Reads reads) {
-    // The scripts of a queue's producers must not stop those of its workers, which free space.
-    if (failure.line().startsWith("OOM ") && reads.isPlain()) {
-      return Optional.of(new Reply.Failure("OOM " + UNREAD));
-    }
+  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure) {
     // SAFETY redis-unknown-copies-are-guarded: the source would go, although no copy may exist
     if (failure.line().startsWith("UNKNOWN ")) {
       return Optional.of(new Reply.Failure("TRYAGAIN " + UNREAD));

@@ -21,14 +21,15 @@ final class Removals {
   private static final Pattern HARMLESS =
       Pattern.compile(
           TAKING + "|.*(incr|decr|push).*|.*nx|append|linsert|(s|x|pf)add|xack|persist");
+  private static final Pattern REMOVING =
+      Pattern.compile(TAKING + "|.*(del|rem|trim|expire).*|unlink");
   private static final Pattern EXPIRY = Pattern.compile("p?expire");
 
   private static final Pattern BULK_READ =
       Pattern.compile(".scan|.*range.*|hgetall|hvals|smembers|m?get|dump");
 
   /** These missing commands can read more keys than their stand-ins have. */
-  private static final Pattern WIDE_READ =
-      Pattern.compile("(sort|fcall).*|migrate|swapdb|xreadgroup");
+  private static final Pattern WIDE_READ = Pattern.compile("fcall.*|migrate|swapdb|xreadgroup");
 
   /** Smaller arguments are far below the limits of an element and of a string. */
   private static final int LARGE_CALL_BYTES = 512 << 10;
@@ -76,13 +77,20 @@ final class Removals {
     return Optional.of(new Command(name, -1, Command.Kind.READ, firstKey, lastKey, 1));
   }
 
-  /** Whether the command can read keys that it does not name. */
-  static boolean readsAnyKey(Command command) {
-    return command.has(Command.Flag.SCRIPT) || WIDE_READ.matcher(command.name()).matches();
+  /** Whether the request can read keys that it does not name. */
+  static boolean readsAnyKey(Command command, Request request) {
+    return command.has(Command.Flag.SCRIPT)
+        || WIDE_READ.matcher(command.name()).matches()
+        || (command.name().startsWith("sort") && hasGetOption(command, request));
+  }
+
+  /** Whether the command takes data out of its keys, at once or at a deadline. */
+  static boolean removes(Command command) {
+    return command.kind() == Command.Kind.WRITE && REMOVING.matcher(command.name()).matches();
   }
 
   /** Whether the request sets a deadline that lies ahead. */
-  static boolean givesLifetime(Command command, Request request) {
+  private static boolean givesLifetime(Command command, Request request) {
     return EXPIRY.matcher(command.name()).matches()
         && DecimalValue.parse(request.word(2)).orElse(0) > 0;
   }
@@ -110,7 +118,7 @@ final class Removals {
     int firstOption =
         switch (command.name()) {
           case "set" -> 3;
-          case "bitfield" -> 2;
+          case "bitfield", "sort", "sort_ro" -> 2;
           default -> request.size();
         };
     return IntStream.range(firstOption, request.size())

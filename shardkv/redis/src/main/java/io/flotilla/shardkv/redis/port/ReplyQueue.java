@@ -220,8 +220,8 @@ final class ReplyQueue {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
         refusedReads.note(reads, failure, position);
-        unread.note(possibleReads, failure, position);
       }
+      unread.note(possibleReads, result, position);
       // The request no longer counts as memory of the connection.
       reads = RefusedReads.Reads.NONE;
       possibleReads = List::of;

@@ -22,6 +22,7 @@ import io.flotilla.shardkv.redis.script.ScriptLanes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -45,15 +46,19 @@ final class ScriptSources {
   /** The first call to a node takes four, because it opens a connection with TLS. */
   private static final int ASK_ROUND_TRIPS = 8;
 
-  private static final Reply MISSING =
+  private static final Reply.Failure MISSING =
       new Reply.Failure("NOSCRIPT No matching script. Please use EVAL.");
   private static final Reply TOO_LONG =
       Refusal.BYTES.error("a script has at most " + SOURCE_BYTES_MAX + " bytes");
 
+  /** Redis keeps loaded scripts, so this is a refusal. Libraries still send the script again. */
+  private static final Reply DROPPED =
+      new Reply.Failure(MISSING.line(), Optional.of(Refusal.OTHER));
+
+  private static final int LOST_MAX = 16_384;
   private static final String EVICTED =
-      "the Redis port has dropped a loaded script, because all of them exceed 4 MiB. Its calls get"
-          + " NOSCRIPT, while the rest of their pipeline or MULTI runs; pass changing values as"
-          + " arguments, and not in the text of a script";
+      "the Redis port has dropped a loaded script, because all of them exceed 4 MiB; pass changing"
+          + " values as arguments, and not in the text of a script";
 
   private final EventLoop loop;
   private final Caller caller;
@@ -65,7 +70,15 @@ final class ScriptSources {
   /**
    * These are apart, so that a client that makes a new script for each EVAL evicts no loaded one.
    */
-  private final Map<String, ByteString> evaluated = newCache(() -> {});
+  private final Map<String, ByteString> evaluated = newCache(sha -> {});
+
+  /** The errors for the scripts that Redis would have. */
+  private final Map<String, Reply> lost =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumSize(LOST_MAX)
+          .<String, Reply>build()
+          .asMap();
 
   ScriptSources(
       Seams seams,
@@ -73,7 +86,12 @@ final class ScriptSources {
       Supplier<Map<Integer, String>> otherNodes,
       LongSupplier distance,
       Warnings warnings) {
-    this.loaded = newCache(() -> warnings.warn(EVICTED));
+    this.loaded =
+        newCache(
+            sha -> {
+              lost.put(sha, DROPPED);
+              warnings.warn(EVICTED);
+            });
     this.distance = distance;
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
@@ -81,7 +99,7 @@ final class ScriptSources {
     this.otherNodes = otherNodes;
   }
 
-  private static Map<String, ByteString> newCache(Runnable onEvicted) {
+  private static Map<String, ByteString> newCache(Consumer<String> onEvicted) {
     return CacheBuilder.newBuilder()
         .concurrencyLevel(1)
         .maximumWeight(CACHE_BYTES_MAX)
@@ -89,7 +107,7 @@ final class ScriptSources {
         .removalListener(
             removed -> {
               if (removed.wasEvicted()) {
-                onEvicted.run();
+                onEvicted.accept(Objects.requireNonNull(removed.getKey()));
               }
             })
         .build()
@@ -116,7 +134,8 @@ final class ScriptSources {
     if (isByName(command)) {
       find(request.keyword(1))
           .map(source -> withSource(request, source))
-          .ifPresentOrElse(then, () -> failed.accept(MISSING));
+          .ifPresentOrElse(
+              then, () -> failed.accept(lost.getOrDefault(request.keyword(1), MISSING)));
     } else if (request.word(1).size() > SOURCE_BYTES_MAX) {
       failed.accept(TOO_LONG);
     } else {
@@ -158,11 +177,12 @@ final class ScriptSources {
   }
 
   private void load(ByteString source, Consumer<Reply> done) {
+    String sha = Programs.sha(source);
     if (source.size() > SOURCE_BYTES_MAX) {
+      lost.put(sha, TOO_LONG);
       done.accept(TOO_LONG);
       return;
     }
-    String sha = Programs.sha(source);
     lanes.compile(
         source,
         loop,
@@ -210,6 +230,7 @@ final class ScriptSources {
       keep(request.getLoad());
     } else if (request.hasFlush()) {
       loaded.clear();
+      lost.clear();
       evaluated.clear();
     } else {
       find(request.getFind()).ifPresent(answer::setSource);

@@ -8,15 +8,17 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The keys that a connection has lately failed to read. A client that has seen the error may remove
- * them, and sends the same bytes as a pipeline that has paused. So a removal that no veto stops
- * runs, and the node warns of it. A needless warning breaks no program, so this assumes the worst
- * wherever it does not know a command's keys. Owned by the loop.
+ * The keys that a connection has lately failed to read or copy. A client that has seen the error
+ * may remove them, and sends the same bytes as a pipeline that has paused. So a removal that no
+ * veto stops runs, and the node warns of it. A needless warning breaks no program, so this assumes
+ * the worst wherever it does not know a command's keys. Owned by the loop.
  */
 final class UnreadKeys {
   /** Further keys count as {@link Veto#EVERY_KEY}. */
@@ -27,6 +29,9 @@ final class UnreadKeys {
   /** A pipeline can pause for any time, so only this much of a pause counts. */
   private static final long PAUSE_NANOS_MAX = 1_000_000_000L;
 
+  /** Stands for the key from which the client may have copied the value of a write. */
+  private static final long SOURCE = 2;
+
   /** The fingerprint of a key, and the hash of the request that reads it. */
   record Read(long key, int request) {
     static final Read ANY = new Read(Veto.EVERY_KEY, 0);
@@ -34,8 +39,8 @@ final class UnreadKeys {
 
   /** A read is missing from the position of its failure to that of its repetition. */
   private record Missing(Read read, long start, long end, long sinceNanos) {
-    Missing repeatedAt(long position) {
-      return new Missing(read, start, Math.min(end, position), sinceNanos);
+    Missing until(long position) {
+      return new Missing(read, start, position, sinceNanos);
     }
   }
 
@@ -44,6 +49,9 @@ final class UnreadKeys {
 
   /** What the commands since the last MULTI would read. */
   private final List<Read> queued = new ArrayList<>();
+
+  /** Whether a command has been left unfinished since the last MULTI. */
+  private boolean isSpoiled;
 
   private long lastCommandNanos;
   private long activeNanos;
@@ -55,16 +63,14 @@ final class UnreadKeys {
 
   /** Notes the command that ends at a position, and returns what it would read. */
   Supplier<List<Read>> begin(Command command, Request request, boolean isQueuing, long position) {
-    if (!missing.isEmpty()) {
-      meet(request, position);
-    }
     if (!isQueuing) {
       queued.clear();
-      return () -> readsOf(command, request);
+      isSpoiled = false;
+      return meet(() -> readsOf(command, request), position);
     }
     if (command.has(Command.Flag.ENDS_MULTI)) {
       List<Read> all = List.copyOf(queued);
-      return () -> all;
+      return meet(() -> all, position);
     }
     if (queued.size() <= COUNT_MAX) {
       queued.addAll(readsOf(command, request));
@@ -73,37 +79,53 @@ final class UnreadKeys {
   }
 
   /** Only the same request makes up for a failed one, because another may return a mere part. */
-  private void meet(Request request, long position) {
+  private Supplier<List<Read>> meet(Supplier<List<Read>> reads, long position) {
+    if (missing.isEmpty()) {
+      return reads;
+    }
     long now = clock.getAsLong();
     activeNanos += Math.min(now - lastCommandNanos, PAUSE_NANOS_MAX);
     lastCommandNanos = now;
     missing.removeIf(each -> activeNanos - each.sinceNanos > KEPT_NANOS);
-    int hash = request.words().hashCode();
-    missing.replaceAll(each -> each.read.request == hash ? each.repeatedAt(position) : each);
+    List<Read> repeated = reads.get();
+    missing.replaceAll(
+        each -> each.end > position && repeated.contains(each.read) ? each.until(position) : each);
+    return reads;
   }
 
   private static List<Read> readsOf(Command command, Request request) {
     List<ByteString> saved = Removals.savedKeys(command, request);
     Stream<Long> keys = saved.stream().map(Veto::fingerprint);
-    if (Removals.readsAnyKey(command) || saved.size() > COUNT_MAX) {
+    if (Removals.readsAnyKey(command, request) || saved.size() > COUNT_MAX) {
       keys = Stream.of(Veto.EVERY_KEY);
     } else if (saved.isEmpty() && Removals.alwaysSaves(command)) {
       // Only a flush or a script can remove the keys that a scan has failed to name.
       keys = Stream.of(Veto.UNDECLARED);
+    } else if (saved.isEmpty()
+        && command.kind() == Command.Kind.WRITE
+        && !Removals.removes(command)) {
+      keys = Stream.of(SOURCE);
     }
     return keys.map(key -> new Read(key, request.words().hashCode())).toList();
   }
 
-  /** Takes the failure of the command that ends at a position. */
-  void note(Supplier<List<Read>> reads, Reply.Failure failure, long position) {
-    if (!isUnfinished(failure)) {
-      return;
+  /** Takes the reply to the command that ends at a position. */
+  void note(Supplier<List<Read>> reads, Reply result, long position) {
+    if (result instanceof Reply.Failure failure) {
+      if (isUnfinished(failure) || (isSpoiled && failure.line().startsWith("EXECABORT "))) {
+        isSpoiled = true;
+        reads.get().forEach(read -> add(read, position));
+      }
+    } else if (!missing.isEmpty() && result.equals(Reply.NIL_ARRAY)) {
+      // An EXEC that a WATCH has stopped has repeated nothing.
+      missing.replaceAll(each -> each.end == position ? each.until(Long.MAX_VALUE) : each);
     }
-    for (Read read : reads.get()) {
-      boolean isFull = missing.size() == COUNT_MAX;
-      long start = isFull ? Math.min(position, missing.remove(COUNT_MAX - 1).start) : position;
-      missing.add(new Missing(isFull ? Read.ANY : read, start, Long.MAX_VALUE, activeNanos));
-    }
+  }
+
+  private void add(Read read, long position) {
+    boolean isFull = missing.size() == COUNT_MAX;
+    long start = isFull ? Math.min(position, missing.remove(COUNT_MAX - 1).start) : position;
+    missing.add(new Missing(isFull ? Read.ANY : read, start, Long.MAX_VALUE, activeNanos));
   }
 
   /** All commands up to this position have their replies. */
@@ -116,10 +138,11 @@ final class UnreadKeys {
     if (missing.isEmpty()) {
       return false;
     }
-    List<Long> keys =
-        Removals.givesLifetime(command, request)
-            ? List.of(Veto.fingerprint(request.word(1)), Veto.EVERY_KEY)
-            : Veto.against(command, request);
+    Set<Long> keys = new TreeSet<>(Veto.against(command, request));
+    if (Removals.removes(command)) {
+      command.keys(request).forEach(key -> keys.add(Veto.fingerprint(key)));
+      keys.addAll(List.of(SOURCE, Veto.EVERY_KEY));
+    }
     boolean reachesAll = command.kind() == Command.Kind.ADMIN || keys.contains(Veto.UNDECLARED);
     return missing.stream()
         .filter(each -> each.start < position && position < each.end)
@@ -138,6 +161,6 @@ final class UnreadKeys {
     return failure
         .refusal()
         .map(cause -> cause != Refusal.DAMAGE)
-        .orElse(Failures.isOfStore(failure) || failure.line().startsWith("EXECABORT "));
+        .orElse(Failures.isOfStore(failure));
   }
 }

@@ -3,8 +3,10 @@ package io.flotilla.bench.simulation.shardkv.redis;
 import static io.flotilla.bench.simulation.scene.RedisScene.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.workload.redis.RedisLink;
+import io.flotilla.shardkv.redis.script.Programs;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,8 +87,13 @@ class RedisUnreadRemovalsTest {
     SCRIPT + "1 other GET k, DEL k",
     "GET k, " + SCRIPT + "1 other DEL k",
     SCRIPT + "1 k GET k, " + SCRIPT + "1 k DEL k",
-    "SET k v GET, DEL k",
-    "BITFIELD k GET u8 0, DEL k",
+    "SET k v GET, SET k w",
+    "RPUSH archive v, LTRIM list 1 -1",
+    "COPY hash to, RENAMENX hash other; DEL other",
+    "COPY list to, LPOP list",
+    "GET k, MULTI; GET k; DISCARD; DEL k",
+    "GET k, WATCH w; SET w v; MULTI; GET k; EXEC; DEL k",
+    "BITFIELD k GET u8 0, SET k w",
     "SELECT 1; KEYS *, FLUSHDB",
     "GET k; STRLEN k, GET k; DEL k",
     "GET k, SET other v; MULTI; DEL k; EXEC; GET k"
@@ -118,13 +125,30 @@ class RedisUnreadRemovalsTest {
   }
 
   @Test
-  void theEvictionOfALoadedScriptIsWarnedOf() {
-    String load = "SCRIPT LOAD --" + "x".repeat(65_000);
+  void aScriptThatOnlyThePortLacksRemovesNothing() {
+    String text = "--" + "x".repeat(65_000);
     for (int i = 0; i < 64; i++) {
-      assertThat(warningsOf(link, load + i)).isZero();
+      assertThat(warningsOf(link, "SCRIPT LOAD " + text + i)).isZero();
+    }
+    assertThat(warningsOf(link, "SCRIPT LOAD " + text)).isPositive();
+    redis.ask(link, "SET k v; SCRIPT LOAD " + text + text);
+
+    for (String lost : List.of(text + 0, text + text)) {
+      String calls = "EVALSHA " + Programs.sha(ByteString.copyFromUtf8(lost)) + " 1 k; DEL k";
+      assertThat(redis.ask(link, calls + "; GET k")).endsWith("nothing is removed; v");
+      assertThat(redis.ask(link, "MULTI; " + calls + "; EXEC; GET k")).endsWith("; v");
+    }
+    assertThat(redis.ask(link, "EVAL " + text + "0 1 k; DEL k")).isEqualTo("nil; 1");
+  }
+
+  @Test
+  void aFailureThatConcernsNoOtherKeyLeavesItsWritesUncounted() {
+    for (String failed :
+        List.of("SORT ids", "MULTI; GET k; GET; EXEC", "RPUSH list " + "x".repeat(1_000_000))) {
+      assertThat(redis.ask(link, failed + "; SET k v")).contains("ERR").endsWith("; OK");
     }
 
-    assertThat(warningsOf(link, load)).isPositive();
+    assertThat(redis.simulation.meter().counted("flotilla_redis_unread_removals_total")).isZero();
   }
 
   @Test
