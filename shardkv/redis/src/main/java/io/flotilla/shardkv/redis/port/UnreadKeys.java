@@ -24,6 +24,8 @@ final class UnreadKeys {
   /** Further keys count as {@link Veto#EVERY_KEY}. */
   private static final int COUNT_MAX = 64;
 
+  private static final int SMALL_BYTES_MAX = 1 << 10;
+  private static final int WORD_BYTES = 48;
   private static final long KEPT_NANOS = 60_000_000_000L;
 
   /** A pipeline can pause for any time, so only this much of a pause counts. */
@@ -48,7 +50,7 @@ final class UnreadKeys {
   private final List<Missing> missing = new ArrayList<>();
 
   /** What the commands since the last MULTI would read. */
-  private final List<Read> queued = new ArrayList<>();
+  private final List<Supplier<List<Read>>> queued = new ArrayList<>();
 
   /** Whether a command has been left unfinished since the last MULTI. */
   private boolean isSpoiled;
@@ -69,13 +71,31 @@ final class UnreadKeys {
       return meet(() -> readsOf(command, request), position);
     }
     if (command.has(Command.Flag.ENDS_MULTI)) {
-      List<Read> all = List.copyOf(queued);
-      return meet(() -> all, position);
+      List<Supplier<List<Read>>> all = List.copyOf(queued);
+      queued.clear();
+      return meet(() -> all.stream().flatMap(each -> each.get().stream()).toList(), position);
     }
-    if (queued.size() <= COUNT_MAX) {
-      queued.addAll(readsOf(command, request));
+    if (queued.size() < COUNT_MAX && isSmall(request)) {
+      queued.add(() -> readsOf(command, request));
+    } else if (queued.size() <= COUNT_MAX) {
+      List<Read> reads =
+          queued.size() < COUNT_MAX
+              ? readsOf(command, request)
+              : List.of(new Read(Veto.EVERY_KEY, request.words().hashCode()));
+      queued.add(() -> reads);
     }
     return List::of;
+  }
+
+  /**
+   * Few transactions fail, so their requests are examined later. But no budget counts them here.
+   */
+  private static boolean isSmall(Request request) {
+    long bytes = 0;
+    for (ByteString word : request.words()) {
+      bytes += WORD_BYTES + word.size();
+    }
+    return bytes <= SMALL_BYTES_MAX;
   }
 
   /** Only the same request makes up for a failed one, because another may return a mere part. */

@@ -74,6 +74,17 @@ class RedisUnreadRemovalsTest {
   }
 
   @Test
+  void theWarningCoversTransactionsOfAnySize() {
+    for (String reads : List.of("PING; ".repeat(100) + "GET k", "MGET k " + "x".repeat(2_000))) {
+      RedisLink user = redis.connect(1);
+      redis.ask(user, "MULTI; " + reads + "; LASTSAVE; EXEC");
+
+      assertThat(warningsOf(user, "DEL k")).isEqualTo(1);
+      passAMinute();
+    }
+  }
+
+  @Test
   void afterAnOutageOnlyARemovalThatRunsIsWarnedOf() {
     String repeated = "LRANGE list 0 -1; DEL list";
     sendInAnOutage(repeated + "; HGETALL hash; DBSIZE; DEL hash");
