@@ -60,7 +60,7 @@ spec:
                     app.kubernetes.io/name: flotilla
       containers:
         - name: flotilla
-          image: flotilla:0.7.3-SNAPSHOT
+          image: flotilla:0.7.3
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             - name: POD
