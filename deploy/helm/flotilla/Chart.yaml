@@ -2,6 +2,6 @@ apiVersion: v2
 name: flotilla
 description: A sharded, linearizable key-value store. See docs/run/kubernetes.md.
 type: application
-version: 0.7.3
-appVersion: 0.7.3
+version: 0.7.4-SNAPSHOT
+appVersion: 0.7.4-SNAPSHOT
 kubeVersion: ">=1.31.0-0"

@@ -60,7 +60,7 @@ spec:
                     app.kubernetes.io/name: flotilla
       containers:
         - name: flotilla
-          image: flotilla:0.7.3
+          image: flotilla:0.7.4-SNAPSHOT
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             - name: POD

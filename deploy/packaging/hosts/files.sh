@@ -2,7 +2,7 @@
 # What `prepare` makes. Read from the root of the checkout.
 
 # deploy/release sets this commit.
-latest_release=99e9623da398f8ed292da38fc16f1bca5e5a7d7c
+latest_release=52cc0b588b46b78e59bd5e416857d5acd946285e
 
 # The last release with a lower feature level. Move it on when a new level begins.
 previous_level=f302b1692c79fb15e5fc651d0b583bccaaa7d12d
