@@ -87,6 +87,11 @@ public final class SimStandby {
     deadline = DEFAULT_DEADLINE;
   }
 
+  /** Later commands wait as long as those of another standby of the same primary. */
+  public void useDeadlineOf(SimStandby other) {
+    deadline = other.deadline;
+  }
+
   /** Ends all commands. The thread of one that is left running keeps the simulation in memory. */
   public void killAll() {
     processes.forEach(SimProcess::kill);

@@ -29,7 +29,7 @@ final class Operator {
   private static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
   private final Simulation simulation;
-  private final SimStandby commands;
+  final SimStandby commands;
   private final SitesJudge judge;
   private final Duration interval;
   private final List<Job<?>> jobs = new ArrayList<>();

@@ -27,8 +27,7 @@ final class ThirdSite implements MirrorListener {
             judge.primary().cluster,
             ClusterConfig.smallest().with(1, 1).withShards(shards),
             "third-");
-    // The rest after a cut and the next attempt take about 3 s between distant leaders.
-    commands.useDefaultDeadline();
+    commands.useDeadlineOf(operator.commands);
     this.third = new Site(commands.cluster(), /* isPrimary= */ false);
   }
 

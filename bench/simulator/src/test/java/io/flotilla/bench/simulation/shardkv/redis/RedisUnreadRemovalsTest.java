@@ -95,6 +95,8 @@ class RedisUnreadRemovalsTest {
 
   @ParameterizedTest
   @CsvSource({
+    SCRIPT + "0 GET k, DEL k",
+    "GET k, " + SCRIPT + "0 DEL k",
     SCRIPT + "1 other GET k, DEL k",
     "GET k, " + SCRIPT + "1 other DEL k",
     SCRIPT + "1 k GET k, " + SCRIPT + "1 k DEL k",
