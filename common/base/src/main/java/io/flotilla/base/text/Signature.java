@@ -32,10 +32,19 @@ final class Signature {
   private final byte[] head;
   private final String hex;
 
-  /** Takes the first {@link #BYTES} bytes of a file, or all of a shorter one. */
+  /** Takes the first {@link #BYTES} bytes of a file, or as many as have arrived. */
   Signature(byte[] head) {
     this.head = head;
     this.hex = HexFormat.of().formatHex(head);
+  }
+
+  /**
+   * Whether no more bytes are needed. A line is enough, unless it may be unmarked UTF-16 or UTF-32.
+   */
+  boolean isConclusive() {
+    return head.length == BYTES
+        || (Bytes.contains(head, (byte) '\n')
+            && (declared().isPresent() || !Bytes.contains(head, (byte) 0)));
   }
 
   /** The encoding that a byte order mark declares. */

@@ -1,10 +1,8 @@
 package io.flotilla.base.text;
 
 import com.google.common.base.Utf8;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -45,15 +43,11 @@ public final class TextLines {
 
   /** Reads the encoding that a byte order mark declares, else {@code named}, else UTF-8. */
   public static TextLines of(InputStream in, Optional<Charset> named) throws IOException {
-    PushbackInputStream whole = new PushbackInputStream(in, Signature.BYTES);
-    byte[] head = whole.readNBytes(Signature.BYTES);
-    whole.unread(head);
-    Signature signature = new Signature(head);
+    PeekedStream source = new PeekedStream(in);
+    Signature signature = source.peek();
     signature.refuseBinary();
     Optional<Charset> encoding = signature.declared().or(() -> named);
     Charset charset = encoding.orElse(StandardCharsets.UTF_8);
-    // A terminal reports the end of its input only once.
-    InputStream source = head.length < Signature.BYTES ? new ByteArrayInputStream(head) : whole;
     if (!charset.equals(StandardCharsets.UTF_8)) {
       return new TextLines(new Utf8Stream(source, charset), encoding, false);
     }

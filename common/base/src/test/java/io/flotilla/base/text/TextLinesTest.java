@@ -9,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +34,35 @@ final class TextLinesTest {
       assertThat(read(text.getBytes(encoding))).isEqualTo(lines);
       assertThat(read((text + end).getBytes(encoding))).isEqualTo(lines);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-32LE,true"})
+  void aLineOfAPipeIsReturnedBeforeMoreArrives(String encoding, boolean hasMark)
+      throws IOException {
+    Queue<byte[]> written = new ArrayDeque<>();
+    InputStream pipe =
+        new InputStream() {
+          @Override
+          public int read() {
+            throw new AssertionError("reads a single byte");
+          }
+
+          @Override
+          public int read(byte[] target, int offset, int length) {
+            assertThat(written).as("what has arrived, when more is awaited").isNotEmpty();
+            return ByteBuffer.wrap(target, offset, length).put(written.remove()).position()
+                - offset;
+          }
+        };
+    written.add((hasMark ? "\ufeffco" : "co").getBytes(encoding));
+    written.add("unt\r\n".getBytes(encoding));
+
+    TextLines lines = TextLines.of(pipe);
+
+    assertThat(lines.next()).contains("count");
+    written.add("get a\n".getBytes(encoding));
+    assertThat(lines.next()).contains("get a");
   }
 
   @Test
