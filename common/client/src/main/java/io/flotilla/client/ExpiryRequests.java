@@ -5,6 +5,7 @@ import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TupleTagText;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.IncrementRequest;
@@ -14,13 +15,9 @@ import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TouchRequest;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Builds and checks the requests for lifetimes and leases. Servers use the same checks. Pure. */
 public final class ExpiryRequests {
-  /** How the tag of a tuple is stored. */
-  private static final Pattern TUPLE_TAG = Pattern.compile("\\{0[1-4][0-9a-f]{4,}}");
-
   private ExpiryRequests() {}
 
   static Operation.Builder put(ByteString key, ByteString value, PutOptions options) {
@@ -103,19 +100,24 @@ public final class ExpiryRequests {
   }
 
   private static String otherTags(ByteString key, ByteString leaseKey) {
-    String own = tagOf(key);
-    String ofLease = tagOf(leaseKey);
-    boolean isOneOfTuple = TUPLE_TAG.matcher(own).matches() != TUPLE_TAG.matcher(ofLease).matches();
+    Optional<ByteString> own = tagOf(key);
+    Optional<ByteString> ofLease = tagOf(leaseKey);
+    boolean isOneOfTuple =
+        own.flatMap(TupleTagText::of).isPresent() != ofLease.flatMap(TupleTagText::of).isPresent();
     return "the key and the key of its lease need the same {tag}, but the key has "
-        + own
+        + textOf(own)
         + " and the lease has "
-        + ofLease
+        + textOf(ofLease)
         + (isOneOfTuple ? "; Tuple.tag encodes its value, and Tuple.plainTag(\"a\") is {a}" : "");
   }
 
-  private static String tagOf(ByteString key) {
-    return KeySlot.tag(key.substring(0, Math.min(key.size(), KeyLimits.KEY_BYTES_MAX)))
-        .map(tag -> Printable.of(tag.toStringUtf8()))
+  private static Optional<ByteString> tagOf(ByteString key) {
+    return KeySlot.tag(key.substring(0, Math.min(key.size(), KeyLimits.KEY_BYTES_MAX)));
+  }
+
+  private static String textOf(Optional<ByteString> found) {
+    return found
+        .map(tag -> Printable.of(tag.toStringUtf8()) + TupleTagText.after(tag))
         .orElse("none");
   }
 

@@ -160,7 +160,7 @@ interface BoundsContract {
     assertThat(parts.scan(Range.all()).map(Row::key)).containsExactly(plain);
     assertRefused(
         () -> parts.put(Tuple.of(Tuple.tag("acme"), 1), "", PutOptions.lease(lease)),
-        "the key has {0161636d650000} and the lease has {acme}; Tuple.tag encodes its value");
+        "the key has {0161636d650000} (Tuple.tag(\"acme\")) and the lease has {acme}; Tuple.tag encodes its value");
     assertRefused(() -> db.put("untagged", "", PutOptions.lease(lease)), "the key has none and");
     db.revoke(lease);
     assertThat(parts.exists(plain)).isFalse();

@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.shardctrler.state.FollowLoad;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class LoadSkew {
     String subject =
         tag.isEmpty()
             ? "shard " + shard
-            : "the tag or key '" + Printable.of(tag.toStringUtf8()) + "' in shard " + shard;
+            : "the tag or key " + KeyText.quoted(tag) + " in shard " + shard;
     return subject
         + " is the limit, because one node leads all its calls; spread them over more {tags}, and see 'ctl top'";
   }

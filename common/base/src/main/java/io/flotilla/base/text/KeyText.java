@@ -20,7 +20,11 @@ public final class KeyText {
 
   /** A key as a part of a message. A key that is text looks like any other text there. */
   public static String quoted(ByteString key) {
-    return "'" + (key.isValidUtf8() ? Printable.of(key.toStringUtf8()) : of(key)) + "'";
+    String tag = TupleTagText.after(key);
+    return "'"
+        + (tag.isEmpty() && key.isValidUtf8() ? Printable.of(key.toStringUtf8()) : of(key))
+        + "'"
+        + tag;
   }
 
   /** The text for {@code bytes}, without the characters that are {@code unwanted}. */

@@ -1,7 +1,9 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Printable;
+import io.flotilla.base.text.TupleTagText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -26,7 +28,18 @@ public sealed class Table {
 
   /** Adds a row: numbers, texts, booleans, or lists of numbers or texts. */
   public void row(Object... values) {
-    rows.add(List.of(values));
+    rows.add(new ArrayList<>(List.of(values)));
+  }
+
+  /** Adds the column {@code tuple_tag}, if one of the keys has such a tag. Each row has one key. */
+  public void explainTags(List<ByteString> keys) {
+    List<String> tags = keys.stream().map(key -> TupleTagText.of(key).orElse("")).toList();
+    if (!tags.stream().allMatch(String::isEmpty)) {
+      names.add("tuple_tag");
+      for (int i = 0; i < tags.size(); i++) {
+        rows.get(i).add(tags.get(i));
+      }
+    }
   }
 
   /** Prints all rows. */

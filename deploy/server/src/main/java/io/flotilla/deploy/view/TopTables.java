@@ -68,7 +68,8 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
 
   private Table table(String kind, List<Heat> all) {
     Table table = new Table("percent", "reads", "writes", "bytes", "conflicts", kind);
-    for (Heat heat : order.hottest(all, limit)) {
+    List<Heat> hottest = order.hottest(all, limit);
+    for (Heat heat : hottest) {
       ByteString start = TopReport.startOf(heat);
       table.row(
           Math.round(1e3 * order.of(heat) / Math.max(1, order.of(report.total()))) / 10.0,
@@ -78,6 +79,7 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
           heat.getConflicts(),
           KeyText.of(start) + (start.size() < heat.getName().size() ? "..." : ""));
     }
+    table.explainTags(hottest.stream().map(TopReport::startOf).toList());
     return table;
   }
 }

@@ -280,7 +280,8 @@ function showHot({seconds, estimated, keys, tags, problems}) {
   const rate = n => short.format(n / seconds);
   const both = [...tags.map(heat => [heat, 'tag']), ...keys.map(heat => [heat, 'key'])];
   const row = ([heat, kind]) =>
-    [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind, heat[kind]];
+    [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind,
+      heat.tuple_tag ? `${heat[kind]} (${heat.tuple_tag})` : heat[kind]];
   table('hot', ['of all calls', 'reads', 'writes', 'bytes', 'conflicts', '', both.length ? '' : 'no calls'],
       both.sort(([a], [b]) => b.percent - a.percent).map(row));
   at('sampled').textContent = `${estimated ? 'estimates ' : ''}per second; sampled only while this page is visible`;

@@ -1,7 +1,9 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.KeyText;
+import io.flotilla.base.text.TupleTagText;
 import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.Table;
@@ -23,7 +25,7 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
     Table prefixes = new Table("size", "percent", "keys", "prefix");
     for (Line line : shown()) {
       boolean isOwn = line.prefix().equals(report.total().prefix());
-      add(prefixes, line, isOwn ? "(no further separator)" : KeyText.of(line.prefix()));
+      add(prefixes, line, isOwn ? "(no further separator)" : explained(line.prefix()));
     }
     if (report.lines().size() > limit || (report.isEstimate() && isWorthALine(others()))) {
       add(prefixes, others(), "(others)");
@@ -35,7 +37,7 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
       report
           .largest()
           .forEach(
-              each -> values.row(Sizes.text(UsageReport.bytesOf(each)), KeyText.of(each.getKey())));
+              each -> values.row(Sizes.text(UsageReport.bytesOf(each)), explained(each.getKey())));
       out.println();
       values.print(out, Table.Format.TABLE);
     }
@@ -43,6 +45,10 @@ record UsageTables(UsageReport report, int limit, List<String> problems) impleme
       out.println();
       out.println("These are estimates, and the largest values are those of a sample.");
     }
+  }
+
+  private static String explained(ByteString key) {
+    return KeyText.of(key) + TupleTagText.after(key);
   }
 
   @Override

@@ -1,12 +1,15 @@
 package io.flotilla.deploy.ctl.placement;
 
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.blocking.Tuple;
+import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -18,6 +21,9 @@ import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -28,7 +34,13 @@ import picocli.CommandLine.Parameters;
     description =
         "Show the shard, group and nodes of KEY. It need not exist, and may be just a {tag}. The leader is 0 if none answers. The target differs from the group while the shard moves.")
 public final class LocateCommand extends ListingCommand {
-  @Parameters(paramLabel = "KEY", arity = "1..*")
+  private static final Pattern TUPLE_TAG = Pattern.compile("(?s)Tuple\\.tag\\((.+)\\)");
+
+  @Parameters(
+      paramLabel = "KEY",
+      arity = "1..*",
+      description =
+          "A key, a {tag}, or the tag of a tuple, as in 'Tuple.tag(\"acme\")' or 'Tuple.tag(42)'.")
   private List<String> keys = List.of();
 
   public LocateCommand(Shell shell) {
@@ -37,7 +49,7 @@ public final class LocateCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    List<ByteString> wanted = keys.stream().map(ByteText::bytes).map(ByteString::copyFrom).toList();
+    List<ByteString> wanted = keys.stream().map(LocateCommand::keyOf).toList();
     if (!wanted.stream().allMatch(KeyLimits::isKey)) {
       throw CommandFailure.usage("a key has 1 to %d bytes", KeyLimits.KEY_BYTES_MAX);
     }
@@ -59,7 +71,35 @@ public final class LocateCommand extends ListingCommand {
           group.getNodesList(),
           KeyText.of(key));
     }
+    table.explainTags(wanted);
     print(table);
     return Exit.DONE;
+  }
+
+  private static ByteString keyOf(String typed) {
+    Matcher tag = TUPLE_TAG.matcher(typed);
+    return tag.matches() ? Tuple.of(Tuple.tag(valueOf(tag.group(1)))).bytes() : bytesOf(typed);
+  }
+
+  /** Reads what {@code TupleTagText} writes. A shell may have removed the quotes of a text. */
+  private static Object valueOf(String typed) {
+    Long number = Longs.tryParse(typed);
+    if (number != null) {
+      return number;
+    } else if (typed.matches("0x(\\p{XDigit}{2})*+")) {
+      return ByteString.fromHex(typed.substring(2));
+    } else if (typed.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
+      return UUID.fromString(typed);
+    }
+    return ByteEscapes.unescaped(bytesOf(typed.replaceFirst("(?s)^\"(.*)\"$", "$1")))
+        .filter(ByteString::isValidUtf8)
+        .orElseThrow(
+            () ->
+                CommandFailure.usage("the text of a tag must be UTF-8; write \\\\ for a backslash"))
+        .toStringUtf8();
+  }
+
+  private static ByteString bytesOf(String typed) {
+    return ByteString.copyFrom(ByteText.bytes(typed));
   }
 }

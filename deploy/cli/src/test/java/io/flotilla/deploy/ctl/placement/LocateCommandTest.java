@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.base.text.KeyText;
+import io.flotilla.client.blocking.Tuple;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,5 +38,32 @@ final class LocateCommandTest {
       }
       node.run("ctl", "locate", "").refused("a key has 1 to 4096 bytes");
     }
+  }
+
+  @Test
+  void theTagOfATupleCanBeReadAndTypedBack(@TempDir Path dir) throws IOException {
+    try (SingleNode node = new SingleNode(dir)) {
+      for (Object value :
+          List.of("ACME", "42", "", "a\"\\\0}\u00e9", -7, new byte[] {0, -1}, new UUID(1, -2))) {
+        String stored = Tuple.of(Tuple.tag(value)).bytes().toStringUtf8();
+        JsonNode byKey = locate(node, "orders/" + stored + "1");
+        JsonNode byTag = locate(node, byKey.get("tuple_tag").asText());
+
+        assertThat(byKey.get("key").asText()).isEqualTo("orders/" + stored + "1");
+        assertThat(byTag.get("key").asText()).isEqualTo(stored);
+        assertThat(byTag.get("slot")).isEqualTo(byKey.get("slot"));
+      }
+      assertThat(node.run("ctl", "locate", "Tuple.tag(ACME)").out())
+          .contains("{0141434d450000}  Tuple.tag(\"ACME\")");
+      assertThat(locate(node, "{0141}").has("tuple_tag")).isFalse();
+      assertThat(KeyText.quoted(Tuple.of(Tuple.tag("ACME"), "a").bytes()))
+          .isEqualTo("'{0141434d450000}\\x01a\\x00\\x00' (Tuple.tag(\"ACME\"))");
+    }
+  }
+
+  private static JsonNode locate(SingleNode node, String key) throws IOException {
+    return new ObjectMapper()
+        .readTree(node.run("ctl", "locate", key, "-o", "json").succeeded().out())
+        .get(0);
   }
 }
