@@ -6,9 +6,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a replica from voting while it may lack entries that it acknowledged, for example after
- * disk damage. It may be the only overlap between a commit quorum and an election quorum, so its
- * vote could elect a leader that lacks a committed entry (5.4.1).
+ * Keeps a replica from voting and campaigning while it may lack entries that it has acknowledged,
+ * for example after disk damage.
+ *
+ * <p>A committed entry survives elections because every election quorum includes a voter that has
+ * the entry, and that voter rejects candidates without it (5.4.1). A replica that has lost entries
+ * may be the only such voter. So it cannot simply restart with what is left, like a follower that
+ * lags.
+ *
+ * <p>For example, leader A commits entry 7 with B, while C is behind. B loses the entry to disk
+ * damage, and A crashes. C's log now looks good enough to B. If B voted, C would win and overwrite
+ * entry 7. With the guard, the group has no leader until A returns.
+ *
+ * <p><b>Invariant:</b> the replica votes again only when its disk holds every committed entry that
+ * it may have acknowledged. Until then it follows a leader and receives entries as usual. It often
+ * cannot know how far its log went, so {@link #isRecovered} also accepts a committed entry of a
+ * later term.
  */
 final class LostLogGuard {
   private Optional<LogPosition> lost = Optional.empty();

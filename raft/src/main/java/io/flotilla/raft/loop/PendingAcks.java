@@ -18,11 +18,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Holds back votes and acknowledgements, including a leader's own, until their turn's batch is
- * fsynced. Owned by the loop.
+ * Holds back votes and acknowledgements, including a leader's own, until the log writes that they
+ * depend on are durable.
  *
- * <p>Turns become durable in order, so the promises of a turn that wrote nothing wait for the
- * previous write.
+ * <p>Such a message is a <i>promise</i>: its receiver counts on the vote or the entry to survive a
+ * power loss. Waiting for the fsync on the main loop would keep the promise, but would stall every
+ * group of the node, including its heartbeats and reads. So the loop hands each turn's batch to the
+ * {@link Wal}, leaves the turn's promises here, and goes on.
+ *
+ * <p><b>Invariant:</b> a promise leaves only when its own turn's batch and all earlier ones are
+ * durable. Batches become durable in order, so a queue is enough.
+ *
+ * <p>Waiting only for the turn's own batch does not work. Suppose that a follower appends entry 7,
+ * and the leader sends it again while the fsync is still running. The second turn has nothing to
+ * write, but it acknowledges entry 7 too. If that message left at once, the leader could commit an
+ * entry that a power loss then takes from the follower. So the promises of a turn that wrote
+ * nothing wait for the previous write.
+ *
+ * <p>Owned by the loop.
  */
 public final class PendingAcks {
   /** One replica's last entry and held-back messages of one turn. */

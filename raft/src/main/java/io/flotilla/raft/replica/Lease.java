@@ -4,15 +4,30 @@ import io.flotilla.raft.RaftConfig;
 import java.util.function.LongSupplier;
 
 /**
- * The time in which a leader may serve reads without a quorum round (thesis 6.4.1). Voters that
- * confirmed it elect no other leader for a while, so nothing can commit elsewhere. Owned by the
- * loop.
+ * The time in which a leader may serve reads without a quorum round (thesis 6.4.1).
  *
- * <p>Ordinary read rounds renew the lease, and so do reads shortly before it expires. It uses the
- * machine's clock, because a paused process misses ticks.
+ * <p>A quorum round adds a network round trip to every read. With leases, a voter that hears from
+ * the leader promises to elect no other one for a while. As long as a quorum is bound by that
+ * promise, nothing can commit elsewhere, and the leader may read alone. Ordinary read rounds renew
+ * the lease, and a read starts such a round when half of the lease is over.
  *
- * <p>The nodes may have different settings, as during a rolling restart. So each lease is only as
- * long as all replicas that have answered its round allow.
+ * <p><b>Invariant:</b> the lease ends before the promise of any voter that confirmed it.
+ *
+ * <p>So the lease counts from the start of its round, and not from the responses. Suppose that the
+ * voters promise one second, and their responses take 900 ms. A lease that began with the responses
+ * would last until 1.9 s, while another leader could accept writes from 1 s on. Three more rules
+ * follow from the invariant:
+ *
+ * <ul>
+ *   <li>The lease uses the machine's monotonic clock. Counting ticks would not work, because a
+ *       paused process misses them, and would wake up with a lease that seems fresh.
+ *   <li>It is no longer than the shortest promise in its round allows. The nodes' settings may
+ *       differ, as during a rolling restart.
+ *   <li>It holds only for its <i>basis</i>, which changes with the term, the membership and each
+ *       leadership transfer. The old promises bind neither a new quorum nor a transfer.
+ * </ul>
+ *
+ * <p>Owned by the loop.
  */
 public final class Lease {
   private static final long NO_ROUND = 0;

@@ -8,10 +8,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Batches pending reads into rounds. Owned by the loop.
+ * Makes reads linearizable without a log entry, and lets many of them share one quorum round
+ * (thesis 6.4).
  *
- * <p>All reads of one turn share one quorum round (thesis 6.4). Once the round returns an index,
- * they wait until that index is applied.
+ * <p>A leader cannot simply read its own state, because it may have been replaced without knowing
+ * it. It must first hear from a quorum that it still leads. A round for each read would cost more
+ * than the read itself, so all reads of one turn share a round. The round returns a commit index,
+ * and its reads wait until that index is applied.
+ *
+ * <p><b>Invariant:</b> a read is confirmed only by a round that began after the read arrived.
+ *
+ * <p>Joining a round that is under way would be faster, but wrong. Suppose that the followers have
+ * answered a round, and their responses are delayed. They elect a new leader, which acknowledges a
+ * write. The writer then sends a read to the old leader. If that read joined the round, the delayed
+ * responses would confirm it, and it would miss the write.
+ *
+ * <p>A follower's reads work in the same way, but its round is a request to the leader. Its round
+ * numbers begin at a random value, so that a response from before a restart confirms nothing.
+ *
+ * <p>Owned by the loop.
  */
 final class ReadBatcher {
   private record Round(long readId, List<ReadCallback> reads) {}

@@ -13,12 +13,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps a node out of its cluster if its data directory is an older copy. Such a node has forgotten
- * votes and entries, and could elect a leader that lacks acknowledged writes.
+ * Keeps a node out of its cluster if its data directory is an older copy, such as a restored disk
+ * snapshot.
  *
- * <p>Each frame carries its sender's stamp and echoes the receiver's. The receiver checks the echo
- * before its replicas receive the frame. A peer keeps echoing the stamp of an earlier start, and
- * ignores the new process, until that process has confirmed the stamp. Owned by the loop.
+ * <p>Raft assumes that a node never forgets a vote or an acknowledged entry. Suppose that A and B
+ * commit a write while C is down, and that A's disk is then restored from the day before. A and C
+ * are a majority without that write, and can elect a leader that erases it. No local check can
+ * notice this: the copy has valid checksums, and any marker on the disk goes back with it. Only B
+ * knows that A was once further.
+ *
+ * <p>So each frame carries its sender's {@link Stamp}, which names the process's start and its last
+ * durable log batch. It also echoes the latest stamp that the sender has seen from the receiver. A
+ * node stops if an echo shows a past that its directory does not have.
+ *
+ * <p><b>Invariant:</b> no replica receives a frame before its echo has been checked. Three rules
+ * keep a copy from outrunning the evidence:
+ *
+ * <ul>
+ *   <li>A starting node first waits briefly for the echoes of all peers that it remembers ({@link
+ *       StartupWait}). Otherwise A and C could hold their election before B responds.
+ *   <li>A peer keeps echoing the stamp of an earlier start, and ignores the new process, until that
+ *       process has confirmed the stamp. Otherwise A's new stamp would overwrite what B knows.
+ *   <li>The echo of an earlier start is compared with the log as the following start found it
+ *       ({@link DirectoryHistory}). The present end of the log proves nothing, because a copy grows
+ *       again.
+ * </ul>
+ *
+ * <p>Detection needs a reachable peer that has seen the newer disk. If B returns only after the
+ * election, the write is lost, and {@link LeaderEvidence} can only raise an alarm.
+ *
+ * <p>Owned by the loop.
  */
 public final class RollbackGuard implements FrameGate {
   private final Host host;

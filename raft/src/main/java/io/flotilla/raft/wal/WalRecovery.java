@@ -6,12 +6,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recovers a log at a start, and distinguishes torn writes from corruption. Log loop only.
+ * Recovers the log at a start, and tells a torn write from corruption.
  *
- * <p>Batches are numbered without gaps, and each records the last synced one. An unreadable batch
- * above that watermark is torn: it was never acknowledged, and is dropped with all later ones. At
- * or below the watermark it is corrupt, and the log is never truncated there. {@link LogRepair}
- * marks the groups that may be affected; the others continue.
+ * <p>Both look like a batch with a wrong checksum, but they need opposite treatment. A power loss
+ * tears the batch that was being written. Nobody was promised that batch, so it can be dropped, and
+ * refusing to start would turn every power loss into an outage. Corruption hits a batch that was
+ * synced and acknowledged.
+ *
+ * <p>Truncating the log at the first bad checksum therefore does not work. If a bit flips in batch
+ * 5 of 9, the node would silently forget five batches of entries and votes. It could then vote
+ * twice in one term, or help to elect a leader that lacks a committed entry.
+ *
+ * <p>So batches are numbered without gaps, and each records the last one that was synced before it.
+ * Recovery reads on past a bad batch to find the highest such watermark. <b>Invariant:</b> the log
+ * is never truncated at or below the watermark. A bad batch there is corrupt: {@link LogRepair}
+ * marks the groups that may be affected, and the others continue. A bad batch above the watermark
+ * is torn, and is dropped with all later ones. Damage to the very last batch looks the same, and
+ * only a peer can reveal it.
+ *
+ * <p>A readable batch need not be durable either, because a killed process leaves its writes in the
+ * page cache. So recovery syncs everything that it has read before any replica relies on it.
+ *
+ * <p>Log loop only.
  */
 public final class WalRecovery {
   private final WalConfig config;

@@ -14,11 +14,31 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The rules that say whether looks at the groups form a cut. Pure.
+ * Decides whether the states that the groups have reported form a consistent cut: a state that the
+ * whole cluster had at one instant.
  *
- * <p>If every group is unchanged in a second look that began after all first looks had ended, then
- * all groups had these states at one instant. A decision is forgotten only after all its locks are
- * resolved. So if no group had a decision, every committed transaction was applied everywhere.
+ * <p>The groups share no clock and no log, and the coordinator can only ask each leader for a
+ * <i>look</i> at its group. One look at each is not enough. Suppose that group 1 is looked at
+ * first. A client then writes {@code x} there, and afterwards {@code y} in group 2, which is looked
+ * at last. A backup of these looks would have {@code y} without {@code x}, a state that never
+ * existed. Pausing the writers makes this rare, but cannot rule it out, because a pause ends with a
+ * timer or a change of leader.
+ *
+ * <p><b>Invariant:</b> if every group is unchanged in a second look that began after all first
+ * looks had ended, then all groups had these states at the instant between the two rounds.
+ * Unchanged means the same term and the same end of the log. In the example, the log of group 1 has
+ * grown, so the attempt fails.
+ *
+ * <p>That instant must also be a clean one:
+ *
+ * <ul>
+ *   <li>No group may have a transaction's decision. A decision is forgotten only after all its
+ *       locks are resolved, so without one, every committed transaction is applied everywhere.
+ *   <li>Every shard must be served by one of the groups. A frozen shard does not count, because its
+ *       next owner may have changed it already.
+ * </ul>
+ *
+ * <p>Pure.
  */
 public final class DoubleCollect {
   private DoubleCollect() {}

@@ -29,12 +29,32 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Periodically compares this node's replicas with those of its peers. One request per peer covers
- * all groups that have changed since they last agreed.
+ * Detects replicas that have diverged, and has the wrong one repaired if a majority shows which it
+ * is.
  *
- * <p>A difference raises an alarm. A replica that a majority contradicts discards its state and
- * fetches it again; each node decides this only for its own replicas. Without a majority the
- * correct state is unknown, and nothing is discarded. Owned by the loop.
+ * <p>Raft makes the logs equal, but not the states. A flipped bit in memory can change a row on one
+ * replica, which then writes it to disk with a valid checksum. So each replica keeps a
+ * <i>chain</i>, a running hash of all that it has applied. Every five seconds, this class compares
+ * the chains with those of the peers at common log positions. One request per peer covers all
+ * groups that have changed since they last agreed. Any difference raises an alarm.
+ *
+ * <p><b>Invariant:</b> a replica discards its state only if a majority of all voters contradicts it
+ * with states that they computed independently. It then fetches a snapshot. Each node decides this
+ * only for its own replicas. Without such a majority the correct state is unknown, so nothing is
+ * discarded.
+ *
+ * <p>A plain majority vote does not work, because snapshots copy errors. Suppose that leader A is
+ * wrong, B is right, and C returns from an outage and installs A's snapshot. A and C now agree, and
+ * would make B discard the only correct state. So {@link ChainTable} does not count a replica that
+ * has installed a snapshot until all voters have agreed once more. And if B is unreachable by then,
+ * C sees no difference at all. So A's response also reports the open dispute, and C raises the
+ * alarm too.
+ *
+ * <p>Shard moves copy errors in the same way. So the source of a move calls {@link #compare} before
+ * it freezes the shard. A move that is under way when a difference appears is marked in {@link
+ * SuspectMoves}, and the peers are told before the repair removes the evidence.
+ *
+ * <p>Owned by the loop.
  */
 public final class ChainWatch implements ReplicaComparison {
   private static final long EVERY_NANOS = 5_000_000_000L;

@@ -36,14 +36,34 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * The source's side of a move, driven by the source group's leader. It sends the shard piece by
- * piece while serving it, freezes it when little is left, and sends the rest. Owned by the loop.
+ * Copies a shard to its new group while clients keep writing to it. It runs on the leader of the
+ * source group.
  *
- * <p>It keeps no state that a new leader needs: every response carries the destination's durable
- * cursor. It never unfreezes a shard.
+ * <p>A copy can take minutes, so the shard cannot be closed for all of it. The exporter sends it
+ * piece by piece while the source serves it, and freezes it only when {@link CopyPlan} expects a
+ * short pause. It then sends the rest. Meanwhile either group may change its leader, and any
+ * message may be lost or arrive twice.
  *
- * <p>Over a long link it sends pieces ahead, each from the end of the one before. The destination
- * ignores a piece that is out of order, and the copy then goes on from its cursor.
+ * <p><b>Invariant:</b> only the destination knows how far the copy has come, and only the
+ * controller ends a freeze. The exporter keeps nothing that a new leader needs.
+ *
+ * <p>Counting the pieces that were sent would not work: the count is lost with the leader, and a
+ * timeout does not say whether a piece has arrived. So every response carries the destination's
+ * durable {@link PieceCursor}. After a failure or an election, the exporter asks for it with an
+ * empty piece, a <i>probe</i>, and continues from there. Over a long link it sends pieces ahead,
+ * each from the end of the one before. The destination ignores a piece that is out of order, and
+ * the copy again continues from its cursor.
+ *
+ * <p>It is tempting to unfreeze the shard when the destination stops responding. But suppose that
+ * the last piece arrives and only its response is lost. The destination reports that it is ready,
+ * and the controller gives it the shard. If the source now served the shard again, two groups would
+ * accept writes for the same keys. So the exporter only retries, or asks for the move to be
+ * aborted.
+ *
+ * <p>The source's rows are deleted after the move, so the copy must come from a correct replica.
+ * The exporter therefore has its group's replicas compared before the freeze.
+ *
+ * <p>Owned by the loop.
  */
 final class Exporter {
   private static final long RETRY_NANOS = 50_000_000;

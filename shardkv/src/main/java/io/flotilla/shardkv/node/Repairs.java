@@ -15,8 +15,29 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides what becomes of a closed replica whose store has failed. Without proof of damage, no file
- * changes, and the replica is opened again after a growing pause. Owned by the loop.
+ * Decides what becomes of a replica that was closed because its store failed.
+ *
+ * <p>The obvious repair is to discard the replica's state and fetch a snapshot from its peers. That
+ * is right for a bad disk, which fails alone. But all replicas run the same code on the same kind
+ * of system, so other failures hit all of them at once. Suppose that every node runs out of file
+ * descriptors under the same load, and fails to open a table. If each replica discarded its state,
+ * no peer would be left to send a snapshot, and a passing fault would have destroyed the group.
+ *
+ * <p><b>Invariant:</b> a checkpoint is given up, or <i>condemned</i>, only on proof that this copy
+ * is bad. There are three kinds of proof:
+ *
+ * <ul>
+ *   <li>{@link DamageCheck} finds damage that parity cannot repair, or a disk error that is still
+ *       there a second later.
+ *   <li>The checkpoint is missing, or ends before the log begins.
+ *   <li>A majority of the replicas has contradicted its contents.
+ * </ul>
+ *
+ * <p>Without proof, no file changes, and the replica is opened again after a growing pause. Even a
+ * condemned checkpoint is only set aside until its replacement is complete, because it may turn out
+ * to be the last copy.
+ *
+ * <p>Owned by the loop.
  */
 final class Repairs {
   private static final long SECOND_NANOS = 1_000_000_000L;

@@ -18,9 +18,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Home's side of a transaction. The outcome is the answer recorded under the transaction's
- * operation id. The client's decide and a participant's end both try to record one, and the first
- * wins. Pure over states and rows.
+ * Decides the outcome of a transaction at its <i>home</i> shard. This is the commit point of
+ * two-phase commit.
+ *
+ * <p>The client coordinates a transaction. It locks the keys in the other shards, the
+ * <i>participants</i>, and then sends home a decide. A client can die at any step, so a participant
+ * must be able to get rid of its locks without it. But it cannot simply release them after a
+ * timeout. The client may only be slow, or home may have committed already, and the transaction
+ * would then write in one shard and not in another. So the participant sends home an <i>end</i>,
+ * and obeys the reply.
+ *
+ * <p><b>Invariant:</b> each try of a transaction has one outcome, which is the answer recorded
+ * under its operation id in home's log. The decide and the end both try to record one, and the
+ * first wins.
+ *
+ * <p>For example, a client locks a key in shard 2 and then pauses. Shard 2 sends an end, home
+ * records "aborted", and the lock is released. When the client wakes up, its decide looks like a
+ * retry of that operation, and gets the recorded answer. In the other order, the decide commits and
+ * stores a {@link Decision}. The end finds it, and tells shard 2 to write.
+ *
+ * <p>The decision is a row of its own, because the client's session may forget the answer before a
+ * participant asks. It stays until all locks are resolved.
+ *
+ * <p>Pure over states and rows.
  */
 final class DecisionRules {
   private static final KvResult ABORTED = answered(Answer.Kind.ABORTED);

@@ -14,10 +14,32 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
 /**
- * Applies move commands to a shard. Each command is idempotent, is valid only for the group
- * incarnation that it addresses, is superseded below the fence, and takes effect only within its
- * own move. A command that does not fit changes nothing, not even the fence: a fence raised by a
- * stray command could block the command that the shard is waiting for. Pure over states and rows.
+ * Applies the commands of a shard move at its source or its destination.
+ *
+ * <p>A move changes three logs: those of the controller and of two groups. The commands between
+ * them are retried, and may come from a controller leader that has long been replaced. So they
+ * arrive late, twice and out of order, also after the next move of the shard has begun.
+ *
+ * <pre>
+ * source       SERVING ─> EXPORTING ─> FROZEN ─> ABSENT    an abort leads back to SERVING
+ * destination  ABSENT  ─> STAGING   ─> READY  ─> SERVING   an abort leads back to ABSENT
+ * </pre>
+ *
+ * <p><b>Invariant:</b> a command takes effect at most once, only within its own move, and only in
+ * the group incarnation that it addresses. The controller either commits or aborts a move, so at
+ * most one group serves the shard.
+ *
+ * <p>Checking the phase is not enough. Suppose that the controller aborts a move while its
+ * BeginExport is delayed. End finds the source SERVING, and seems to have nothing to do. Then
+ * BeginExport arrives and finds the phase that it expects. The source would export for a move that
+ * nobody will ever end, and reject the next one. So each command carries an <i>epoch</i>, which is
+ * one higher in an abort, and each shard keeps the highest epoch that it has accepted as its
+ * <i>fence</i>. End raises the fence, and the late command falls below it.
+ *
+ * <p>A command that does not fit changes nothing, not even the fence. Otherwise a stray command
+ * could block the one that the shard is waiting for.
+ *
+ * <p>Pure over states and rows.
  */
 final class MoveRules {
   private final ShardStates states;

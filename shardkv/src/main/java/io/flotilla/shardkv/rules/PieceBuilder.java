@@ -19,11 +19,29 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
 /**
- * Cuts an exporting shard into pieces. A piece first carries the changes to rows that are already
- * copied. It continues with new rows only after all those changes. The destination's rows therefore
- * reflect one moment of the source, whichever replica built the pieces, and versions never need
- * comparing. Session rows come last, after the freeze: a recorded refusal does not advance the
- * counter, so no cursor could show it missing. Read-only; on the group's loop.
+ * Cuts an exporting shard into pieces, while the shard keeps changing.
+ *
+ * <p>A plain scan would miss the writes to rows that it has already passed. The usual remedy is to
+ * send a snapshot and then all changes since. But a snapshot exists on one replica only, so every
+ * change of leader would restart the copy. This class reads only replicated state: the current
+ * rows, and the list of changed keys in {@link ChangedKeys}.
+ *
+ * <p><b>Invariant:</b> after each piece, the destination has all changes up to the counter of its
+ * {@link PieceCursor}, for all keys up to the cursor's key, and it has no later keys. So a piece
+ * first carries the changes to rows that are already copied. It continues with new rows only if all
+ * those changes fit. Any replica that has reached the counter can build the next piece, and the
+ * destination never has to compare versions.
+ *
+ * <p>For example, the keys up to {@code m} are copied as of counter 100. A client then overwrites
+ * {@code c} (101) and {@code t} (102). The next piece carries {@code c}, skips the change to {@code
+ * t} because the scan will find it, and continues after {@code m} as of counter 102. Had it left
+ * {@code c} out, nothing would notice: the final check compares the numbers of rows and bytes, and
+ * an overwrite need not change them.
+ *
+ * <p>Session rows come last, after the freeze. A session can record a rejected write without
+ * advancing the counter, so no cursor could show that such a record is missing.
+ *
+ * <p>Read-only; on the group's loop.
  */
 public final class PieceBuilder {
 

@@ -29,12 +29,33 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Applies a log to a checkpoint with gaps. Afterwards each key has its original value, or lies in a
- * gap, or is {@linkplain #doubts doubtful}.
+ * Replays a log on a checkpoint with unreadable rows, and works out which keys can still be
+ * trusted.
  *
- * <p>A command whose outcome rests on an unreadable or doubtful key makes all keys doubtful that it
- * may write, in whichever shard they are. A command that may have made another number of changes
- * only shifts the later versions, which {@link VersionRewriter} makes up for.
+ * <p>A forced recovery may have only one replica left, and parts of its checkpoint may be damaged.
+ * The acknowledged writes since that checkpoint are in the log. But the log holds commands and not
+ * their outcomes, and a command can have another outcome when a row is missing. So an ordinary
+ * replay would produce wrong values in undamaged keys, without any error. Ignoring the log would
+ * lose all its writes, although few of them depend on the damage.
+ *
+ * <p><b>Invariant:</b> after the replay, each key has its original value, or lies in an unreadable
+ * range (a <i>gap</i>), or is reported as {@linkplain #doubts doubtful}. Damage spreads in two
+ * ways:
+ *
+ * <ul>
+ *   <li>Through conditions. In "if {@code a} exists, put {@code b}", an unreadable or doubtful
+ *       {@code a} makes {@code b} doubtful, in whichever shard it is.
+ *   <li>Through versions. Each change takes the shard's next version, so a command that makes
+ *       another number of changes than it did originally shifts all later versions. This class
+ *       calls that a <i>miscount</i>.
+ * </ul>
+ *
+ * <p>For example, the log deletes the unreadable key {@code a}, puts {@code b}, and then overwrites
+ * {@code b} if its version is 12. Originally the delete took version 11 and the put took 12. In the
+ * replay the delete finds no row, so the put takes 11, and the acknowledged overwrite would fail.
+ * Doubting every later condition would be safe, but one lost row would then taint most of a busy
+ * shard. Instead {@link VersionShift} bounds the shift, and {@link VersionRewriter} translates the
+ * 12 into 11. Only a condition that stays ambiguous makes its keys doubtful.
  */
 public final class DamagedReplay {
   /** No command changes so many keys. */

@@ -25,9 +25,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Removes the locks and decisions of the groups that this node leads. It works from the replicated
- * rows alone, so a new leader simply starts again. Its timer runs only while there are rows. Owned
- * by the loop.
+ * Finishes transactions without their clients, for the groups that this node leads.
+ *
+ * <p>A client has its response as soon as the transaction's home shard has decided. Shards in other
+ * groups still hold their locks then, and have not applied their writes. Leaving that work to the
+ * client would not do, because it may die, even before it has asked for a decision. So the leaders
+ * work from both ends:
+ *
+ * <ul>
+ *   <li>Home's leader sends each {@link Decision} to the shards that hold its locks, and then
+ *       forgets it.
+ *   <li>The leader of a shard with an old {@link Lock} asks home for the outcome, which aborts a
+ *       transaction that is still undecided. A timeout only prompts this question, and never frees
+ *       a lock.
+ * </ul>
+ *
+ * <p><b>Invariant:</b> a decision is forgotten only after every participant has confirmed that its
+ * lock is resolved. Home can therefore tell any lock without a decision to go away without writing.
+ *
+ * <p>Forgetting decisions after a fixed time would be simpler, but wrong. Suppose that a
+ * transaction commits, and shard 2 applies its writes while the group of shard 5 is down for longer
+ * than that time. When the group returns, it asks home, which has no decision any more. Shard 5
+ * would drop its half of an acknowledged transaction.
+ *
+ * <p>The settler works from the replicated rows alone, and all its steps are idempotent. So a new
+ * leader, or the next owner of a shard, simply starts again. Its timer runs only while there are
+ * rows. Owned by the loop.
  */
 public final class Settler {
   /** Failed steps are repeated, and finished decisions forgotten, at this interval. */

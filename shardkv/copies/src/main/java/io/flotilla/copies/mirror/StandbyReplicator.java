@@ -31,7 +31,38 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Brings a standby from one cut of its primary to the next, as one writer. */
+/**
+ * Brings a standby from one consistent cut of its primary to the next.
+ *
+ * <p>A standby must be ready for promotion at any moment, because the primary may be lost without
+ * warning. But changes arrive shard by shard, the first copy can take hours, and the primary keeps
+ * only a limited history for its change feed.
+ *
+ * <p><b>Invariant:</b> after the first copy, the standby always holds the primary's keys as of one
+ * cut, or has staged everything that it needs to get there. The changes between two cuts form an
+ * <i>interval</i>, which {@link StandbyWriter} applies completely or not at all. Every way of
+ * catching up ends by committing an interval:
+ *
+ * <ul>
+ *   <li>The first copy reads a view of the primary. If it is interrupted, it continues from a newer
+ *       view, and then applies all changes since the older one, so that both parts are of one
+ *       moment.
+ *   <li>In normal operation, the feed delivers the changes up to each cut.
+ *   <li>After a <i>gap</i>, when the feed cannot continue, {@link KeyDiff} compares all keys with a
+ *       view. The differences are the interval.
+ * </ul>
+ *
+ * <p>For example, the mirror is down for longer than the primary's history lasts, and a client
+ * deletes a key meanwhile. Copying the primary's keys again would leave that key on the standby
+ * forever. Emptying the standby first would be correct, but would leave nothing to promote until
+ * the copy ends. The comparison finds the deleted key, and the standby keeps its old cut until all
+ * differences are staged.
+ *
+ * <p>A gap can also mean that the primary has lost writes, because its disks were restored or it
+ * was recovered by force. The standby may then have the only copy of them, and simply following the
+ * primary would erase it. {@link CommonHistory} detects such a fork, and {@link LostWriteList}
+ * saves the writes before they are undone, or refuses to go on.
+ */
 final class StandbyReplicator {
   private static final long RECORD_NANOS = 10_000_000_000L;
 

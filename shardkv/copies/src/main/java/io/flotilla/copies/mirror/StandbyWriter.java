@@ -23,8 +23,28 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The standby in the hands of one writer. An interval's changes are first staged as notes. Then the
- * cut is recorded, and only then are the changes applied, so whoever comes next can finish them.
+ * Applies an <i>interval</i>, the changes between two cuts of the primary, to the standby:
+ * completely or not at all.
+ *
+ * <p>An interval spans many shards and has no size limit, so it does not fit into one transaction.
+ * Nor can the changes simply be written as they arrive. Suppose that a transaction moves money
+ * between two shards, and that the primary and the mirror are lost just after the mirror has
+ * written the debit. The standby then has half a transaction, and nobody has the other half.
+ *
+ * <p><b>Invariant:</b> no key changes until the whole interval is stored in the standby itself. So
+ * an interval takes four steps:
+ *
+ * <ol>
+ *   <li>Its changes are staged in <i>notes</i>, which are rows that clients cannot see.
+ *   <li>One write to the <i>memo</i>, the standby's record of its state, stores the new cut and the
+ *       number of notes. This is the commit point.
+ *   <li>The changes are applied. They hold whole values, so applying them twice is harmless.
+ *   <li>The memo is marked as applied, and the notes are dropped.
+ * </ol>
+ *
+ * <p>The next writer, which may be a mirror or a promotion, first fences this one and then calls
+ * {@link #recover}. That drops an interval which had not reached step 2, and finishes one which
+ * had. It needs neither the primary nor the previous writer.
  */
 final class StandbyWriter {
 

@@ -22,16 +22,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads one scan page. The read loop first reads keys from the files, and finally the large values
- * of the chosen rows. In between, one step of the group's loop merges files and memory to choose
- * the rows, so the page reflects a single moment.
+ * Reads one page of a scan as of a single moment, without making the group's loop wait for the
+ * disk.
  *
- * <p>If that step cannot fill the page, for example because rows were deleted since the checkpoint,
- * more keys are read. Skipped file rows stay skipped, because memory overrides them until the next
- * checkpoint, which restarts the page.
+ * <p>The rows of a page are partly in the files of a checkpoint, and partly in memory, where newer
+ * writes and deletes override the files. Reading everything on the group's loop would stall all
+ * groups of the node during a disk read. Reading everything on the read loop is impossible, because
+ * the group's loop keeps changing the memory. So a page takes three steps, and writes continue
+ * between them:
+ *
+ * <ol>
+ *   <li>The read loop reads keys from the files.
+ *   <li>One task of the group's loop merges them with the memory, and chooses the rows. This is the
+ *       moment of the page. If the rows do not fill the page, for example because many were deleted
+ *       since the checkpoint, step 1 reads more.
+ *   <li>The read loop fetches the large values of the chosen rows. Files never change, so these
+ *       values are still those of step 2.
+ * </ol>
+ *
+ * <p><b>Invariant:</b> step 2 combines the memory only with rows of the newest checkpoint. The
+ * memory holds exactly the changes since that one, so a file row that was once found overridden
+ * stays overridden.
+ *
+ * <p>For example, a key is "old" in the files and "new" in memory. Step 1 reads "old". Then a
+ * checkpoint finishes, which moves "new" from the memory into a new file. Step 2 would find nothing
+ * that overrides "old", and return a stale value. So the page starts again whenever the checkpoint
+ * has changed.
  *
  * <p>A page of several shards walks the {@link KeyDirectory} in place of their rows, and replaces
- * each entry by its row when it is chosen. Owned by the loop.
+ * each entry by its row when it is chosen. It falls back to the rows if the directory is discarded,
+ * or if {@link DirectoryScan} finds that cheaper.
+ *
+ * <p>Owned by the loop.
  */
 final class PageRun {
   /** The growth factor of successive file reads. */

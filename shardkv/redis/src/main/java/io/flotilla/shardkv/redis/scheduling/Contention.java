@@ -17,16 +17,33 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides where the jobs on contended keys run. Owned by the loop.
+ * Decides at which node the Redis commands on a contended key run.
  *
- * <p>A contended key has an <i>anchor</i>, which is a key whose leader runs its jobs. After a
- * conflict, a key is its own anchor. <b>A job runs at the least anchor of its keys, and passes that
- * anchor on to them.</b> So jobs that would conflict meet in one queue, and the nodes choose the
- * same one without asking each other.
+ * <p>A {@link Job} runs optimistically on the node that received it: it reads its rows, and commits
+ * if they are unchanged. When several nodes do that on one hot key, one wins each round and the
+ * others start again. Jobs in the same queue share a commit instead, so the jobs on such a key
+ * should meet in one queue at one node. Jobs on keys without conflicts need none of this, and stay
+ * where they are.
+ *
+ * <p>A contended key therefore has an <i>anchor</i>, which is a key whose leader runs its jobs.
+ * After a conflict, a key is its own anchor for two seconds. <b>A job runs at the least anchor of
+ * its keys, and passes that anchor on to them.</b> Every node ranks anchors in the same way, so
+ * nodes that see the same jobs and conflicts choose the same queue without asking each other.
+ *
+ * <p>Running each job at the leader of its first key would be simpler, but fails for jobs with
+ * several keys. Suppose that {@code a} and {@code b} are contended, that some jobs use both, and
+ * that others use only {@code b}. The two kinds would run at different nodes and keep conflicting
+ * on {@code b}. Under the rule, the first job on both keys makes {@code a} the anchor of {@code b},
+ * and this node's jobs on {@code b} follow it there.
  *
  * <p>The workers of a job queue would take many conflicts to meet in this way. So their jobs
  * {@linkplain #declaredAnchor declare} an anchor, which ranks before those of conflicts and makes
  * all their keys contended.
+ *
+ * <p><b>Invariant:</b> anchors affect only speed. Every commit still checks its rows, so an anchor
+ * may expire, be evicted or differ between nodes at any time.
+ *
+ * <p>Owned by the loop.
  */
 final class Contention {
   /** After this time, a key needs another conflict, which costs about three commits. */

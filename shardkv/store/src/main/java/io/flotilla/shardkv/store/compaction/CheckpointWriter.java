@@ -17,8 +17,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes a layer and commits it, as a new checkpoint or as one step of a merge. Several writers may
- * run on one store if they merge different layers. Works in slices, on the file loop.
+ * Writes a layer of sorted tables and commits it, as a new checkpoint or as one step of a merge.
+ *
+ * <p>The store has no log of its own, and Raft may delete its log up to the last checkpoint. So the
+ * checkpoint on disk is the replica's only copy of everything before, and a crash must never find
+ * it half written. A writer therefore creates only new files, and commits them by renaming a new
+ * {@link Manifest} into place. It works in slices, so that a long merge does not hold up the file
+ * loop. Several writers may run on one store if they merge different layers.
+ *
+ * <p><b>Invariant:</b> the manifest on disk names only complete files, which hold the rows as of
+ * exactly its log position, and no writer moves that position back.
+ *
+ * <p>A writer cannot simply commit the manifest that it planned at its start, because the store
+ * moves on between slices. Suppose that a merge begins at log index 100, and that a checkpoint at
+ * index 200 adds a layer meanwhile. The planned manifest would drop that layer, after Raft has
+ * deleted the entries up to 200. So a writer replaces only its own inputs, in whichever checkpoint
+ * is current when it ends. If a snapshot from the leader has replaced the whole store meanwhile,
+ * the writer gives up.
+ *
+ * <p>On the file loop.
  */
 public final class CheckpointWriter {
   /**
