@@ -7,7 +7,41 @@
   within one room the first rule that matches decides.
 -->
 <import-control pkg="io.flotilla" strategyOnMismatch="allowed">
+  <!--
+    The store must not import its additions; docs/ARCHITECTURE.md describes both. The exceptions
+    are the hooks below: the classes through which the store starts or calls an addition. The room
+    of each addition allows what that addition uses, so these rules bind only the store.
+  -->
+  <!-- Redis and Lua -->
+  <allow class="io.flotilla.shardkv.redis.pages.PagedMap"/>
+  <allow class="io\.flotilla\.shardkv\.redis\.port\.(RedisRole|Warnings)" regex="true"/>
+  <allow class="io\.flotilla\.shardkv\.redis\.rows\.(PageCache|WorkLimit)" regex="true"/>
+  <allow class="io.flotilla.shardkv.redis.script.ScriptLanes"/>
+  <allow class="io.flotilla.shardkv.redis.store.Store"/>
+  <allow class="io.flotilla.shardkv.redis.sweep.Sweeper"/>
+  <disallow pkg="io\.flotilla\.(shardkv\.redis|lua)" regex="true"/>
+  <!-- Backups and standbys -->
+  <allow class="io\.flotilla\.client\.reserve\.(ClusterRole|Reservations|Uplink)" regex="true"/>
+  <allow class="io.flotilla.shardkv.backup.BackupService"/>
+  <disallow pkg="io\.flotilla\.(copies|client\.reserve|shardkv\.backup)" regex="true"/>
+  <!-- The typed client and the test kit -->
+  <allow class="io.flotilla.client.blocking.BlockingStore"/>
+  <disallow pkg="io\.flotilla\.(client\.blocking|spring|testkit)" regex="true"/>
+  <!-- Forced recovery -->
+  <allow class="io.flotilla.shardctrler.rebuild.SeatReportService"/>
+  <allow class="io\.flotilla\.shardkv\.salvage\.(DamagedReplay|ShardDoubts)" regex="true"/>
+  <disallow pkg="io\.flotilla\.(shardctrler\.rebuild|shardkv\.(recovery|salvage))" regex="true"/>
+  <!-- Monitoring -->
+  <allow class="io\.flotilla\.deploy\.audit\.(AuditedCalls|AuditedLogins|AuditEntry|AuditLog|JournalLines)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.events\.(Event|Event\.Kind|EventLog)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.health\.(MonitorClient|NodeReports|StopCheck)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.http\.(Exchange|HttpPort)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.monitor\.(BackupCertificates|BundleFiles|NodeMonitor|ProcessFacts|SlowLog)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.page\.(ClusterPage|HealthRoutes|HostCheck|Responses)" regex="true"/>
+  <disallow pkg="io.flotilla.telemetry"/>
+  <!-- The rest of monitoring, and the commands, which have no hook -->
   <disallow pkg="io.flotilla.deploy"/>
+
   <disallow pkg="io.flotilla.sim"/>
   <disallow pkg="io.grpc"/>
   <disallow pkg="org.mapdb"/>
@@ -56,10 +90,11 @@
       The entrances of this package use all subpackages, and these use its public values, such as
       FlotillaException. Releases have fixed both here. Apart from that, there is no cycle: a
       subpackage may import those values, and the subpackages before it that its rule names.
+      The additions blocking and reserve are left to the list of hooks.
     -->
-    <allow local-only="true" pkg="io.flotilla.client"/>
+    <allow local-only="true" class="io\.flotilla\.client\.(?!blocking\.|reserve\.).*" regex="true"/>
     <allow class="io\.flotilla\.client\.(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)(\..*)?" regex="true"/>
-    <disallow pkg="io.flotilla.client"/>
+    <disallow class="io\.flotilla\.client\.(?!blocking\.|reserve\.).*" regex="true"/>
     <file name="(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)" regex="true">
       <allow pkg="io.flotilla.client.request"/>
       <disallow pkg="io.flotilla.client"/>
@@ -157,6 +192,9 @@
     <disallow pkg="io.flotilla.raft.transport"/>
     <disallow pkg="io.flotilla.shardkv"/>
     <disallow pkg="io.flotilla.bench"/>
+    <subpackage name="rebuild">
+      <allow pkg="io.flotilla.shardctrler.rebuild"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="shardkv">
@@ -200,6 +238,13 @@
         <allow pkg="org.mapdb"/>
       </subpackage>
     </subpackage>
+    <subpackage name="redis">
+      <allow pkg="io\.flotilla\.(shardkv\.redis|lua)" regex="true"/>
+    </subpackage>
+    <subpackage name="(recovery|salvage)" regex="true">
+      <allow pkg="io\.flotilla\.shardkv\.(recovery|salvage)" regex="true"/>
+      <allow pkg="io.flotilla.client.reserve"/>
+    </subpackage>
   </subpackage>
 
   <!-- A script can reach no thread, clock, file or socket from what its interpreter may import. -->
@@ -219,6 +264,7 @@
     <disallow pkg="java.net"/>
     <disallow pkg="software.amazon"/>
     <disallow pkg="com.google.crypto"/>
+    <allow pkg="io\.flotilla\.(copies|client\.reserve)" regex="true"/>
     <!-- No cycles: backup uses archive, and both use storage. -->
     <subpackage name="archive">
       <disallow pkg="io.flotilla.copies.backup"/>
@@ -241,7 +287,8 @@
   </subpackage>
 
   <subpackage name="bench">
-    <allow pkg="io.flotilla.sim"/>
+    <disallow pkg="io.flotilla.deploy"/>
+    <allow pkg="io.flotilla"/>
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
@@ -274,15 +321,16 @@
   </subpackage>
 
   <subpackage name="deploy">
-    <allow pkg="io.flotilla.deploy"/>
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
-    <!-- Real and simulated drills share their plans and histories. -->
-    <subpackage name="(drill|plan|playground)" regex="true">
-      <allow pkg="io\.flotilla\.sim\.(plan|history)" regex="true"/>
-    </subpackage>
     <!-- The server (deploy/server) knows neither its test rig nor the command (deploy/cli). -->
+    <subpackage name="(config|server)" regex="true">
+      <allow pkg="io\.flotilla\.deploy\.(config|server)" regex="true"/>
+      <disallow pkg="io.flotilla.bench"/>
+      <disallow pkg="picocli"/>
+    </subpackage>
+    <!-- Its monitoring. -->
     <subpackage name="http">
       <allow pkg="io.grpc.netty.shaded.io.netty"/>
       <allow pkg="io.flotilla.deploy.http"/>
@@ -290,15 +338,27 @@
       <disallow pkg="io.flotilla.bench"/>
       <disallow pkg="picocli"/>
     </subpackage>
-    <subpackage name="(access|audit|config|events|health|monitor|page|server|view)" regex="true">
-      <allow pkg="io\.flotilla\.deploy\.(access|audit|config|events|health|http|monitor|page|server|view)" regex="true"/>
-      <disallow pkg="io.flotilla.deploy"/>
+    <subpackage name="(audit|events|health|monitor|page|view)" regex="true">
+      <allow pkg="io\.flotilla\.deploy\.(audit|config|events|health|http|monitor|page|server|view)" regex="true"/>
+      <allow pkg="io.flotilla.client.reserve"/>
       <disallow pkg="io.flotilla.bench"/>
       <disallow pkg="picocli"/>
+    </subpackage>
+    <!-- Real and simulated drills share their plans and histories. -->
+    <subpackage name="(drill|plan|playground)" regex="true">
+      <allow pkg="io\.flotilla\.sim\.(plan|history)" regex="true"/>
+      <disallow pkg="io.flotilla.sim"/>
+      <allow pkg="io.flotilla"/>
+    </subpackage>
+    <!-- All other rooms are commands, which may use the store and every addition. -->
+    <subpackage name="\w+" regex="true">
+      <disallow pkg="io.flotilla.sim"/>
+      <allow pkg="io.flotilla"/>
     </subpackage>
   </subpackage>
 
   <subpackage name="spring">
+    <allow pkg="io\.flotilla\.(client\.blocking|spring|telemetry|testkit)" regex="true"/>
     <allow class="java.nio.file.Path"/>
   </subpackage>
 
