@@ -26,8 +26,8 @@ import java.util.function.IntUnaryOperator;
  *
  * <p><b>Invariant:</b> if every group is unchanged in a second look that began after all first
  * looks had ended, then all groups had these states at the instant between the two rounds.
- * Unchanged means the same term and the same end of the log. In the example, the log of group 1 has
- * grown, so the attempt fails.
+ * Unchanged means the same term and the same end of the log, at a leader that a quorum still
+ * confirms. In the example, the log of group 1 has grown, so the attempt fails.
  *
  * <p>That instant must also be a clean one:
  *
