@@ -411,7 +411,7 @@ public final class AdminClient {
       result.completeExceptionally(
           FlotillaException.closed(
               running.isAsking() && !isRepeatable ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
-              "the client was closed before there was an answer"));
+              "the client was closed before a response arrived"));
     }
   }
 }

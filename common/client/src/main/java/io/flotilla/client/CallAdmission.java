@@ -30,7 +30,8 @@ final class CallAdmission {
       await(bytes, options.window());
     } else if (!pending.tryAcquire(bytes)) {
       throw new FlotillaException(
-          FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
+          FlotillaException.Code.BUSY,
+          "the client's limit on pending requests or bytes is reached");
     }
   }
 

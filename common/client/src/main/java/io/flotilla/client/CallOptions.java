@@ -50,7 +50,7 @@ record CallOptions(
 
   CallOptions withWindow(int calls) {
     if (calls < 1) {
-      throw Requests.invalid("a window holds at least one call");
+      throw Requests.invalid("a window holds at least one request");
     }
     return new CallOptions(
         deadlineNanos, calls, executor, new AtomicReference<>(), listeners, trace);

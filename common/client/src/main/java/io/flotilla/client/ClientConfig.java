@@ -62,12 +62,12 @@ public record ClientConfig(
     }
     checkDeadline(deadline);
     if (maxPending < 1) {
-      throw invalid("at least one call must be allowed");
+      throw invalid("at least one request must be allowed");
     }
     cluster = cluster.strip();
     zone = zone.strip();
     if (!cluster.isEmpty() && onSuccessor != OnSuccessor.FOLLOW) {
-      throw invalid("only a client that follows can name its cluster");
+      throw invalid("only a client that follows failovers can name its cluster");
     }
   }
 
@@ -172,7 +172,7 @@ public record ClientConfig(
 
   static void checkDeadline(Duration deadline) {
     if (deadline.isNegative() || deadline.isZero() || deadline.compareTo(DEADLINE_MAX) > 0) {
-      throw invalid("the deadline must be above 0 and at most 1 h");
+      throw invalid("the timeout must be above 0 and at most 1 h");
     }
   }
 

@@ -313,7 +313,7 @@ final class ClusterChooser implements MapWatch.Guide {
         && homeRole().filter(ClusterLineage::isCopy).isPresent()) {
       ClientCore.log(
           Level.WARNING,
-          "no primary answers at the endpoints, so the client reads the standby "
+          "no primary responds at the endpoints, so the client reads the standby "
               + home.cluster
               + ", whose data may be old; ClientConfig.withCluster prevents that");
     }

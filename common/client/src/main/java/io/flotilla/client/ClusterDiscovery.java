@@ -135,7 +135,10 @@ final class ClusterDiscovery {
             each ->
                 each.getValue().isOfTls()
                     ? "; the client cannot follow because of TLS: " + each.getValue().message()
-                    : "; " + each.getKey() + " refuses the login: " + each.getValue().message())
+                    : "; "
+                        + each.getKey()
+                        + " rejects the credentials: "
+                        + each.getValue().message())
         .map(Printable::of)
         .findFirst()
         .orElse("");

@@ -169,7 +169,7 @@ public final class RangeDelete {
         Code.UNKNOWN_OUTCOME,
         "the range delete has stopped after at least "
             + deleted.get()
-            + " keys; repeat it to remove the rest: "
+            + " keys; retry it to remove the rest: "
             + reason);
   }
 

@@ -303,7 +303,7 @@ public final class TransactionLimits {
     return request.getReadsCount() > 0 && request.getThenCount() + request.getOtherwiseCount() > 0
         ? Optional.of(
             "a transaction with writes and an operation id cannot have reads, because its"
-                + " recorded answer holds no values; read first, and compare the versions")
+                + " recorded response holds no values; read first, and compare the versions")
         : Optional.empty();
   }
 

@@ -29,7 +29,11 @@ record CacheLifetimes(@DefaultValue Map<String, String> timeToLiveOf) {
     } catch (IllegalArgumentException invalid) {
       throw new FlotillaException(
           FlotillaException.Code.INVALID_ARGUMENT,
-          "flotilla.cache.time-to-live-of." + name + " is no duration such as 5m: '" + time + "'");
+          "flotilla.cache.time-to-live-of."
+              + name
+              + " is not a duration such as 5m: '"
+              + time
+              + "'");
     }
   }
 }

@@ -88,7 +88,7 @@ final class FlotillaCacheTest {
         .hasMessageContaining("the cache a must be from 1 ms");
     assertThatThrownBy(() -> new CachingApplication(false, "flotilla.cache.time-to-live-of.a=soon"))
         .rootCause()
-        .hasMessageContaining("time-to-live-of.a is no duration");
+        .hasMessageContaining("time-to-live-of.a is not a duration");
   }
 
   @Test

@@ -72,7 +72,7 @@ final class LinkHealth {
   /** Why the link counts as down, for the log. */
   String symptom() {
     if (unheard < DOWN_ROUNDS / 2) {
-      return "its frames arrive, but it does not answer ours";
+      return "its frames arrive, but it does not respond to ours";
     }
     return sinceFailure < DOWN_ROUNDS ? "connections to it fail" : "nothing arrives from it";
   }

@@ -125,7 +125,7 @@ public final class Node {
                 + config.node()
                 + " waits "
                 + promised / 1_000_000
-                + " ms, until the leases under its previous raft.election have ended";
+                + " ms, until the leases under its previous raft.election have expired";
         seams.loop().execute(() -> listener.noticed(line));
         seams.fileLoop().schedule(promised, () -> boot(taken, identity));
       } else {

@@ -30,7 +30,7 @@ public final class RefusalLog {
     }
     hasLogged = true;
     loggedNanos = now;
-    lines.accept("frames refused since the last such line: " + unlogged + ", this one " + problem);
+    lines.accept("frames rejected since the last such line: " + unlogged + ", this one " + problem);
     unlogged = 0;
   }
 }

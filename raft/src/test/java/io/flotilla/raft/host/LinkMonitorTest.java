@@ -60,7 +60,7 @@ class LinkMonitorTest {
 
     assertThat(one.notices())
         .containsExactly(
-            link(one, other) + " is down: its frames arrive, but it does not answer ours");
+            link(one, other) + " is down: its frames arrive, but it does not respond to ours");
     assertThat(other.notices())
         .singleElement()
         .asString()

@@ -32,7 +32,7 @@ public record UpgradeCheck(NodesResponse nodes) {
     }
     if (!silent.isEmpty()) {
       parts.add(
-          name(silent) + " not answer (start or drain " + (silent.size() > 1 ? "them)" : "it)"));
+          name(silent) + " not respond (start or drain " + (silent.size() > 1 ? "them)" : "it)"));
     }
     return String.join("; ", parts);
   }

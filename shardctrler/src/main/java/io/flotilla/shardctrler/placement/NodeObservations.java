@@ -85,7 +85,7 @@ final class NodeObservations {
         track.isSteady = false;
         track.health = duration >= replaceAfterNanos ? Health.LOST : Health.SILENT;
         // A node that stops hands its groups over, which is no fault of its disk or its address.
-        track.failure = "was stopped lately, so placement waits before it gives it more";
+        track.failure = "was stopped recently, so placement waits before it assigns more to it";
       }
     }
   }

@@ -55,7 +55,7 @@ public final class LoadSkew {
       return "only leaders move for load, until you run 'ctl placement --follow-load all'";
     }
     return load.lasting().justifies() == FollowLoad.ALL
-        ? "no move that zones, space and placing by hand allow would clearly lower it"
+        ? "no move would clearly lower it, given the zones, free space and manual placement"
         : "it is too slight or too unsteady to copy data for it";
   }
 
@@ -65,6 +65,7 @@ public final class LoadSkew {
             ? "shard " + shard
             : "the tag or key " + KeyText.quoted(tag) + " in shard " + shard;
     return subject
-        + " is the limit, because one node leads all its calls; spread them over more {tags}, and see 'ctl top'";
+        + " is the bottleneck, because one node serves all its requests; spread them over more"
+        + " {tags}, and see 'ctl top'";
   }
 }

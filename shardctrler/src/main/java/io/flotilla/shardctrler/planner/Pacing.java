@@ -49,7 +49,7 @@ final class Pacing {
         lines.add(name + " will be tried again");
       }
     }
-    facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is silent"));
+    facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is unresponsive"));
     Warnings.aboutGroups(facts, group -> !group.isHealthy(), "a replica or the leader is missing")
         .ifPresent(lines::add);
     Warnings.aboutGroups(

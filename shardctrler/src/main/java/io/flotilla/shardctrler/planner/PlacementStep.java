@@ -77,7 +77,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
   public String reason() {
     String source = "node " + from;
     return switch (cause) {
-      case LOST_NODE -> source + " has been silent for placement.replace-after";
+      case LOST_NODE -> source + " has been unresponsive for placement.replace-after";
       case DRAIN -> source + " is drained";
       case SURPLUS -> "the group has more replicas than it needs";
       case FEW_REPLICAS -> "the group has too few replicas";

@@ -87,7 +87,7 @@ public final class Warnings {
       add(
           "node %d is %s, and no other node can take its replicas; %s",
           id,
-          node.isDrained() ? "drained" : "silent",
+          node.isDrained() ? "drained" : "unresponsive",
           missingSpace(layout.groupsOn(id).stream(), id)
               .or(this::backoff)
               .orElse("start or add a node"));
@@ -95,10 +95,11 @@ public final class Warnings {
       add("node %d is drained and has stopped; run 'ctl nodes forget %d'", id, id);
     } else if (!node.responds() && isEmpty) {
       add(
-          "node %d is silent and holds nothing; check its log and its advertise.client, or run 'ctl nodes forget %d'",
+          "node %d is unresponsive and holds nothing; check its log and its"
+              + " advertise.client, or run 'ctl nodes forget %d'",
           id, id);
     } else if (!node.responds() && !node.isDrained()) {
-      add("node %d is silent; start it, or run 'ctl drain %d' to replace it now", id, id);
+      add("node %d is unresponsive; start it, or run 'ctl drain %d' to replace it now", id, id);
     } else if (node.isDrained() && isEmpty && !isStillLeaving(id)) {
       add(
           "node %d is drained; run 'ctl drain %d --undo' to use it, or stop it and run 'ctl nodes forget %d'",
@@ -164,7 +165,8 @@ public final class Warnings {
   private void checkGroups() {
     if (isAutomatic && facts.isMassOutage()) {
       lines.add(
-          "at least half of the nodes are silent, so none is replaced; check the network, or drain the nodes that are gone");
+          "at least half of the nodes are unresponsive, so none is replaced; check the"
+              + " network, or drain the nodes that are gone");
     }
     if (facts.dataGroups().isEmpty()) {
       add(
@@ -177,7 +179,7 @@ public final class Warnings {
         group ->
             2 * group.nodes().stream().filter(node -> facts.node(node).responds()).count()
                 <= group.nodes().size(),
-        "no majority responds; start the silent nodes, or run 'ctl recover'");
+        "no majority responds; start the unresponsive nodes, or run 'ctl recover'");
     warn(
         group -> group.isLeaving() && facts.load().owners().contains(group.gid()),
         "its leave has stopped at a held or cancelled move; run 'ctl leave' again to finish it");
@@ -227,7 +229,7 @@ public final class Warnings {
       warn(
           group -> facts.hasSurplus(group) && group.isManual() && !group.isLeaving(),
           surplus
-              + "a shrink spares what was placed by hand, so run 'ctl placement enable' before it");
+              + "a shrink skips what was placed by hand, so run 'ctl placement enable' before it");
       warn(
           group -> facts.hasSurplus(group) && !group.isHealthy(),
           surplus

@@ -32,7 +32,8 @@ final class ZonedLeaders {
                     group -> !group.isController() && !canBeLedFrom(best, facts, group),
                     "the leader zone '"
                         + best
-                        + "' has no replica that is well, so another zone leads; repair its nodes, or move a replica there with 'ctl replace'"))
+                        + "' has no healthy replica, so another zone leads; repair its nodes,"
+                        + " or move a replica there with 'ctl replace'"))
         .ifPresent(lines::add);
     return lines;
   }

@@ -36,7 +36,7 @@ final class Inventory {
             .orElseThrow(
                 () ->
                     RebuildFailure.refused(
-                        "no node that answers has a shard map: add data nodes to --endpoints"));
+                        "no reachable node has a shard map: add data nodes to --endpoints"));
     map.groups().forEach((gid, members) -> groups.put(gid, new GroupView(members, nodes)));
   }
 

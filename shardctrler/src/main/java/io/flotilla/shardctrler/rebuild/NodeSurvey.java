@@ -40,7 +40,7 @@ final class NodeSurvey {
             done -> {
               if (reached.isEmpty()) {
                 throw RebuildFailure.unavailable(
-                    "no node of a cluster answers at " + String.join(",", endpoints));
+                    "no node of a cluster responds at " + String.join(",", endpoints));
               }
               return collect(false, calls.deadline());
             });
@@ -118,7 +118,9 @@ final class NodeSurvey {
               }
               if (calls.isExceeded(deadline)) {
                 throw RebuildFailure.unavailable(
-                    "groups " + awaited + " may have a majority, but no leader of them answers");
+                    "groups "
+                        + awaited
+                        + " may have a majority, but none of their leaders responds");
               }
               return calls.pause().thenCompose(due -> collect(settle, deadline));
             });

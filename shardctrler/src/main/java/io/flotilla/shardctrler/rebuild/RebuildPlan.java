@@ -158,7 +158,7 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
               .orElseThrow(
                   () ->
                       RebuildFailure.refused(
-                          "node " + id + " does not answer and cannot hold the controller")));
+                          "node " + id + " does not respond and cannot hold the controller")));
     }
     if (found.stream().map(RebuildPlan::processOf).distinct().count() < found.size()) {
       throw RebuildFailure.refused("two nodes of one process cannot both hold the controller");

@@ -147,7 +147,7 @@ public final class ControllerForwarder {
         case BUSY -> reply.fail(Failures.busy(answer.getBusy()));
         case UNKNOWN -> reply.fail(Failures.unknown(answer.getUnknown()));
         case UNAVAILABLE -> reply.fail(Failures.unavailable(answer.getUnavailable()));
-        case RESULT_NOT_SET -> lost("the controller's answer is empty");
+        case RESULT_NOT_SET -> lost("the controller's response is empty");
       }
     }
 

@@ -170,9 +170,9 @@ final class AssignmentService {
         group.nodeIds().stream().filter(node -> !answering.contains(node)).toList();
     return String.format(
         Locale.ROOT,
-        "group %d has no leader that answers, and cannot take shard %d%s",
+        "group %d has no reachable leader, and cannot take shard %d%s",
         assign.gid(),
         assign.shard(),
-        silent.isEmpty() ? "" : "; the controller gets no answer from nodes " + silent);
+        silent.isEmpty() ? "" : "; the controller gets no response from nodes " + silent);
   }
 }

@@ -72,7 +72,7 @@ final class ControllerLog implements CommandProposer {
           } else if (outcome instanceof ProposeResult.Busy) {
             onFailure.accept(Failures.busy("the controller is overloaded"));
           } else {
-            onFailure.accept(Failures.unknown("the controller lost its leader during the call"));
+            onFailure.accept(Failures.unknown("the controller lost its leader during the request"));
           }
         });
   }

@@ -55,7 +55,8 @@ final class LeaderTransfers {
             .anyMatch(node -> now.leaderRank(node) < now.leaderRank(request.getNode()));
     return hasBetter
         ? List.of(
-            "the group returns to a better leader zone as soon as that is well; change the order with 'ctl placement --leader-zones'")
+            "the group returns to a better leader zone as soon as that zone is healthy;"
+                + " change the order with 'ctl placement --leader-zones'")
         : List.of();
   }
 
@@ -100,7 +101,7 @@ final class LeaderTransfers {
             then.accept(said.get());
           } else {
             onFailure.accept(
-                Failures.unavailable("no leader of group " + group.gid() + " answers"));
+                Failures.unavailable("no leader of group " + group.gid() + " responds"));
           }
         });
   }

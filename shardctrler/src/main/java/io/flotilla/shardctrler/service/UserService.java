@@ -79,7 +79,8 @@ final class UserService {
     } else if (UserRules.needsFourthLevel(change)) {
       levels.require(
           FeatureLevel.FOURTH,
-          "the backup right, more rounds, restoring users and changing one's own password need",
+          "the backup permission, more rounds, restoring users and changing one's own"
+              + " password need",
           reply,
           then);
     } else {
@@ -181,7 +182,7 @@ final class UserService {
           Failures.unknown(
               "the controller has made the change, but no majority of the nodes has stored it; nodes "
                   + behind
-                  + " may go on with the old rights until they reach a node that has it"));
+                  + " may go on with the old permissions until they reach a node that has it"));
       return;
     }
     ChangeResponse.Builder response =

@@ -93,7 +93,7 @@ final class MoveRules {
     }
     return shards.changed(
         state.leaving.contains(state.entry(move.shard()).target())
-            ? List.of("group " + move.from() + " keeps the shard until you repeat 'ctl leave'")
+            ? List.of("group " + move.from() + " keeps the shard until you run 'ctl leave' again")
             : List.of());
   }
 

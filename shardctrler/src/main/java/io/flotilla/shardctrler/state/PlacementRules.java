@@ -200,7 +200,7 @@ public final class PlacementRules {
     }
     if (settings.getCopyRate() != 0 && settings.getCopyRate() < COPY_RATE_MIN) {
       return new Refused(
-          "the copy rate must be at least 64KiB; 'ctl placement pause' holds a change");
+          "the copy rate must be at least 64KiB; to pause a change, run 'ctl placement pause'");
     }
     placement.followLoad = followLoad.orElse(placement.followLoad);
     if (settings.hasCopyRate()) {

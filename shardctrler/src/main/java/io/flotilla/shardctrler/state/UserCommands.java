@@ -51,8 +51,8 @@ final class UserCommands {
       return List.of(
           "a removed user had this name, so certificates for user:"
               + name
-              + " are refused; use a password, a token or another name, or remove the user and add it"
-              + " with --allow-certificates, which lets the old ones in too");
+              + " are rejected; use a password, a token or another name, or remove the user"
+              + " and add it with --allow-certificates, which lets the old ones in too");
     }
     return change.hasQuota() || change.hasGrant()
         ? UserQuotaRules.overlaps(users, name)

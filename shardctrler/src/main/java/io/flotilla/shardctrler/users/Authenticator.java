@@ -77,7 +77,7 @@ public final class Authenticator implements Logins {
       if (!origin.authorization().isEmpty()) {
         users.checkCurrent().ifPresentOrElse(refused, this::byHeader);
       } else if (origin.certificate().isEmpty()) {
-        refuse("a login is required: a client certificate, a password or a token");
+        refuse("authentication is required: a client certificate, a password or a token");
       } else if (CertificateNames.isNode(origin.certificate())) {
         accepted.accept(new Access.Unrestricted(origin.certificate()));
       } else {

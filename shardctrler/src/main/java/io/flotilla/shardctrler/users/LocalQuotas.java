@@ -128,7 +128,7 @@ public final class LocalQuotas {
                   + account.user.getName()
                   + " is above its quota of "
                   + limit
-                  + " requests a second"));
+                  + " requests/s"));
     }
     if (limit > 0) {
       double rate = account.rate > 0 ? Math.min(limit, account.rate) : limit;

@@ -17,7 +17,8 @@ public final class LocalUsers {
       Optional.of(
           new RpcFailure(
               RpcFailure.Code.UNAVAILABLE,
-              "this node has no current list of users, because neither the controller nor a majority of the nodes answers; only a node's certificate works now"));
+              "this node has no current list of users, because neither the controller nor a"
+                  + " majority of the nodes responds; only a node's certificate works now"));
 
   private final EventLoop loop;
   private final long staleAfterNanos;

@@ -43,7 +43,10 @@ public final class Login implements Access, BackupAccess {
     static final Credential CERTIFICATE =
         new Credential(
             user -> !user.getBarsCertificates(),
-            user -> "user " + user + " takes no certificate, because a removed user had this name");
+            user ->
+                "user "
+                    + user
+                    + " cannot log in with a certificate, because a removed user had this name");
 
     static Credential secret(Predicate<UserRecord> isValid) {
       return new Credential(
@@ -153,7 +156,8 @@ public final class Login implements Access, BackupAccess {
         .map(
             refusal ->
                 refusal.code() == Code.PERMISSION_DENIED
-                    ? new RpcFailure(refusal.code(), refusal.message() + ", or the backup right")
+                    ? new RpcFailure(
+                        refusal.code(), refusal.message() + ", or the backup permission")
                     : refusal);
   }
 

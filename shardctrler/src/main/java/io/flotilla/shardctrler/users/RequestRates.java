@@ -34,7 +34,7 @@ public final class RequestRates {
               RpcFailure.Code.BUSY,
               "the user is above its limit of "
                   + perSecond
-                  + " requests a second (limits.user-requests)"));
+                  + " requests/s (limits.user-requests)"));
     }
     buckets.charge(user, requests, now);
     return Optional.empty();

@@ -34,7 +34,7 @@ public final class UserQuotaRules {
   static void set(UserRecord.Builder user, UserQuota change) throws UserRules.Refused {
     UserQuota merged = user.getQuota().toBuilder().mergeFrom(change).build();
     if (merged.getBytes() < 0 || merged.getRequestsPerSecond() < 0) {
-      throw new UserRules.Refused("a quota is below 2^63 bytes and 2^31 requests a second");
+      throw new UserRules.Refused("a quota is below 2^63 bytes and 2^31 requests/s");
     }
     user.clearQuota();
     if (merged.getBytes() > 0) {

@@ -194,8 +194,8 @@ public final class UserSync {
       isWitnessed = true;
       node.listener()
           .noticed(
-              "the controller does not answer; this node serves the stored users for as long as"
-                  + " a majority of the nodes confirms them");
+              "the controller does not respond; this node serves the stored users for as"
+                  + " long as a majority of the nodes confirms them");
     }
   }
 

@@ -150,7 +150,7 @@ final class LoadBalanceTest {
     assertThat(model.run(300))
         .extracting(PlacementStep::shard)
         .containsExactlyInAnyOrder(12, 24, 36);
-    assertThat(model.skew()).contains("'tag0' in shard 0 is the limit");
+    assertThat(model.skew()).contains("'tag0' in shard 0 is the bottleneck");
   }
 
   @Test

@@ -163,7 +163,8 @@ final class PlannerTest {
     cluster.add("", "new");
     cluster.machines.get(1).health = Health.SILENT;
     assertThat(cluster.converge()).isEmpty();
-    assertThat(warnings(cluster)).contains("node 1 is silent; start it, or run 'ctl drain 1'");
+    assertThat(warnings(cluster))
+        .contains("node 1 is unresponsive; start it, or run 'ctl drain 1'");
 
     cluster.machines.get(1).health = Health.LOST;
     cluster.converge();
@@ -176,7 +177,7 @@ final class PlannerTest {
     ModelCluster cluster = ModelCluster.of(6);
     List.of(1, 2, 4).forEach(node -> cluster.machines.get(node).health = Health.LOST);
     assertThat(cluster.converge()).isEmpty();
-    assertThat(warnings(cluster)).contains("half of the nodes are silent");
+    assertThat(warnings(cluster)).contains("half of the nodes are unresponsive");
 
     cluster.machines.get(4).isDrained = true;
     assertThat(cluster.converge()).isNotEmpty().allMatch(step -> step.from() == 4);

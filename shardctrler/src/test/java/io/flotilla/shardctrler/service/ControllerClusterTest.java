@@ -169,7 +169,7 @@ final class ControllerClusterTest {
           cluster.ask(node, Controller.MOVE, move, 10 * SECOND).failure().orElseThrow();
       assertThat(refusal.code()).isEqualTo(Code.INVALID_ARGUMENT);
       assertThat(refusal.message())
-          .startsWith("group 2 has no leader that answers, and cannot take shard " + shard);
+          .startsWith("group 2 has no reachable leader, and cannot take shard " + shard);
     }
     assertThat(cluster.map(-1)).isEqualTo(before);
 

@@ -137,10 +137,10 @@ final class FeatureLevelTest {
     cluster.servers.get(3).process().crash(false);
     upgrade(cluster.servers.subList(0, 1));
     assertThat(finish())
-        .contains("nodes 2,3 do not support feature level 7", "node 4 does not answer");
+        .contains("nodes 2,3 do not support feature level 7", "node 4 does not respond");
 
     upgrade(cluster.servers.subList(1, 3));
-    assertThat(finish()).isEqualTo("node 4 does not answer (start or drain it)");
+    assertThat(finish()).isEqualTo("node 4 does not respond (start or drain it)");
     assertThat(levels()).containsOnly(FeatureLevel.FIRST);
 
     upgrade(cluster.servers.subList(3, 4));

@@ -52,7 +52,7 @@ final class LevelRulesTest {
 
     controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FIFTH, nodes));
     assertThat(warnings(controller, remove)).isEmpty();
-    assertThat(warnings(controller, add)).contains("are refused", "--allow-certificates");
+    assertThat(warnings(controller, add)).contains("are rejected", "--allow-certificates");
   }
 
   private static String warnings(Controller controller, UserChange.Builder change) {

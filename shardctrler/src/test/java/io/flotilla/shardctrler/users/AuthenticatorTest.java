@@ -250,7 +250,7 @@ final class AuthenticatorTest {
         .singleElement()
         .extracting(RpcFailure::message)
         .asString()
-        .contains("takes no certificate");
+        .contains("cannot log in with a certificate");
     logIn("a:3", "", Secrets.basic("bob", ByteString.copyFromUtf8("right")));
     assertThat(accepted).hasSize(2);
 

@@ -28,8 +28,8 @@ public record CutFailure(Cause cause, String text) {
   static CutFailure withoutLeader(List<Integer> gids, List<Integer> silent) {
     String groups = named("group", gids) + (gids.size() == 1 ? " has" : " have");
     String nodes =
-        silent.isEmpty() ? "" : "; the coordinator gets no answer from " + named("node", silent);
-    return new CutFailure(Cause.NO_LEADER, groups + " no leader that answers" + nodes);
+        silent.isEmpty() ? "" : "; the coordinator gets no response from " + named("node", silent);
+    return new CutFailure(Cause.NO_LEADER, groups + " no reachable leader" + nodes);
   }
 
   private static String named(String noun, List<Integer> ids) {
@@ -55,13 +55,13 @@ public record CutFailure(Cause cause, String text) {
 
   private static String predicate(Cause cause) {
     return switch (cause) {
-      case NO_LEADER -> "has no leader that answers";
+      case NO_LEADER -> "has no reachable leader";
       case NO_QUORUM -> "has a leader that cannot reach a majority";
-      case NO_ANSWER -> "did not answer in time";
+      case NO_ANSWER -> "did not respond in time";
       case MOVING -> "has a shard in the last step of a move";
       case DECIDING -> "has a transaction that other groups have not applied yet";
       case SLOW -> "did not finish its pending work in time";
-      case CHANGED -> "changed while the other groups were looked at";
+      case CHANGED -> "changed while the other groups were read";
       case RESTING -> "serves its writers after the pause for the last cut";
       case MIXED -> "says that a restore or a mirror has written only a part of its changes";
       case UNRECOGNIZED -> "is not ready";

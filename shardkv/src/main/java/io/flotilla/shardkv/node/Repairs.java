@@ -118,7 +118,7 @@ final class Repairs {
       case MENDED -> {
         count("flotilla_shard_checkpoints_damaged_total");
         count("flotilla_shard_checkpoints_mended_total");
-        node.listener().damaged("group " + id + " was mended from parity: " + found.reason());
+        node.listener().damaged("group " + id + " was repaired from parity: " + found.reason());
         reopen.run();
       }
       case UNREADABLE, DAMAGED -> condemn(id, found.reason(), CondemnedCheckpoint::damaged, reopen);

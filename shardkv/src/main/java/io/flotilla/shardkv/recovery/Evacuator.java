@@ -122,7 +122,7 @@ final class Evacuator {
   private boolean step() throws IOException {
     List<NodeAddress> nodes = survey.reachable();
     if (nodes.isEmpty()) {
-      waiting = "no data node answers";
+      waiting = "no data node responds";
       return false;
     }
     try {

@@ -96,7 +96,7 @@ final class LossReport {
       out.warn(
           "a release before 0.6.1 has read the damaged group "
               + group.getGid()
-              + ", and can neither save its log nor name its lost writes"
+              + ", and can neither save its log nor list its lost writes"
               + anyKey);
     }
   }
@@ -108,7 +108,7 @@ final class LossReport {
       parts.add(keysOf(rows.getFrom(), rows.getTo()));
     }
     if (rows.getSessions()) {
-      parts.add("its leases, locks and recorded answers");
+      parts.add("its leases, locks and recorded responses");
     }
     if (!parts.isEmpty()) {
       out.warn(

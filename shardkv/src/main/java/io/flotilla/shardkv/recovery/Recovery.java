@@ -132,7 +132,7 @@ public final class Recovery {
       watch.stalled(
           "node "
               + node.getNode()
-              + " answers the controller, but not this command at "
+              + " responds to the controller, but not to this command at "
               + node.getClient());
       calls.pause(RecoveryCalls.RETRY_NANOS);
       nodes = calls.controller(AdminClient::nodes);

@@ -128,15 +128,15 @@ public final class RecoveryAssessment {
     if (hasClosedReplica()) {
       return "NO MAJORITY: nodes "
           + closed
-          + " run, but cannot open their replicas. Their logs name the cause, and nothing is lost"
-          + " once it is gone. To go on without such a replica, stop its node";
+          + " run, but cannot open their replicas. Their logs give the cause, and nothing is"
+          + " lost once it is gone. To go on without such a replica, stop its node";
     }
     if (best().isEmpty() && !damaged.isEmpty()) {
       return "NO MAJORITY: the replicas on nodes "
           + damaged
-          + " are damaged, and no other can be reached. If files were moved, put them back; if the cause may have passed, restart these"
-          + " nodes, which then verify their files again. A recovery saves what can still be read,"
-          + " and names the rest";
+          + " are damaged, and no other can be reached. If files were moved, put them back; if"
+          + " the cause may have passed, restart these nodes, which then verify their files"
+          + " again. A recovery saves what can still be read, and lists the rest";
     }
     if (best().isEmpty()) {
       return "no replica can be reached: start nodes "

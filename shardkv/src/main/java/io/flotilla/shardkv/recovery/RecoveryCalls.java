@@ -88,7 +88,7 @@ final class RecoveryCalls {
   }
 
   static String controllerSilent(String cause) {
-    return "the controller does not answer ("
+    return "the controller does not respond ("
         + cause
         + "); if it has lost its majority for good, run flotilla ctl recover-controller";
   }

@@ -54,7 +54,7 @@ public record TopReport(
     if (failure.isDenial()) {
       throw FlotillaException.denied(failure);
     }
-    String what = failure.isRefusal() ? " has refused (" : " does not answer (";
+    String what = failure.isRefusal() ? " has rejected the request (" : " does not respond (";
     return "node " + node + what + failure.message() + ")";
   }
 

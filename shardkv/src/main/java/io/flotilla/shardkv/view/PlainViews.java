@@ -131,7 +131,7 @@ public final class PlainViews {
   }
 
   private <Q, R extends MessageLite> LoopServer.Handler<Q, R> queued(Work<Q, R> work) {
-    TaskLimiter limiter = nodeState.room().limiter("calls on views", RUNNING_MAX, WAITING_MAX);
+    TaskLimiter limiter = nodeState.room().limiter("requests on views", RUNNING_MAX, WAITING_MAX);
     return (request, reply) -> {
       Call call = reply.call();
       // The answer must arrive before the caller's deadline, because it names the cause.

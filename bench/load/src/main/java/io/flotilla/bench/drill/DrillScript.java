@@ -87,7 +87,8 @@ public record DrillScript(
     ManualSteps steps = new ManualSteps(input, hasBudget);
     return new DrillScript(
         MANUAL,
-        "name each of your steps in a line, and end the input for the verdict",
+        "type a name for each of your steps, one per line; end the input (Ctrl-D) to get the"
+            + " verdict",
         steps::play,
         (site, progress) -> steps.listen());
   }

@@ -28,7 +28,8 @@ public interface DrillSite {
 
   /** The means to stop, start and cut off those nodes. */
   default ServerControl servers() {
-    throw new UnsupportedOperationException("the processes of a given cluster are out of reach");
+    throw new UnsupportedOperationException(
+        "a drill cannot control the processes of an existing cluster");
   }
 
   /** Starts a node that the cluster has never seen, and returns its id when it serves. */

@@ -192,7 +192,7 @@ final class FullDisk {
         .join()
         .keySet()
         .forEach(
-            key -> context.problem(key.toStringUtf8() + " was refused or deleted, but exists"));
+            key -> context.problem(key.toStringUtf8() + " was rejected or deleted, but exists"));
   }
 
   private void requireBackups() {

@@ -70,7 +70,7 @@ final class Guest implements AutoCloseable {
   private ShardLoan borrow(long seed) {
     PlacementResponse placement = client.admin().placement().join();
     if (placement.getEnabled() && placement.getPaused()) {
-      throw new UnfitCluster("placement is paused, which holds the moves of a drill too");
+      throw new UnfitCluster("placement is paused, which also pauses a drill's shard moves");
     }
     if (placement.getEnabled()
         && client.admin().status().join().getFeatureLevel() < FeatureLevel.SEVENTH) {
@@ -135,7 +135,8 @@ final class Guest implements AutoCloseable {
                 progress.accept(
                     "the drill "
                         + other.title()
-                        + " is silent, and has not cleaned up. If it has ended, remove its leftovers with:"
+                        + " has stopped reporting, and has not cleaned up. If it has ended,"
+                        + " remove its leftovers with:"
                         + other.removal(map));
               } else if (other.gid() != 0 && loan.isPresent()) {
                 throw new UnfitCluster("the drill " + other.title() + " is moving its shards");
@@ -178,7 +179,7 @@ final class Guest implements AutoCloseable {
                 + why
                 + "). "
                 + (loan.isPresent()
-                    ? "The next drill names its leftovers."
+                    ? "The next drill lists its leftovers."
                     : "Remove its keys with:" + record.removal(before)));
   }
 

@@ -65,13 +65,13 @@ final class RedisDrill {
     }
     running.forEach(CompletableFuture::join);
     for (Client client : clients) {
-      context.until("the Redis port serves", client::finish);
+      context.until("the Redis API serves", client::finish);
     }
     problems.values().forEach(context::problem);
     context.note(
         String.format(
             Locale.ROOT,
-            "Redis port: %d commands answered, %d error replies, %d lost with their node",
+            "Redis API: %d commands completed, %d error replies, %d lost with their node",
             answered.sum(),
             errors.sum(),
             lost.sum()));
@@ -164,7 +164,8 @@ final class RedisDrill {
       boolean isDone = result.status() == OpStatus.OK;
       long value = isDone ? number(result.last().orElseThrow()) : 0;
       if (!increments.isExplained(result, value)) {
-        problems.putIfAbsent(key, "an INCR of " + key + " was lost or repeated before " + value);
+        problems.putIfAbsent(
+            key, "an INCR of " + key + " was lost or applied twice before " + value);
       }
       return isDone;
     }
@@ -180,7 +181,8 @@ final class RedisDrill {
       List<Answer> pair = result.last().map(Answer::items).orElse(List.of());
       long to = isDone ? number(pair.get(0)) : 0;
       if (!transactions.isExplained(result, to) || (isDone && number(pair.get(1)) != -to)) {
-        problems.putIfAbsent(tag, "a MULTI on " + tag + " was torn, lost or repeated before " + to);
+        problems.putIfAbsent(
+            tag, "a MULTI on " + tag + " was applied in part, lost or applied twice before " + to);
       }
       return isDone;
     }
@@ -190,7 +192,7 @@ final class RedisDrill {
       if (error.isPresent()) {
         errors.increment();
         if (EXPECTED_ERRORS.stream().noneMatch(error.get()::hasCode)) {
-          problems.putIfAbsent("error", "the Redis port answered " + error.get().text());
+          problems.putIfAbsent("error", "the Redis API replied " + error.get().text());
         }
       } else if (result.status() != OpStatus.FAIL) {
         (result.status() == OpStatus.OK ? answered : lost).increment();

@@ -85,7 +85,7 @@ final class SwitchOverDrill {
         .findFirst()
         .ifPresent(receipt -> context.problem(receipt + " is lost, but was before the last cut"));
     banks.lose(lost);
-    context.note("the way back has listed " + lost.size() + " transfers as lost");
+    context.note("the failback has listed " + lost.size() + " transfers as lost");
   }
 
   private void switchOver(Cluster from, Cluster to, MirrorService mirror, Banks banks)

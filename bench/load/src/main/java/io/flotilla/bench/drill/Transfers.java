@@ -117,7 +117,7 @@ final class Transfers {
 
   private void judge() {
     if (!banks.hasAnswers()) {
-      context.problem("no transfer or no audit was answered during the faults");
+      context.problem("no transfer or no audit completed during the faults");
     }
     // Balances also add up if all transactions have failed since the first fault.
     IntStream.range(0, Banks.COUNT)

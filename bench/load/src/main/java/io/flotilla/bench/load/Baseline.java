@@ -92,7 +92,7 @@ public final class Baseline {
     String answer =
         String.format(
             Locale.ROOT,
-            "with %s outstanding, the rate is %s times the baseline's: %s%s",
+            "with %s in flight, the rate is %s times the baseline's: %s%s",
             result.path("concurrency"),
             ratio,
             verdict.words(percent),

@@ -22,13 +22,13 @@ public record ClientUse(double thread, double machine) {
   Optional<String> warning() {
     if (thread > THREAD_MAX) {
       return Optional.of(
-          "the client is the limit, because its thread was busy over 80 % of the time;"
+          "the client is the bottleneck, because its thread was busy over 80 % of the time;"
               + " run several commands at once and add their rates");
     }
     if (machine > MACHINE_MAX) {
       return Optional.of(
-          "the client may be the limit, because its machine was over 90 % busy;"
-              + " give it a machine of its own");
+          "the client may be the bottleneck, because its machine was over 90 % busy; give it"
+              + " a machine of its own");
     }
     return Optional.empty();
   }

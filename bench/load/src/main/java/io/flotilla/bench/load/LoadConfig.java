@@ -59,7 +59,7 @@ public record LoadConfig(
     require(1 <= concurrency && concurrency <= CONCURRENCY_MAX, "--concurrency must be 1 to 16384");
     require(0 < seconds && seconds <= SECONDS_MAX, "--seconds must be above 0, at most 86400");
     require(0 <= warmupSeconds && warmupSeconds <= SECONDS_MAX, "--warmup must be 0 to 86400");
-    require(0 <= rate && rate <= RATE_MAX, "--rate must be above 0, at most 10000000 a second");
+    require(0 <= rate && rate <= RATE_MAX, "--rate must be above 0, at most 10000000 ops/s");
     require(1 <= keys && keys <= KEYS_MAX, "--keys must be 1 to 100000000");
     require(1 <= keyBytes && keyBytes <= KEY_BYTES_MAX, "--key-bytes must be 1 to 4096");
     require(

@@ -40,9 +40,9 @@ public final class LoadPage {
     page.section("Each load", "latencies leave out failed operations");
     page.table(
         List.of(
-            "outstanding",
+            "in flight",
             "offered",
-            "per second",
+            "ops/s",
             "p50",
             "p99",
             "p99.9",
@@ -65,10 +65,10 @@ public final class LoadPage {
   private static String conditions(LoadConfig load, boolean isSearch) {
     String loop =
         load.rate() == 0
-            ? "Closed loop: each answer starts the next operation."
+            ? "Closed loop: each response starts the next operation."
             : String.format(
                 Locale.ROOT,
-                "Open loop at %,.0f per second; latencies count from the intended start.",
+                "Open loop at %,.0f ops/s; latencies count from the intended start.",
                 load.rate());
     return String.format(
         Locale.ROOT,
@@ -90,9 +90,9 @@ public final class LoadPage {
     String unknown = count(sum(reports, LoadReport::unknown)) + " of unknown outcome";
     return List.of(
         new Tile(
-            "operations per second",
+            "ops/s",
             count(Math.round(busiest.opsPerSecond())),
-            found.isPresent() ? "within the limit of p99" : outstanding(busiest)),
+            found.isPresent() ? "within the p99 limit" : outstanding(busiest)),
         new Tile(
             "p99 at that rate", millis(busiest.p99Micros()), "p50 " + millis(busiest.p50Micros())),
         new Tile("CPU per operation", micros(busiest.cpu().micros()), share(busiest)),
@@ -117,12 +117,12 @@ public final class LoadPage {
     Figure figure =
         new Figure(
             "Latency over throughput",
-            "ms, logarithmic, over operations per second"
-                + (hasLabels ? "; the numbers say how many are outstanding" : ""),
+            "ms (logarithmic) against ops/s"
+                + (hasLabels ? "; the labels give the requests in flight" : ""),
             HEIGHT,
             Axis.over(most, TICKS_MAX),
             Axis.powers(millis.getMin(), millis.getMax()));
-    search.ifPresent(each -> figure.level(each.limitMillis(), "limit of p99"));
+    search.ifPresent(each -> figure.level(each.limitMillis(), "p99 limit"));
     return figure
         .curve("p50", points(reports, LoadReport::p50Micros, hasLabels))
         .curve("p99", points(reports, LoadReport::p99Micros, hasLabels));
@@ -161,7 +161,7 @@ public final class LoadPage {
   }
 
   private static String outstanding(LoadReport report) {
-    return report.concurrency() + " outstanding";
+    return report.concurrency() + " in flight";
   }
 
   private static long sum(List<LoadReport> reports, ToLongFunction<LoadReport> value) {

@@ -133,7 +133,8 @@ public record LoadReport(
   private String behind() {
     return String.format(
         Locale.ROOT,
-        "the load reached only %.1f ops/s: since the start of its warm-up, %d operations that were due were never begun%n",
+        "the load reached only %.1f ops/s: since the start of its warm-up, %d scheduled"
+            + " operations were never started%n",
         opsPerSecond(),
         missed);
   }

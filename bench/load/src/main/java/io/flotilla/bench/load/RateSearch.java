@@ -95,7 +95,7 @@ public final class RateSearch {
     Trial best = best().orElseThrow();
     String answer = "the highest rate that kept " + goal + " is " + perSecond(best);
     if (tried.stream().anyMatch(each -> rate(each) < rate(best) && !keeps(each))) {
-      return answer + "; a lower rate did not keep it, so repeat with more --seconds";
+      return answer + "; a lower rate did not keep it, so run again with more --seconds";
     }
     boolean isNearPeak = rate(best) >= NEAR_PEAK * peak.report().opsPerSecond();
     return isNearPeak ? answer + "; a higher --concurrency may allow more" : answer;
@@ -106,7 +106,7 @@ public final class RateSearch {
   }
 
   private static String perSecond(Trial trial) {
-    return String.format(Locale.ROOT, "%,.0f a second", rate(trial));
+    return String.format(Locale.ROOT, "%,.0f ops/s", rate(trial));
   }
 
   private static double rate(Trial trial) {

@@ -188,7 +188,7 @@ final class Slots {
     void abandon() {
       if (isBusy) {
         caller.abandon();
-        tally.unknown(begunNanos, "no answer came");
+        tally.unknown(begunNanos, "no response arrived");
       }
     }
   }

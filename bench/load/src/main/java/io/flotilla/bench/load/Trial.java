@@ -17,7 +17,7 @@ public record Trial(
   /** Why the figures may not be those of the cluster. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    String name = "with " + load.concurrency() + " outstanding, ";
+    String name = "with " + load.concurrency() + " in flight, ";
     if (warmUp.end() == WarmUp.End.UNSTEADY) {
       warnings.add(name + "the warm-up ended before the speed was steady");
     }

@@ -47,14 +47,14 @@ final class StallDetectorTest {
   void namesAReplicaAndCountsTheOthers() {
     stall.saw(
         MovesResponse.newBuilder()
-            .addReplacements(replica(1).setReason("node 5 does not answer"))
+            .addReplacements(replica(1).setReason("node 5 does not respond"))
             .addReplacements(replica(2))
             .build(),
         10);
     assertThat(stall.text())
         .isEqualTo(
             "the replica of group 1 moving from node 4 to node 5 is in COPY: node 5 does not"
-                + " answer, and 1 more");
+                + " respond, and 1 more");
   }
 
   private static MovesResponse moves(MoveMessage.Builder... moves) {

@@ -50,7 +50,7 @@ final class CapacityTest {
   @Test
   void oneStallAtALowRateIsNamedAndDoesNotEndTheSearch() throws InterruptedException {
     assertThat(search(second -> (int) second == 15 ? 1 : 1_000, 10).answer())
-        .contains("is 1,000 a second", "a lower rate did not keep it");
+        .contains("is 1,000 ops/s", "a lower rate did not keep it");
   }
 
   @Test
@@ -70,8 +70,8 @@ final class CapacityTest {
 
   @Test
   void aBusyClientIsReported() {
-    assertThat(new ClientUse(0.95, 0.1).warning().orElseThrow()).contains("is the limit");
-    assertThat(new ClientUse(0.2, 0.99).warning().orElseThrow()).contains("may be the limit");
+    assertThat(new ClientUse(0.95, 0.1).warning().orElseThrow()).contains("is the bottleneck");
+    assertThat(new ClientUse(0.2, 0.99).warning().orElseThrow()).contains("may be the bottleneck");
     assertThat(new ClientUse(0.5, -1).warning()).isEmpty();
   }
 

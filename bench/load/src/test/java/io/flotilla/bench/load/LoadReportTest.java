@@ -44,6 +44,6 @@ class LoadReportTest {
         .hasSize(4)
         .last()
         .asString()
-        .contains("7 operations that were due were never begun");
+        .contains("7 scheduled operations were never started");
   }
 }

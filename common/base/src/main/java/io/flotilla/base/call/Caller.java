@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public final class Caller {
   /** The failure for a response that does not parse. The call may have taken effect. */
   public static final RpcFailure MALFORMED =
-      new RpcFailure(RpcFailure.Code.NO_ANSWER, "the answer is malformed");
+      new RpcFailure(RpcFailure.Code.NO_ANSWER, "the response is malformed");
 
   private final Rpc rpc;
   private final Executor callbacks;

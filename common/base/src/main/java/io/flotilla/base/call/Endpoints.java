@@ -129,7 +129,7 @@ public final class Endpoints {
                 failure
                     .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
                     .map(RpcFailure::message))
-        .orElse("no answer from " + String.join(", ", configured));
+        .orElse("no response from " + String.join(", ", configured));
   }
 
   /** Learns the nodes of a map; the current one stays current. */

@@ -135,7 +135,8 @@ public final class Retry {
     private final Time time;
     private final Rule<R> rule;
     private Optional<RpcFailure> refusal = Optional.empty();
-    private RpcFailure last = new RpcFailure(RpcFailure.Code.NO_ANSWER, "it was not asked in time");
+    private RpcFailure last =
+        new RpcFailure(RpcFailure.Code.NO_ANSWER, "the request was not sent in time");
     private String address = "";
     private long attemptNanos;
     private long askedNanos;

@@ -34,7 +34,7 @@ abstract class FramedStream implements RpcStream, ByteStream.Listener {
   private static final RpcFailure CLOSED =
       new RpcFailure(Code.NO_ANSWER, "closed by the other side");
   private static final RpcFailure BROKEN =
-      new RpcFailure(Code.NO_ANSWER, "the connection broke before there was an answer");
+      new RpcFailure(Code.NO_ANSWER, "the connection broke before a response arrived");
 
   private enum State {
     OPENING,

@@ -103,7 +103,8 @@ final class BlockWatchdog {
     System.getLogger(BlockWatchdog.class.getName())
         .log(
             System.Logger.Level.WARNING,
-            "a continuation blocks, which delays other calls; use an Async stage or withExecutor",
+            "a continuation blocks, which delays other requests; use an Async stage or"
+                + " withExecutor",
             where);
   }
 

@@ -63,8 +63,8 @@ final class FailureStatus {
       case UNIMPLEMENTED ->
           new RpcFailure(Code.UNIMPLEMENTED, "the node does not know this kind of call");
       case DEADLINE_EXCEEDED ->
-          new RpcFailure(Code.NO_ANSWER, "deadline exceeded before the node answered");
-      default -> new RpcFailure(Code.NO_ANSWER, "the connection broke before there was an answer");
+          new RpcFailure(Code.NO_ANSWER, "deadline exceeded before the node responded");
+      default -> new RpcFailure(Code.NO_ANSWER, "the connection broke before a response arrived");
     };
   }
 

@@ -246,7 +246,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
       if (!status.isOk()) {
         reply.fail(failure(address, connection, status, trailers, tracer));
       } else if (responses != 1) {
-        reply.fail(new RpcFailure(Code.NO_ANSWER, responses + " answers instead of one"));
+        reply.fail(new RpcFailure(Code.NO_ANSWER, responses + " responses instead of one"));
       } else {
         reply.answer(response);
       }

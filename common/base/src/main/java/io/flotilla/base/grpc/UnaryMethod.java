@@ -126,7 +126,7 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
     public void answer(ByteString response) {
       Check.that(done.compareAndSet(false, true), "a call is answered once");
       if (!ConnectionMemory.of(call.getAttributes()).reserve(response.size())) {
-        close(new RpcFailure(Code.UNKNOWN_OUTCOME, "this node has no memory for the answer"));
+        close(new RpcFailure(Code.UNKNOWN_OUTCOME, "this node has no memory for the response"));
         return;
       }
       call.sendHeaders(new Metadata());

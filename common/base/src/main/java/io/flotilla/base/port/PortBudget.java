@@ -91,16 +91,16 @@ public final class PortBudget {
     if (freePlaces() > 0) {
       return Optional.empty();
     }
-    String full = "the client port and the Redis port are";
+    String full = "the client port and the Redis API are";
     if (hasPlaceAt(Port.CLIENT)) {
-      full = "the Redis port is";
+      full = "the Redis API is";
     } else if (hasPlaceAt(Port.REDIS)) {
       full = "the client port is";
     }
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "%s full, so new clients are refused: %d Redis connections and %d others are open",
+            "%s full, so new clients are rejected: %d Redis connections and %d others are open",
             full,
             placed.count(Port.REDIS),
             placed.count(Port.CLIENT)));

@@ -45,7 +45,7 @@ public record HostPort(String host, int port) {
     }
     if (read.isNumeric() && read.literal().isEmpty()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not host:port: '" + read.host + "' is no IP address");
+          "'" + text + "' is not host:port: '" + read.host + "' is not an IP address");
     }
     return read;
   }

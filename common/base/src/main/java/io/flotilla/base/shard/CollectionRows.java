@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 public final class CollectionRows {
   /** The refusal of an append, an increment or a conditional put. */
   public static final String WRONG_TYPE =
-      "the key holds a collection, which only the Redis port can change";
+      "the key holds a collection, which only the Redis API can change";
 
   /** The refusal to give a head as the value of its key. */
   public static final String NO_VALUE =
-      "the key holds a collection, which only the Redis port can read";
+      "the key holds a collection, which only the Redis API can read";
 
   /** The refusal of an ordinary write to a {@link PageKey}. */
   public static final String RESERVED_KEY = "the key is reserved for the pages of collections";

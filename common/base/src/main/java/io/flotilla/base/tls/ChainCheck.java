@@ -70,7 +70,7 @@ final class ChainCheck {
     } catch (GeneralSecurityException | IOException untrusted) {
       explainPath();
       String reason = String.valueOf(Throwables.getRootCause(untrusted).getMessage());
-      throw fault("has a chain that is refused: " + reason.lines().findFirst().orElse(""));
+      throw fault("has a chain that is rejected: " + reason.lines().findFirst().orElse(""));
     }
     requireCurrentAuthority();
     loaded.hosts().forEach(this::requireHost);

@@ -35,14 +35,15 @@ public record HandshakeFailure(String reason, boolean mayBePlaintext) {
         && detail.matches("(?is).*alert.*(certificate|unknown_ca).*")) {
       return Optional.of(
           new HandshakeFailure(
-              "the node refuses this certificate: it is from another CA, or not valid now", false));
+              "the node rejects this certificate: it is from another CA, or not valid now", false));
     }
     if (has(causes, SocketException.class) && !detail.matches(".*(reset|Broken pipe).*")) {
       return Optional.empty();
     }
     return Optional.of(
         new HandshakeFailure(
-            "the TLS handshake did not finish: the node refuses this certificate, or has no TLS 1.3",
+            "the TLS handshake did not finish: the node rejects this certificate, or has no"
+                + " TLS 1.3",
             true));
   }
 
@@ -80,7 +81,7 @@ public record HandshakeFailure(String reason, boolean mayBePlaintext) {
     if (detail.contains("certification path") || detail.contains("trust anchors")) {
       return "is not signed by a trusted CA";
     }
-    return "is refused: " + detail.lines().findFirst().orElse("");
+    return "is rejected: " + detail.lines().findFirst().orElse("");
   }
 
   private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

@@ -92,7 +92,7 @@ class PortBudgetTest {
       leaked.add(budget.open(PortBudget.Port.REDIS, (reason, detail) -> {}));
       assertThat(leaked.get(i).hasRoom(0)).isEqualTo(i < 88);
     }
-    assertThat(budget.shortage().orElseThrow()).contains("the Redis port is full", "88 Redis");
+    assertThat(budget.shortage().orElseThrow()).contains("the Redis API is full", "88 Redis");
 
     for (int i = 0; i < 4; i++) {
       assertThat(called("operator").hasRoom(0)).isEqualTo(i < 3);

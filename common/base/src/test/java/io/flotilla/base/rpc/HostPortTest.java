@@ -62,8 +62,8 @@ class HostPortTest {
         "my host:7101|is not host:port",
         "localhost:0|a port from 1 to 65535",
         "localhost:70000|a port from 1 to 65535",
-        "127.0.0.256:7101|'127.0.0.256' is no IP address",
-        "[:::]:7101|'[:::]' is no IP address",
+        "127.0.0.256:7101|'127.0.0.256' is not an IP address",
+        "[:::]:7101|'[:::]' is not an IP address",
         "``|is not host:port"
       })
   void mistakeIsNamed(String text, String reason) {

@@ -47,7 +47,7 @@ final class JdkProviderTest {
       assertThat(new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
           .contains("BoringSSL: false", "trusted: echo", "trusted again: echo")
           .containsPattern("removed by the client: .*not signed by a trusted CA")
-          .containsPattern("removed by the node: .*refuses this certificate");
+          .containsPattern("removed by the node: .*rejects this certificate");
     } finally {
       other.destroyForcibly();
     }

@@ -75,7 +75,7 @@ final class TlsConnectionTest {
     assertThat(ask(user(ours), address)).isEqualTo("1");
     assertThat(ask(rpc(Tls.NONE), address)).contains("UNSENT", "may require TLS");
     assertThat(ask(user(theirs), address)).contains("UNSENT", "not signed by a trusted CA");
-    assertThat(ask(rpc(trustingUs), address)).contains("UNSENT", "refuses this certificate");
+    assertThat(ask(rpc(trustingUs), address)).contains("UNSENT", "rejects this certificate");
     assertThat(ask(user(ours), serve(node(2, true)))).contains("UNSENT", "not for this host name");
   }
 
@@ -101,7 +101,7 @@ final class TlsConnectionTest {
     until(() -> Instant.now().isAfter(end));
 
     assertThat(ask(user(ours), serve(brief))).contains("certificate has expired");
-    assertThat(ask(rpc(brief), lasting)).contains("refuses this certificate");
+    assertThat(ask(rpc(brief), lasting)).contains("rejects this certificate");
   }
 
   @Test
@@ -158,7 +158,7 @@ final class TlsConnectionTest {
     assertThat(ask(user(ours), address)).isEqualTo("1");
 
     Files.writeString(live.resolve("ca.crt"), newCa);
-    until(() -> ask(user(ours), address).contains("refuses this certificate"));
+    until(() -> ask(user(ours), address).contains("rejects this certificate"));
     assertThat(ask(connected, address)).isEqualTo("1");
   }
 

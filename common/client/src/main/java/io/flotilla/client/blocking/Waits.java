@@ -91,7 +91,7 @@ record Waits(BooleanSupplier isOnLoop) {
 
   static FlotillaException interruptedWrite() {
     return FlotillaException.withEffect(
-        Code.UNKNOWN_OUTCOME, "the thread was interrupted before there was an answer", "");
+        Code.UNKNOWN_OUTCOME, "the thread was interrupted before a response arrived", "");
   }
 
   /** The client's exceptions have the stack of its own thread, so they get the caller's here. */

@@ -177,7 +177,7 @@ public final class Calls {
   /** An earlier attempt may have been admitted before the rights changed. */
   void deny(PendingCall call, FlotillaException denial) {
     if (!call.isDone()) {
-      fail(call, call.mayHaveHappened() ? call.failure("the user lost its rights") : denial);
+      fail(call, call.mayHaveHappened() ? call.failure("the user lost its permissions") : denial);
     }
   }
 
@@ -373,7 +373,7 @@ public final class Calls {
     if (call.isMutation && call.id().isEmpty()) {
       return sessions.cause();
     }
-    return "no answer from a leader of group "
+    return "no response from a leader of group "
         + group.get().gid()
         + streams.failuresOf(group.get())
         + call.whyUnavailable();

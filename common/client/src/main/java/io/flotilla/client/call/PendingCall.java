@@ -368,7 +368,7 @@ public final class PendingCall extends DueHeap.Entry {
     if (mayHaveHappened()) {
       String note = limit.isEmpty() ? "" : " (" + limit + ")";
       return FlotillaException.withEffect(
-          Code.UNKNOWN_OUTCOME, why + " before there was an answer" + note, "");
+          Code.UNKNOWN_OUTCOME, why + " before a response arrived" + note, "");
     }
     return FlotillaException.withEffect(lastRefusal, why, reason(cause));
   }
@@ -378,7 +378,7 @@ public final class PendingCall extends DueHeap.Entry {
       case BUSY ->
           ": " + (limit.isEmpty() ? "a limit of the cluster or the session is reached" : limit);
       case UNSUPPORTED ->
-          ": the cluster's feature level is too low for this call; " + FeatureLevel.ADVICE;
+          ": the cluster's feature level is too low for this request; " + FeatureLevel.ADVICE;
       case SESSION_EXPIRED -> ": the session has expired";
       default -> cause.isEmpty() ? "" : ": " + cause;
     };

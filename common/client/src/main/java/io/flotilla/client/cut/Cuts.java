@@ -155,7 +155,7 @@ public final class Cuts {
       fail(
           code,
           obstacle
-              .map("no cut before the deadline: "::concat)
+              .map("no consistent cut within the timeout: "::concat)
               .orElseGet(() -> "deadline exceeded: " + endpoints.cause()));
     }
 

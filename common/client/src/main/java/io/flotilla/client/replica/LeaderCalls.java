@@ -92,7 +92,7 @@ public final class LeaderCalls {
 
     @Override
     public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
-      StringBuilder why = new StringBuilder("no leader of group " + group.gid() + " answers");
+      StringBuilder why = new StringBuilder("no leader of group " + group.gid() + " responds");
       for (NodeAddress node : group.nodes()) {
         Optional.ofNullable(causes.remove(node.client()))
             .ifPresent(cause -> why.append("; node " + node.node() + ": " + cause));

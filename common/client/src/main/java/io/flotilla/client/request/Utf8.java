@@ -17,7 +17,7 @@ public final class Utf8 {
           throw Requests.invalid(
               "the text has half of a surrogate pair at index "
                   + index
-                  + ", as after a cut inside an emoji, and UTF-8 cannot store that");
+                  + ", as when an emoji is split, and UTF-8 cannot store that");
         }
         index++;
       }

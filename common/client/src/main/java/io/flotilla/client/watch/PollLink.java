@@ -115,7 +115,7 @@ final class PollLink {
         }
       }
     } catch (InvalidProtocolBufferException malformed) {
-      end("the answer of " + address + " is malformed");
+      end("the response of " + address + " is malformed");
     }
   }
 
@@ -148,7 +148,7 @@ final class PollLink {
     // A paused node keeps its connections open.
     if (++silentTicks >= (followsStall && isReached ? SILENT_TICKS_AFTER_STALL : SILENT_TICKS)
         || unusedTicks >= UNUSED_TICKS_MAX) {
-      end("no answer from " + address);
+      end("no response from " + address);
     } else if (!isOver) {
       loop.schedule(TICK_NANOS, this::tick);
     }

@@ -75,7 +75,10 @@ public final class BackupCommand extends ClientCommand {
     SavedBackup saved = save(new BackupJob(client, seams, timeout()));
     if (saved.flaw().isPresent()) {
       throw CommandFailure.of(
-          Exit.NO, "%s: %s; it is marked, so repeat the backup", saved, saved.flaw().get());
+          Exit.NO,
+          "%s: %s; it is marked as incomplete, so run the backup again",
+          saved,
+          saved.flaw().get());
     }
     shell().say("the backup holds the cluster at %s", saved.cut().orElseThrow().time());
     if (into.isPresent()) {

@@ -101,8 +101,9 @@ final class RestoreOptions {
     }
     if (force) {
       shell.warn(
-          "--force is deprecated, because it accepts an incomplete backup and also overwrites a"
-              + " cluster that holds data; leave it out, and give the flag that a refusal names");
+          "--force is deprecated, because it accepts an incomplete backup and also"
+              + " overwrites a cluster that holds data; leave it out, and give the flag that the"
+              + " error message suggests");
     }
     String from = prefix.orElse("");
     return new Restore.Options(

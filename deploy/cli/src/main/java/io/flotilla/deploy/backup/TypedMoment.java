@@ -70,8 +70,8 @@ final class TypedMoment {
     }
     if (!ZoneId.getAvailableZoneIds().contains(name)) {
       throw CommandFailure.usage(
-          "--to: TZ=%s is no name such as Europe/Berlin, and programs read it differently; add Z or"
-              + " an offset such as +02:00 to the time",
+          "--to: TZ=%s is not a zone name such as Europe/Berlin, and programs read it"
+              + " differently; add Z or an offset such as +02:00 to the time",
           variable);
     }
     return ZoneId.of(name);

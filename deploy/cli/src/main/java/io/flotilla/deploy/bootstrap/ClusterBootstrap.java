@@ -112,7 +112,7 @@ public final class ClusterBootstrap {
   }
 
   private static String silenceOf(int id, String address, RpcFailure failure) {
-    return "node " + id + " at " + address + " does not answer (" + failure.message() + ")";
+    return "node " + id + " at " + address + " does not respond (" + failure.message() + ")";
   }
 
   private static CommandFailure silent(String silence) {
@@ -266,7 +266,7 @@ public final class ClusterBootstrap {
               || answer.failure().get().code() == RpcFailure.Code.INVALID_ARGUMENT;
       throw CommandFailure.of(
           isRefused ? Exit.USAGE : Exit.UNKNOWN,
-          "node %d did not take cluster %s (%s); run init again with the same words",
+          "node %d did not take cluster %s (%s); run init again with the same arguments",
           id,
           cluster,
           answer.failure().get().message());

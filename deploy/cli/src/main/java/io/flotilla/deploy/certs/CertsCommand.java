@@ -96,7 +96,8 @@ public final class CertsCommand extends FlotillaCommand {
         if (isCutShort) {
           shell()
               .warn(
-                  "the CA ends then, so no certificate of it lasts longer; replace the CA before");
+                  "the CA expires then, and no certificate can outlast it; replace the CA"
+                      + " before that date");
         }
         return Exit.DONE;
       } catch (IOException failure) {

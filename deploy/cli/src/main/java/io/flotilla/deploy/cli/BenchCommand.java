@@ -450,7 +450,7 @@ final class BenchCommand extends EndpointsCommand {
     public void running(double elapsedSeconds, double totalSeconds, long answers) {
       long inAll = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
       draw(
-          "%d s in all; this step: %.0f of %.0f s, %.0f answers a second",
+          "%d s in all; this step: %.0f of %.0f s, %.0f ops/s",
           inAll, elapsedSeconds, totalSeconds, answers / elapsedSeconds);
     }
 

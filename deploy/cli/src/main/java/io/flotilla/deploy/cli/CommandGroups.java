@@ -39,7 +39,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
             "flotilla",
             "Running a cluster",
             "setup certs config server init ctl archive mirror train"),
-        new Group("flotilla", "Checking and measuring", "doctor log bench drill check sim"),
+        new Group("flotilla", "Testing and diagnostics", "doctor log bench drill check sim"),
         new Group("ctl", "Inspecting", "health status settings events top usage verify bundle"),
         new Group(
             "ctl", "Nodes and replicas", "nodes placement replace drain may-stop transfer-leader"),
@@ -50,9 +50,9 @@ public final class CommandGroups implements IHelpSectionRenderer {
         new Group("ctl", "Users and maintenance", "user upgrade compact"),
         new Group(
             "ctl",
-            "Backups and standby",
+            "Backups and disaster recovery",
             "backup verify-backup restore sites switch-over promote demote"),
-        new Group("ctl", "After a lost majority", "recover recover-controller"));
+        new Group("ctl", "After quorum loss", "recover recover-controller"));
   }
 
   /** The commands of {@code parent} by heading. Those without a group stand under "Commands". */

@@ -81,8 +81,8 @@ final class LogCommand extends FlotillaCommand {
           end ->
               shell()
                   .say(
-                      "%s ends torn at offset %d, batch %d: it was never acknowledged, the next"
-                          + " start drops it",
+                      "%s ends with a torn write at offset %d, batch %d: it was never"
+                          + " acknowledged, and the next start drops it",
                       end.file(), end.offset(), end.batch()));
       return Exit.DONE;
     } catch (WalDamage damage) {

@@ -25,7 +25,7 @@ public final class Await {
       }
       throw new IllegalStateException(failure.getCause());
     } catch (TimeoutException late) {
-      throw CommandFailure.of(Exit.UNKNOWN, "the client gave no answer within its deadline");
+      throw CommandFailure.of(Exit.UNKNOWN, "the client did not return within its timeout");
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw CommandFailure.of(Exit.UNKNOWN, "interrupted");

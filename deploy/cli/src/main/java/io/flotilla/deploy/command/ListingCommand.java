@@ -36,7 +36,7 @@ public abstract class ListingCommand extends ClientCommand {
       if (causes.isEmpty()) {
         throw failure;
       }
-      throw CommandFailure.of(Exit.UNAVAILABLE, "the controller does not answer: %s", causes);
+      throw CommandFailure.of(Exit.UNAVAILABLE, "the controller does not respond: %s", causes);
     }
   }
 
@@ -62,7 +62,7 @@ public abstract class ListingCommand extends ClientCommand {
     if (!isInitialized(reports)) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,
-          "no node that answers serves a cluster yet; node %d: %s",
+          "no reachable node serves a cluster yet; node %d: %s",
           reports.byNode().firstKey(),
           reports.byNode().values().iterator().next().getNotReady());
     }

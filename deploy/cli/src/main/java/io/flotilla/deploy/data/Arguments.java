@@ -25,7 +25,7 @@ public final class Arguments {
   static void warnOfPattern(String text, Shell shell) {
     if (text.contains("*")) {
       shell.warn(
-          "* is no wildcard, and matches only itself; --prefix a/ selects all keys below a/");
+          "* is not a wildcard, and matches only itself; --prefix a/ selects all keys below a/");
     }
   }
 

@@ -160,7 +160,8 @@ public final class ExportCommand extends DataCommand {
           } else if (isLive) {
             throw CommandFailure.of(
                 Exit.NO,
-                "%s is a large collection, which needs one moment; leave out --no-consistent",
+                "%s is a large collection, which must be read at a consistent cut; leave out"
+                    + " --no-consistent",
                 KeyText.of(record.key()));
           } else {
             // The copy lets go of the message that holds the other rows.

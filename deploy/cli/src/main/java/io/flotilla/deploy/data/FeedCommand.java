@@ -148,7 +148,7 @@ public final class FeedCommand extends DataCommand {
       byte[] text = in.readNBytes(TextLines.LINE_BYTES_MAX);
       return Optional.of(WatchToken.parse(new String(text, StandardCharsets.UTF_8)));
     } catch (FlotillaException damaged) {
-      throw CommandFailure.usage("%s: holds no position of a feed", path);
+      throw CommandFailure.usage("%s: is not a feed position file", path);
     }
   }
 

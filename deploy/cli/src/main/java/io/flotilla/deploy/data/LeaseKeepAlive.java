@@ -45,7 +45,7 @@ final class LeaseKeepAlive {
         }
         if (!isFailing) {
           shell.warn(
-              "the lease may end, because renewals fail: "
+              "the lease may expire, because renewals fail: "
                   + Reasons.of(failure)
                   + "; still trying");
         }

@@ -46,7 +46,7 @@ final class RowPrinter {
             "some keys hold collections, and these lines lack their elements; 'export' keeps them");
       }
       if (record.expiresAt() != 0) {
-        warn("some keys expire, and these lines do not say when; 'export' keeps deadlines");
+        warn("some keys expire, and these lines do not say when; 'export' keeps expiry times");
       }
       String line =
           ByteEscapes.escaped(record.key())

@@ -190,7 +190,7 @@ public final class DoctorCommand extends TlsCommand {
         "round trip, loopback",
         loopback
             .map(own -> print(own.median()) + " (median), " + print(own.p99()))
-            .orElse("no answer"),
+            .orElse("no response"),
         "the machine is overloaded: expect needless elections");
     LatencySamples slowest =
         loopback.orElseGet(() -> new LatencySamples(new long[] {MachineProbes.ASK_NANOS}));
@@ -200,7 +200,7 @@ public final class DoctorCommand extends TlsCommand {
           MachineProbes.roundTrip(
               endpoint, tls(), failure -> advice.append(": ").append(failure.message()));
       if (found.isEmpty()) {
-        verdict(false, "round trip to " + endpoint, "no answer", advice.toString());
+        verdict(false, "round trip to " + endpoint, "no response", advice.toString());
         continue;
       }
       LatencySamples trip = found.get();

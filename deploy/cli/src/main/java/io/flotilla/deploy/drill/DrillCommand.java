@@ -368,8 +368,8 @@ public final class DrillCommand extends TlsCommand {
     List<String> named = name.equals(ALL) ? partsOfAll() : List.of(name);
     if (named.stream().noneMatch(this::canRun)) {
       throw CommandFailure.usage(
-          "drill %s needs servers that it may end or add, which a given cluster does not have;"
-              + " leave --endpoints out, or write a plan with your own commands",
+          "drill %s needs servers that it can stop or add, which an existing cluster does"
+              + " not offer; leave --endpoints out, or write a plan with your own commands",
           name);
     }
     Path home = openHome();

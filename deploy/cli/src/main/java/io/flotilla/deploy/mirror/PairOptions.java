@@ -29,7 +29,8 @@ final class PairOptions {
     ClientConfig config = login.config(shell, endpoints).withDeadline(deadline);
     if (ofStandby.isEnabled() && !config.tls().isEnabled()) {
       shell.warn(
-          "the primary is called without TLS; if it needs TLS, give --from-ca, --from-cert and --from-key");
+          "connecting to the primary without TLS; if it needs TLS, give --from-ca,"
+              + " --from-cert and --from-key");
     }
     return FlotillaClient.connect(config);
   }

@@ -66,14 +66,15 @@ public final class SitesCommand extends ListingCommand {
                   () ->
                       CommandFailure.of(
                           Exit.NO,
-                          "this cluster knows no site %s; 'ctl sites' lists their ids",
+                          "this cluster has no record of site %s; 'ctl sites' lists their ids",
                           Printable.of(cluster)));
       await(admin.forgetSite(cluster));
       shell().out().println(site.name() + " is forgotten");
       shell()
           .warn(
               site.isStandby()
-                  ? "nothing here reports any more that it falls behind, unless its mirror still runs and notes it again"
+                  ? "nothing here reports any more that it falls behind, unless its mirror"
+                      + " still runs and registers it again"
                   : "it is not fenced, so it takes writes if it returns, and nothing here reports that; erase its disks, or run 'ctl demote' there");
     }
   }

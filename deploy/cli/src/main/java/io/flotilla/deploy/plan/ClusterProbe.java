@@ -111,7 +111,7 @@ final class ClusterProbe implements AutoCloseable {
           if (report.isEmpty()) {
             // The node may be new, or have come back at another address.
             var unused = learnNodes();
-            return "node " + node + " does not answer";
+            return "node " + node + " does not respond";
           }
           if (report.get().getStopReserved()) {
             return "node " + node + " has not restarted";
@@ -122,7 +122,7 @@ final class ClusterProbe implements AutoCloseable {
   }
 
   void awaitSilence(int node) {
-    waitWhile(() -> report(node).isPresent() ? "node " + node + " still answers" : "");
+    waitWhile(() -> report(node).isPresent() ? "node " + node + " still responds" : "");
   }
 
   /** Waits until the controller and every group have a leader and a majority. */
@@ -133,7 +133,7 @@ final class ClusterProbe implements AutoCloseable {
           NodeReports reports = Await.end(monitor.reports(List.copyOf(endpoints())));
           ClusterHealth health = new ClusterHealth(reports);
           if (reports.byAddress().isEmpty()) {
-            return "no node answers";
+            return "no node responds";
           }
           return health.groupsUnavailable() > 0 ? health.summary() : "";
         });
@@ -144,7 +144,8 @@ final class ClusterProbe implements AutoCloseable {
     String address = Objects.requireNonNull(addresses.get(node));
     return Await.end(new MonitorClient(rpc, Step.DEFAULT_LIMIT).file(address, "config.txt"))
         .map(text -> NodeSettings.parse(text.toStringUtf8()))
-        .orElseThrow(() -> CommandFailure.of(Exit.NO, "node %d does not tell its settings", node));
+        .orElseThrow(
+            () -> CommandFailure.of(Exit.NO, "node %d does not report its settings", node));
   }
 
   @Override

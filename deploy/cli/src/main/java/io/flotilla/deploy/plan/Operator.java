@@ -57,7 +57,7 @@ record Operator(
       ctl.progress()
           .accept(
               "the new nodes get no share yet, because "
-                  + (isOn ? "a node is silent" : "placement is off or paused"));
+                  + (isOn ? "a node is unresponsive" : "placement is off or paused"));
     }
   }
 

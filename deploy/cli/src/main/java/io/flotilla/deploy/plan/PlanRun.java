@@ -111,7 +111,7 @@ final class PlanRun {
     operator.perform(step);
     if (operator.state().lacksMajority(before)) {
       hasLostMajority = true;
-      String loss = step.place() + ": '" + step.name() + "' takes the majority of a group away";
+      String loss = step.place() + ": '" + step.name() + "' leaves a group without a majority";
       if (budget.allowsOutage()) {
         log.notes().accept("warning: " + loss);
       } else {

@@ -54,7 +54,8 @@ record SeedVerdict(
             .or(
                 () ->
                     Optional.of(
-                            "the plan takes the majority of a group away; a budget with max-pause would allow that")
+                            "the plan leaves a group without a majority; a budget with"
+                                + " max-pause would allow that")
                         .filter(
                             any ->
                                 run.failure().isEmpty()

@@ -96,7 +96,8 @@ public final class SimulatedSetup {
       NodeStatus node = nodes.get(id - 1);
       require(node.getProcess() == 0, "a process runs several nodes");
       require(node.getNode().getNode() == id, "its ids leave out node " + id);
-      require(node.getReachable() && !node.getDrained(), "node " + id + " is silent or drained");
+      require(
+          node.getReachable() && !node.getDrained(), "node " + id + " is unresponsive or drained");
       require(id > CONTROLLERS || node.getController(), "the controller is not on node " + id);
     }
     require(

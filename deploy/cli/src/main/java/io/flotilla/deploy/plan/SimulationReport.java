@@ -72,7 +72,9 @@ record SimulationReport(
       }
     }
     shell.print(
-        "A simulation has few keys and a light load. It cannot show how long your data takes to copy,%nyour latencies (max-p99 is not judged), a lack of disk or memory, or a mistake in your commands.");
+        "A simulation has few keys and a light load. It cannot show how long your data takes"
+            + " to copy,%nyour latencies (max-p99 is not checked), a lack of disk or memory, or a"
+            + " mistake in your commands.");
   }
 
   private static TestCase caseOf(String name, List<SeedVerdict> runs) {

@@ -68,7 +68,7 @@ final class Demo {
     } catch (CompletionException failure) {
       // An admin call failed. Failures of client calls are part of the demo's report.
       throw failure.getCause() instanceof FlotillaException
-          ? CommandFailure.of(Exit.NO, "the cluster does not answer: %s", Reasons.of(failure))
+          ? CommandFailure.of(Exit.NO, "the cluster does not respond: %s", Reasons.of(failure))
           : failure;
     }
   }

@@ -151,7 +151,8 @@ public final class PlaygroundCommand extends FlotillaCommand {
     }
     shell()
         .say(
-            "playground: the Redis port is off, because base-port + 300 + i or + 400 + i is not free");
+            "playground: the Redis API is off, because base-port + 300 + i or + 400 + i is"
+                + " not free");
     return plain;
   }
 }

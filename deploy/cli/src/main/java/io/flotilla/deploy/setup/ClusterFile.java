@@ -63,7 +63,7 @@ final class ClusterFile {
 
   static ClusterSpec read(Path file) throws IOException {
     if (Files.isDirectory(file)) {
-      throw CommandFailure.usage("%s: is a directory; name the file that lists the hosts", file);
+      throw CommandFailure.usage("%s: is a directory; give the inventory file", file);
     }
     try (InputStream in = Files.newInputStream(file)) {
       return new ClusterFile(file, new YamlDocument(TextLines.of(in))).cluster();

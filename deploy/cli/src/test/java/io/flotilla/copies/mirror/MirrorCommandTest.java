@@ -41,7 +41,7 @@ final class MirrorCommandTest {
 
       run(standby, from + login)
           .refused("the primary: a password or token needs TLS; give --from-ca");
-      assertThat(run(standby, from, "1s").err()).contains("the primary is called without TLS");
+      assertThat(run(standby, from, "1s").err()).contains("connecting to the primary without TLS");
       run(primary, mirror).refused("name the same cluster");
       run(primary, "ctl user add job --new-password-file " + password).succeeded();
       run(primary, "ctl user backup-right job").succeeded();
@@ -54,7 +54,7 @@ final class MirrorCommandTest {
       Future<CommandResult> first = thread.submit(() -> run(standby, asJob));
       awaitKey(standby, "a", first);
       Future<CommandResult> running = thread.submit(() -> run(standby, mirror));
-      assertThat(first.get().err()).contains("is no admin of the primary", "another mirror");
+      assertThat(first.get().err()).contains("is not an admin of the primary", "another mirror");
       run(primary, "put b 2").succeeded();
       awaitKey(standby, "b", running);
       assertThat(run(standby, "ctl status").out()).containsPattern("STANDBY at .*Z, .* s behind");

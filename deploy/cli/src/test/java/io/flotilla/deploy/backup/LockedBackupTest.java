@@ -47,7 +47,7 @@ final class LockedBackupTest {
       String series = temp.resolve("series").toString();
       CommandResult plain = node.run("ctl", "backup", "--into", series);
       assertThat(plain.exit()).isOne();
-      assertThat(plain.err()).contains("saved 1 record", "is not one moment", "level 4");
+      assertThat(plain.err()).contains("saved 1 record", "is not a consistent cut", "level 4");
       ShardMap map = client.admin().query(-1).join();
 
       CommandResult backup = backUp(node, series, () -> prepare(node, map, write));

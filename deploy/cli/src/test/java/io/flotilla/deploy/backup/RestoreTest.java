@@ -84,7 +84,7 @@ final class RestoreTest {
             throw new IOException("the bucket is gone");
           };
       assertThatThrownBy(() -> restore.run(saved, failing))
-          .hasMessageContainingAll("the bucket is gone", "refuses writes");
+          .hasMessageContainingAll("the bucket is gone", "rejects writes");
 
       assertThat(target.run("put", "k", "v").err()).contains("restore");
       assertThat(target.run("ctl", "status").out()).contains("being restored");
@@ -120,7 +120,7 @@ final class RestoreTest {
 
         String refusal = target.run("ctl", "restore", series, "--to", "latest").err();
 
-        assertThat(refusal).contains("repeat that one with --to ");
+        assertThat(refusal).contains("rerun that one with --to ");
         String time = refusal.replaceAll("(?s).*--to (\\S+Z).*", "$1");
         target.run("ctl", "restore", series, "--to", time).succeeded();
         assertThat(target.run("export").out()).isEqualTo(before);

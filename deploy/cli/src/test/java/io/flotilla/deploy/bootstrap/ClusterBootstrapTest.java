@@ -58,7 +58,7 @@ final class ClusterBootstrapTest {
     new ClusterBootstrap(nodes, new SplittableRandom(1), TimeUnit.MINUTES.toNanos(1))
         .awaitAnswers(controllers, reasons::add);
     assertThat(refusals).isZero();
-    assertThat(reasons).containsExactly("node 1 at 1 does not answer (connection refused)");
+    assertThat(reasons).containsExactly("node 1 at 1 does not respond (connection refused)");
 
     refusals = Integer.MAX_VALUE;
     ClusterBootstrap impatient = new ClusterBootstrap(nodes, new SplittableRandom(1), 1);

@@ -211,7 +211,7 @@ final class OwnCertificatesTest {
     new CertificateDirectory(dir, Duration.ofDays(1)).createAuthority();
 
     assertThat(CommandResult.run("certs", "user", "ada", "--dir=" + dir).succeeded().err())
-        .contains("the CA ends then");
+        .contains("the CA expires then");
     assertThat(Pem.certificates(dir.resolve("ada.crt")).get(0).getNotAfter())
         .isEqualTo(Pem.certificates(files.ca()).get(0).getNotAfter());
   }

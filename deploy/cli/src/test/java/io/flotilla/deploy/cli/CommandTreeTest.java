@@ -195,7 +195,7 @@ final class CommandTreeTest {
   @Test
   void impossibleDrillIsRefusedInOneLine() {
     assertThat(run("drill", "wipe-node", "--endpoints", "127.0.0.1:1")).isEqualTo(2);
-    assertThat(err()).contains("a given cluster does not have").hasLineCount(1);
+    assertThat(err()).contains("an existing cluster does not offer").hasLineCount(1);
     assertThat(run("drill", "earthquake")).isEqualTo(2);
     assertThat(err()).contains("there is no drill 'earthquake': choose one of join-leave, move-");
     assertThat(run("drill", "pause", "--seconds", "-1")).isEqualTo(2);

@@ -51,10 +51,10 @@ final class DeleteCommandTest {
 
   private static void assertPatternsGetAHint(SingleNode node) {
     for (String command : List.of("delete", "count", "scan", "export")) {
-      assertThat(node.run(command, "--prefix", "a/*").succeeded().err()).contains("no wildcard");
+      assertThat(node.run(command, "--prefix", "a/*").succeeded().err()).contains("not a wildcard");
     }
     for (String command : List.of("delete", "delete-many")) {
-      assertThat(node.run(command, "a/*").err()).contains("no wildcard");
+      assertThat(node.run(command, "a/*").err()).contains("not a wildcard");
     }
     node.run("put", "a/*", "").succeeded();
     assertThat(node.run("delete", "--prefix", "a/*")).isEqualTo(new CommandResult(0, "1\n", ""));

@@ -54,7 +54,7 @@ final class FeedCommandTest {
       node.run("feed", "--cuts=0").refused("at least 1");
       node.run("feed", "--interval=25h").refused("1 ms to 24 h");
       node.run("feed", "--from=7").refused("not a watch token");
-      node.run("feed", "--position-file=" + damaged).refused("holds no position");
+      node.run("feed", "--position-file=" + damaged).refused("is not a feed position file");
       node.run("feed", "--position-file=" + temp).refused("not a regular file");
       node.run("feed", "--position-file=" + temp.resolve("no/file"))
           .refused("directory is missing");

@@ -159,7 +159,7 @@ final class OtherSitesCommandTest {
       CommandResult alone = run(west, "ctl health");
       assertThat(alone.exit()).isOne();
       assertThat(alone.out())
-          .contains("is demoted, and is no standby of this cluster yet")
+          .contains("is demoted, and is not a standby of this cluster yet")
           .contains("mirror --from " + endpoint(west) + " --endpoints " + endpoint(east));
       assertThat(run(east, "ctl health").out())
           .contains("mirror --from " + endpoint(west) + " --endpoints " + endpoint(east))
@@ -224,7 +224,8 @@ final class OtherSitesCommandTest {
           .contains("may have writes that the surviving replicas lack");
       until(() -> run(west, "ctl health").out().contains("has no majority"));
       east.kill(3);
-      assertThat(run(west, "ctl health").out()).contains("does not answer, or refuses this login");
+      assertThat(run(west, "ctl health").out())
+          .contains("does not respond, or rejects these credentials");
     }
   }
 

@@ -55,7 +55,7 @@ final class DamageReportTest {
     for (int poll = 0; ; poll++) {
       CommandResult health = run(cluster, "ctl", "health");
       String text = health.out();
-      if (text.contains("3 of 3 nodes answer, 1 of 1 groups serve")
+      if (text.contains("3 of 3 nodes respond, 1 of 1 groups serve")
           && Stream.of("is degraded", "is not ready", "is down").noneMatch(text::contains)) {
         return health;
       }

@@ -86,7 +86,7 @@ final class MonitoringTest {
     CommandResult degraded = run("ctl", "health");
     assertThat(degraded.exit()).isOne();
     assertThat(degraded.out())
-        .startsWith("degraded: 2 of 3 nodes answer, 1 of 1 groups serve, the last backup is")
+        .startsWith("degraded: 2 of 3 nodes respond, 1 of 1 groups serve, the last backup is")
         .contains("warning: node 3 (", "flotilla ctl drain 3");
     nodes.get(2).close();
     await(1, "/api/health", "503", "\"groups_without_majority\":[0,1]", "\"shards_unavailable\":4");
@@ -106,7 +106,7 @@ final class MonitoringTest {
         "node 1 reaches no majority of group 1");
     CommandResult status = run("ctl", "status", "--timeout", "1s");
     assertThat(status.exit()).isEqualTo(3);
-    assertThat(status.err()).hasLineCount(1).contains("node 2 (", "node 3 (", "does not answer");
+    assertThat(status.err()).hasLineCount(1).contains("node 2 (", "node 3 (", "does not respond");
     CommandResult health = run("ctl", "health", "--timeout", "2s");
     assertThat(health.exit()).isEqualTo(3);
     assertThat(health.out().lines().skip(1).findFirst().orElseThrow())
@@ -128,7 +128,7 @@ final class MonitoringTest {
     Path file = dir.resolve("bundle.zip");
     CommandResult unreachable = run("ctl", "bundle", file.toString());
     assertThat(unreachable.exit()).isEqualTo(3);
-    assertThat(unreachable.err()).hasLineCount(1).contains("no node answers");
+    assertThat(unreachable.err()).hasLineCount(1).contains("no node responds");
     assertThat(file).doesNotExist();
 
     Files.writeString(file, "precious");

@@ -60,7 +60,7 @@ final class RollingRestartTest {
     nodes.get(3).close();
     CommandResult no = run("ctl", "may-stop", "2");
     assertThat(no.exit()).isOne();
-    assertThat(no.err()).hasLineCount(1).contains("no majority", "node 3 does not answer");
+    assertThat(no.err()).hasLineCount(1).contains("no majority", "node 3 does not respond");
 
     MoreFiles.deleteRecursively(cluster.nodeDir(3), RecursiveDeleteOption.ALLOW_INSECURE);
     start(3);

@@ -75,7 +75,7 @@ final class PlanDrillTest {
 
     for (String world : List.of("--base-port=" + Ports.base(1), "--simulate=0")) {
       CommandResult result = play(plan, world);
-      assertThat(result.out()).as(result.err()).contains("takes the majority of a group away");
+      assertThat(result.out()).as(result.err()).contains("leaves a group without a majority");
       assertThat(result.exit()).isEqualTo(1);
     }
     play(plan, "--simulate=0", "--max-pause=5s").succeeded();

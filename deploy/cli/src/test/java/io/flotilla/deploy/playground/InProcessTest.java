@@ -232,7 +232,7 @@ final class InProcessTest {
         .content()
         .contains("\"verdict\" : \"linearizable\"");
     assertThat(run("drill", "kill-leaders")).isEqualTo(2);
-    assertThat(err()).contains("a given cluster does not have").hasLineCount(1);
+    assertThat(err()).contains("an existing cluster does not offer").hasLineCount(1);
     assertThat(run("scan", "--prefix", "drill-")).isZero();
     assertThat(out()).isEmpty();
   }

@@ -75,7 +75,7 @@ final class NodeSignalsTest {
 
     JsonNode line = new ObjectMapper().readTree(logged());
     assertThat(logged()).hasLineCount(1);
-    assertThat(line.get("message").asText()).startsWith("node 1 did not stop in order");
+    assertThat(line.get("message").asText()).startsWith("node 1 did not shut down cleanly");
     assertThat(line.get("level").asText()).isEqualTo("WARN");
     assertThat(line.get("logger").asText()).isEqualTo("event.node");
     assertThat(Instant.parse(line.get("time").asText())).isAfter(Instant.EPOCH);

@@ -412,7 +412,7 @@ final class UsersTest {
       assertThat(view.count(Range.prefix("vic/")).join()).isEqualTo(1);
       assertThatThrownBy(view.get("other")::join).hasMessageContaining("role read on 'other'");
       assertThatThrownBy(view.scan(Range.all())::join).hasMessageContaining("on all keys");
-      assertThatThrownBy(vic.backupView()::join).hasMessageContaining("backup right");
+      assertThatThrownBy(vic.backupView()::join).hasMessageContaining("backup permission");
       assertThatThrownBy(vic.view()::join).hasMessageContaining("16 views of user:vic");
       try (GrpcRpc plain = new GrpcRpc(RpcLimits.DEFAULT, config.tls())) {
         assertThat(ask(plain, "flotilla.v1.Views/Open", ByteString.EMPTY))
@@ -464,7 +464,7 @@ final class UsersTest {
             "ctl may-stop 1 --timeout 1s".split(" "));
 
     assertThat(plain.exit()).isEqualTo(3);
-    assertThat(plain.err()).contains("no node answers", "TLS");
+    assertThat(plain.err()).contains("no node responds", "TLS");
   }
 
   @Test
@@ -480,7 +480,7 @@ final class UsersTest {
     run(nightly, "ctl user list").refused("role admin");
     run(nightly, "ctl user backup-right admin").refused("role admin");
     user("backup-right nightly --remove").succeeded();
-    run(nightly, "ctl backup " + temp.resolve("later")).refused("or the backup right");
+    run(nightly, "ctl backup " + temp.resolve("later")).refused("or the backup permission");
     run(nightly, "feed --cuts 1").refused("permission denied");
   }
 

@@ -45,8 +45,7 @@ final class WrongDirectoryTest {
 
       CommandResult verified = node.run("ctl", "verify");
       assertThat(verified.exit()).isOne();
-      assertThat(verified.err())
-          .containsPattern("directory of keys of group . on node 1 lacked a key");
+      assertThat(verified.err()).containsPattern("key directory of group . on node 1 lacked a key");
       assertThat(node.run("scan").out()).contains(KEY);
 
       node.awaitDirectoriesOfKeys();

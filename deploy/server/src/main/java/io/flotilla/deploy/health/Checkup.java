@@ -97,7 +97,7 @@ public final class Checkup implements JsonText {
     checkBackups();
     controller.ifPresent(this::check);
     if (controller.isEmpty()) {
-      unchecked("the controller does not answer, so placement and upgrades are not checked");
+      unchecked("the controller does not respond, so placement and upgrades are not checked");
     }
     if (role.isEmpty()) {
       unchecked("shard 0 does not say whether this cluster is a primary");
@@ -131,7 +131,7 @@ public final class Checkup implements JsonText {
     int groups = health.groups().size() - 1;
     return String.format(
         Locale.ROOT,
-        "%s: %d of %d nodes answer, %d of %d groups serve, %s%s%s%s%s",
+        "%s: %d of %d nodes respond, %d of %d groups serve, %s%s%s%s%s",
         status().label(),
         reports.addresses().size() - health.nodesDown(),
         reports.addresses().size(),
@@ -171,7 +171,7 @@ public final class Checkup implements JsonText {
   /** Where nothing else explains the silence, it must not pass for health. */
   private void unchecked(String text) {
     boolean isExplained = health.status() == ClusterHealth.Status.UNAVAILABLE;
-    add(isExplained ? Urgency.NOTE : Urgency.WARNING, text, "repeat: flotilla ctl health");
+    add(isExplained ? Urgency.NOTE : Urgency.WARNING, text, "run again: flotilla ctl health");
   }
 
   private void checkSpace(NodeHealth node) {
@@ -190,8 +190,8 @@ public final class Checkup implements JsonText {
       add(
           Urgency.WARNING,
           "node " + node.getNode() + ": " + node.getPortFull(),
-          "close unused connections, or give the node more heap and open files; on the Redis port,"
-              + " use CLIENT LIST, CLIENT KILL IDLE 60 and the setting redis.idle-timeout");
+          "close unused connections, or give the node more heap and open files; on the Redis"
+              + " API, use CLIENT LIST, CLIENT KILL IDLE 60 and the setting redis.idle-timeout");
     }
   }
 
@@ -229,7 +229,7 @@ public final class Checkup implements JsonText {
     if (archive().isEmpty()) {
       add(
           Urgency.NOTE,
-          "no archiver has reported, so a restore cannot go to a time",
+          "no archiver has reported, so point-in-time recovery is not possible",
           "flotilla archive DIR --wait");
     } else if (isOlder(archive().get(), ARCHIVE_LAG_MAX)) {
       add(

@@ -33,13 +33,13 @@ public final class ClusterHealth implements JsonText {
   private static final String SEE_EVENTS = "flotilla ctl events --all";
   private static final String SET_CLOCK = "correct the clock; timedatectl shows whether NTP works";
   static final String CHECK_DISK =
-      "node.log names the file; run flotilla ctl verify --wait, and check or replace the disk";
+      "node.log gives the file; run flotilla ctl verify --wait, and check or replace the disk";
   private static final String FIND_COMMON_CAUSE =
       "disks rarely fail together, so empty none of them; look for a common cause in node.log, and"
           + " take a backup when all groups serve";
   private static final String REMOVE_CAUSE =
-      "node.log names the cause, and the replicas open by themselves once it is gone; their files"
-          + " are kept, so do not empty a disk or force a recovery";
+      "node.log gives the cause, and the replicas open by themselves once it is gone; their"
+          + " files are kept, so do not empty a disk or force a recovery";
   private static final String RENEW =
       "issue new files with flotilla certs, and copy them over the old ones";
 
@@ -92,7 +92,7 @@ public final class ClusterHealth implements JsonText {
         (node, address) ->
             add(
                 Urgency.WARNING,
-                "node " + node + " (" + address + ") does not answer",
+                "node " + node + " (" + address + ") does not respond",
                 reports.tlsFailures().containsKey(address)
                     ? "if it runs, check its tls settings; a new CA needs the runbook's steps ("
                         + reports.tlsFailures().get(address)
@@ -219,7 +219,7 @@ public final class ClusterHealth implements JsonText {
     addForNodes(
         nodesWhere(node -> node.getCheckpointsFailing() && !node.getDiskFull()),
         "checkpoints cannot be written",
-        "flotilla ctl compact --wait names the cause");
+        "flotilla ctl compact --wait reports the cause");
   }
 
   private List<Integer> nodesWhere(Predicate<NodeHealth> applies) {

@@ -36,7 +36,8 @@ public record SettingsComparison(Map<Integer, NodeSettings> byNode) {
   /** A mismatch is only a note, because every rolling change passes through one. */
   List<Problem> problems() {
     String remedy =
-        "give all nodes the same value, and restart them in turn; see: flotilla ctl settings";
+        "give all nodes the same value, and restart them one at a time; see: flotilla ctl"
+            + " settings";
     List<Problem> problems = new ArrayList<>();
     List<NodeSettings> kinds = byNode.values().stream().distinct().toList();
     if (!kinds.stream().allMatch(one -> kinds.stream().allMatch(one::fitsTimingOf))) {

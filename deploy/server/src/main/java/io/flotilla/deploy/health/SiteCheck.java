@@ -51,7 +51,7 @@ record SiteCheck(
                       new Problem(
                           Urgency.WARNING,
                           role.line(),
-                          "if it was interrupted, repeat: flotilla ctl restore"));
+                          "if it was interrupted, run again: flotilla ctl restore"));
             });
   }
 
@@ -63,7 +63,8 @@ record SiteCheck(
           new Problem(
               Urgency.CRITICAL,
               site.line(),
-              "keep applications away from it, and run what demotes it when it answers: flotilla mirror"
+              "keep applications away from it, and start the mirror, which demotes it when"
+                  + " it responds: flotilla mirror"
                   + withLogin(site.endpoints(), here())
                   + forget));
     }
@@ -212,7 +213,7 @@ record SiteCheck(
       return Optional.of(
           new Problem(
               urgency,
-              "the primary at " + primary + " does not answer, or refuses this login",
+              "the primary at " + primary + " does not respond, or rejects these credentials",
               "if it serves, " + MEND_MIRROR + "; if it is lost: flotilla ctl promote --dry-run"));
     }
     if (isWithinACut(role)) {

@@ -115,7 +115,8 @@ public final class StandbyComparison {
           Weight.UNKNOWN,
           "the cluster at "
               + endpoints
-              + " is no standby of this one; if it has been promoted, recover nothing here while applications can reach this cluster");
+              + " is not a standby of this one; if it has been promoted, recover nothing here"
+              + " while applications can reach this cluster");
     }
     StandbyState state = found.get();
     if (state.getToken().isEmpty()) {
@@ -163,7 +164,8 @@ public final class StandbyComparison {
     if (onlyThere > onlyHere && onlyThere - onlyHere > unapplied) {
       return "PROMOTE the standby instead, which keeps more; begin with: " + dryRun;
     }
-    return "a recovery may keep more changes, but can tear transactions, which a promotion does not; see "
+    return "a recovery may keep more changes, but can leave transactions partly applied, which"
+        + " a promotion does not; see "
         + dryRun;
   }
 

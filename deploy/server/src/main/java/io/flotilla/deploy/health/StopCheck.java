@@ -45,8 +45,8 @@ public final class StopCheck {
   public static String reservedFor(int node) {
     return String.format(
         Locale.ROOT,
-        "the stop of node %1$d is reserved until it restarts, for at most %2$d s;"
-            + " 'ctl may-stop %1$d --cancel' ends that",
+        "the stop of node %1$d is reserved until it restarts, for at most %2$d s; 'ctl"
+            + " may-stop %1$d --cancel' releases the reservation",
         node,
         RESERVATION.toSeconds());
   }
@@ -66,7 +66,7 @@ public final class StopCheck {
       }
     }
     if (needing.isEmpty()) {
-      return now.topology().getGroupsCount() == 0 ? "no node that answers is initialized" : "";
+      return now.topology().getGroupsCount() == 0 ? "no reachable node is initialized" : "";
     }
     absent.removeAll(stopping);
     List<String> parts = new ArrayList<>();
@@ -87,7 +87,7 @@ public final class StopCheck {
   private static String faultOf(int node, NodeReports reports) {
     NodeHealth report = reports.byNode().get(node);
     if (report == null) {
-      return "does not answer";
+      return "does not respond";
     }
     if (!report.getNotReady().isEmpty()) {
       return "is not ready: " + report.getNotReady();

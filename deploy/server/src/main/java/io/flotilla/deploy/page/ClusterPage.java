@@ -148,7 +148,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
       if (json.isPresent()) {
         respond(exchange, OK, JSON, json.get());
       } else {
-        respond(exchange, NOT_NOW, PLAIN, text("the controller does not answer\n"));
+        respond(exchange, NOT_NOW, PLAIN, text("the controller does not respond\n"));
       }
     } catch (IOException gone) {
       exchange.close(); // The browser has disconnected.

@@ -165,7 +165,7 @@ final class Monitoring implements AutoCloseable {
     if (mark.set()) {
       events.warn(
           Kind.NODE,
-          "node %d did not stop in order last time: it was killed, crashed or lost power",
+          "node %d did not shut down cleanly last time: it was killed, crashed or lost power",
           config.node());
     }
   }

@@ -342,7 +342,7 @@ public final class ServerNode implements AutoCloseable {
     try {
       stopped.get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException dead) {
-      LOG.warn("the node's loop no longer answers; closing without it");
+      LOG.warn("the node's loop no longer responds; closing without it");
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -393,7 +393,8 @@ public final class ServerNode implements AutoCloseable {
         noticed(
             "node "
                 + config.node()
-                + " knows no users, so every certificate has full access; run 'ctl user add NAME --admin'");
+                + " has no users, so every certificate has full access; run 'ctl user add NAME"
+                + " --admin'");
       }
     }
 
@@ -418,9 +419,9 @@ public final class ServerNode implements AutoCloseable {
     public void refused(String reason) {
       if (!reason.equals(lastRefusal)) {
         lastRefusal = reason;
-        events.warn(Kind.NODE, "the cluster refuses node %d: %s", config.node(), reason);
+        events.warn(Kind.NODE, "the cluster rejects node %d: %s", config.node(), reason);
         if (!isServing) {
-          monitoring.notServing("not initialized: the cluster refuses it: " + reason);
+          monitoring.notServing("not initialized: the cluster rejects it: " + reason);
         }
       }
     }

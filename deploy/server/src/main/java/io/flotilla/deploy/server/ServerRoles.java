@@ -58,14 +58,14 @@ final class ServerRoles {
     if (config.feedHistoryBytes().isEmpty()) {
       events.warn(
           Kind.DISK,
-          "node %d neither serves nor extends its history of changes, because feed.history-size is"
-              + " not set; set it again, or set 0B to delete the files",
+          "node %d neither serves nor extends its change history, because feed.history-size"
+              + " is not set; set it again, or set 0B to delete the files",
           config.node());
     } else if (config.feedHistoryBytes().get() == 0) {
       events.warn(
           Kind.DISK,
-          "node %d deletes its history of changes, because feed.history-size is 0B;"
-              + " without it on other nodes, feeds, archives and standbys get a gap",
+          "node %d deletes its change history, because feed.history-size is 0B; without it"
+              + " on other nodes, feeds, archives and standbys get a gap",
           config.node());
     }
   }

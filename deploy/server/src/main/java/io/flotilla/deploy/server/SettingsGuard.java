@@ -71,7 +71,8 @@ record SettingsGuard(ServerConfig config, Tls tls) {
         && !reports.tlsFailures().isEmpty()
         && !before.get(Keys.TLS_MODE).equals(now.get(Keys.TLS_MODE))) {
       throw refusal(
-          "with tls.mode %s, this node reaches none of the running nodes; first restart all nodes in turn with 'tls.mode: both'",
+          "with tls.mode %s, this node reaches none of the running nodes; first restart all"
+              + " nodes one at a time with 'tls.mode: both'",
           now.get(Keys.TLS_MODE));
     }
     Map<Integer, NodeSettings> settings = monitor.settings(reports).join();
@@ -84,7 +85,9 @@ record SettingsGuard(ServerConfig config, Tls tls) {
       }
       if (before.fitsTimingOf(its) && !now.fitsTimingOf(its)) {
         throw refusal(
-            "node %d runs with raft.heartbeat %s and raft.election %s, so leaders would change all the time; first restart all nodes in turn with the shorter heartbeat and the longer election",
+            "node %d runs with raft.heartbeat %s and raft.election %s, so leaders would"
+                + " change all the time; first restart all nodes one at a time with the shorter"
+                + " heartbeat and the longer election",
             other.getNode(), its.get(Keys.HEARTBEAT), its.get(Keys.ELECTION));
       }
     }

@@ -101,10 +101,10 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
       return "this cluster is DEMOTED, and takes no writes";
     }
     if (!isStandby()) {
-      return "this cluster is being restored, and refuses other writes";
+      return "this cluster is being restored, and rejects other writes";
     }
     if (isBeingPromoted()) {
-      return "this cluster is in an UNFINISHED promotion, and refuses some or all writes";
+      return "this cluster is in an UNFINISHED promotion, and rejects some or all writes";
     }
     return first.getMomentMs() == 0
         ? "this cluster is a STANDBY in the middle of a full copy, and cannot be promoted yet"

@@ -90,7 +90,7 @@ public record SiteStatus(SiteRecord note, Instant now) {
     return name()
         + switch (note.getLapse()) {
           case PROMOTED -> " has been PROMOTED, so both sites take writes";
-          case DEMOTED -> " is demoted, and is no standby of this cluster yet";
+          case DEMOTED -> " is demoted, and is not a standby of this cluster yet";
           default -> hasMoment() ? lastReport() : " has not reported the end of its full copy";
         };
   }

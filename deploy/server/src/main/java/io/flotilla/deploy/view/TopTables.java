@@ -36,7 +36,7 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
         total.getWrites(),
         total.getBytes(),
         total.getConflicts(),
-        report.isEstimate() ? " (estimated from a sample of the calls)" : "");
+        report.isEstimate() ? " (estimated from a sample of the requests)" : "");
   }
 
   @Override

@@ -140,7 +140,7 @@ function showSites({status: {sites = []}}) {
   const words = ({cluster, relation, moment, lag_seconds: lag}) => ({
     standby: `standby ${cluster} ${moment ? report(lag) : 'is in a full copy'}`,
     promoted: `standby ${cluster} has been promoted, so both take writes`,
-    demoted: `former primary ${cluster} is demoted, and is no standby yet`,
+    demoted: `former primary ${cluster} is demoted, and is not a standby yet`,
     predecessor: `former primary ${cluster} is not fenced, so both may take writes`,
   })[relation];
   const isBad = site => site.relation !== 'standby' || site.lag_seconds > LAG_SECONDS_MAX;
@@ -168,7 +168,7 @@ function showTiles({status, map}) {
     'groups': count.format(status.groups.length),
     'shards': count.format(map.shards.length),
     'moves under way': count.format(status.live_moves),
-    'calls a minute': short.format(sum(status.groups, group => group.ops_min)),
+    'ops/min': short.format(sum(status.groups, group => group.ops_min)),
     'keys and values': bytes(sum(status.groups, group => group.bytes)),
   }));
 }
@@ -203,7 +203,7 @@ function latency(nodes, kind, share) {
   const buckets = spans[0]?.map((_, b) => sum(spans, span => span[b])) ?? [];
   let left = share * sum(buckets, n => n);
   if (left === 0) {
-    return [spans.length ? 'no calls' : 'unknown', false];
+    return [spans.length ? 'no requests' : 'unknown', false];
   }
   const bucket = buckets.findIndex(n => (left -= n) <= 0);
   const ms = FIRST_BUCKET_MS * 2 ** bucket;
@@ -242,19 +242,19 @@ function showNodes() {
   const answering = lastResources.nodes.filter(({node}) => !nodesDown.includes(node));
   const known = lastSeen?.nodes ?? [];
   const ids = [...new Set([...answering, ...known].map(({node}) => node).concat(nodesDown))].sort((a, b) => a - b);
-  const names = ['node', 'state', 'load', 'reads', 'writes', 'groups led', 'room for data', 'disk in use', 'release'];
+  const names = ['node', 'state', 'load', 'read p99', 'write p99', 'groups led', 'free for data', 'disk in use', 'release'];
   table('nodes', names, ids.map(id => {
     const {zone, drained} = known.find(({node}) => node === id) ?? {};
     const report = answering.find(({node}) => node === id);
-    const silence = () => [verdict(drained ? 'drained' : 'does not answer', !drained), ...names.slice(2).map(() => '')];
+    const silence = () => [verdict(drained ? 'drained' : 'unreachable', !drained), ...names.slice(2).map(() => '')];
     return [`node ${id}${zone ? ` in ${zone}` : ''}`, ...report ? nodeCells(report, drained) : silence()];
   }));
   tiles('vitals', [
-    ['nodes that answer', `${answering.length} of ${answering.length + nodesDown.length}`, nodesDown.length > 0],
-    ['reads, median', ...latency(answering, 'read_buckets', 0.5)],
-    ['reads, 99 %', ...latency(answering, 'read_buckets', 0.99)],
-    ['writes, median', ...latency(answering, 'write_buckets', 0.5)],
-    ['writes, 99 %', ...latency(answering, 'write_buckets', 0.99)],
+    ['reachable nodes', `${answering.length} of ${answering.length + nodesDown.length}`, nodesDown.length > 0],
+    ['read p50', ...latency(answering, 'read_buckets', 0.5)],
+    ['read p99', ...latency(answering, 'read_buckets', 0.99)],
+    ['write p50', ...latency(answering, 'write_buckets', 0.5)],
+    ['write p99', ...latency(answering, 'write_buckets', 0.99)],
   ]);
 }
 
@@ -271,7 +271,7 @@ function showResources(resources) {
   tiles('resources', [
     ['last backup', backup === undefined ? 'none reported' : `${duration(backup)} ago`, lacksBackup],
     ['archive', archive === undefined ? 'none reported' : `${duration(archive)} behind`],
-    ['least room for data', room(least), least < 0],
+    ['least free for data', room(least), least < 0],
     ['releases', [...new Set(nodes.map(releaseOf))].sort().join(', ') || 'unknown'],
   ]);
 }
@@ -282,10 +282,10 @@ function showHot({seconds, estimated, keys, tags, problems}) {
   const row = ([heat, kind]) =>
     [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind,
       heat.tuple_tag ? `${heat[kind]} (${heat.tuple_tag})` : heat[kind]];
-  table('hot', ['of all calls', 'reads', 'writes', 'bytes', 'conflicts', '', both.length ? '' : 'no calls'],
+  table('hot', ['of all requests', 'reads', 'writes', 'bytes', 'conflicts', '', both.length ? '' : 'no requests'],
       both.sort(([a], [b]) => b.percent - a.percent).map(row));
   at('sampled').textContent = `${estimated ? 'estimates ' : ''}per second; sampled only while this page is visible`;
-  at('unsampled').textContent = problems.length ? `Calls may be missing: ${problems.join('; ')}` : '';
+  at('unsampled').textContent = problems.length ? `Requests may be missing: ${problems.join('; ')}` : '';
 }
 
 const commits = {looks: [], points: []};
@@ -330,7 +330,7 @@ function showShards({status, map}) {
     cell.classList.toggle('hot', hot.has(shard));
     cell.title = `shard ${shard}: ${owner ? `group ${owner}` : 'no group'}`
         + (isMoving ? `, moving to group ${target}` : '')
-        + (hot.has(shard) ? `, ${count.format(hot.get(shard))} calls in the last minute` : '');
+        + (hot.has(shard) ? `, ${count.format(hot.get(shard))} requests in the last minute` : '');
     return cell;
   }));
   at('legend').replaceChildren(...status.groups.map(({gid, shards}) => {
@@ -346,7 +346,7 @@ function showReplicas({status, nodes}) {
     const {node, zone, controller, drained, groups} = each;
     const mark = leader => isGone(each) ? '✕' : leader === node ? '■' : '□';
     return [
-      `node ${node}${zone && ` in ${zone}`}${drained ? ', drained' : ''}${isGone(each) ? ', does not answer' : ''}`,
+      `node ${node}${zone && ` in ${zone}`}${drained ? ', drained' : ''}${isGone(each) ? ', unreachable' : ''}`,
       controller ? mark(status.controller_leader) : '',
       ...status.groups.map(({gid, leader}) =>
         leader === node || groups.includes(gid) ? ofGroup(element('td', mark(leader)), gid) : ''),
@@ -357,7 +357,7 @@ function showReplicas({status, nodes}) {
 }
 
 function showGroups({status}) {
-  table('groups', ['group', 'leader', 'term', 'committed', 'applied', 'shards', 'calls a minute', 'size', 'nodes'],
+  table('groups', ['group', 'leader', 'term', 'committed', 'applied', 'shards', 'ops/min', 'size', 'nodes'],
       status.groups.map(group => [
         group.gid, group.leader ? `node ${group.leader}` : 'none', group.term,
         count.format(group.commit_index), count.format(group.applied_index), group.shards,
@@ -410,7 +410,7 @@ async function repeat(everyMs, refresh, onFailure) {
 }
 
 function showFailure(failure) {
-  showHealth({status: 'unknown', problems: [failure instanceof TypeError ? 'this node does not answer' : failure.message]});
+  showHealth({status: 'unknown', problems: [failure instanceof TypeError ? 'this node does not respond' : failure.message]});
 }
 
 // Health, events and resources do not need the controller, so they do not wait for it.

@@ -54,8 +54,8 @@ final class CheckupTest {
     assertThat(checkup().problems()).isEmpty();
     assertThat(checkup().line())
         .isEqualTo(
-            "ok: 1 of 1 nodes answer, 1 of 1 groups serve, the last backup is 3 h old, the archive"
-                + " is 8 s behind");
+            "ok: 1 of 1 nodes respond, 1 of 1 groups serve, the last backup is 3 h old, the"
+                + " archive is 8 s behind");
   }
 
   @Test
@@ -70,13 +70,13 @@ final class CheckupTest {
 
   @Test
   void aFullPortIsNamed() {
-    node.setPortFull("the Redis port is full");
+    node.setPortFull("the Redis API is full");
 
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
     assertThat(checkup().problems())
         .singleElement()
         .asString()
-        .contains("node 1: the Redis port is full", "CLIENT KILL");
+        .contains("node 1: the Redis API is full", "CLIENT KILL");
   }
 
   @Test
@@ -164,12 +164,12 @@ final class CheckupTest {
     assertThat(checkup().problems())
         .singleElement()
         .asString()
-        .contains("NOTE", "west:1 does not answer");
+        .contains("NOTE", "west:1 does not respond");
     role.setMomentMs(ago(Duration.ofSeconds(61)));
     assertThat(checkup().problems())
         .singleElement()
         .asString()
-        .contains("WARNING", "west:1 does not answer", "ctl promote --dry-run");
+        .contains("WARNING", "west:1 does not respond", "ctl promote --dry-run");
 
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 0));
     NodeHealth.Builder primary = node.clone().setCluster("west");

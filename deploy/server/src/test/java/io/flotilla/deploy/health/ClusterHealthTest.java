@@ -41,8 +41,8 @@ final class ClusterHealthTest {
     assertThat(health.shardsUnavailable()).isEqualTo(8);
     assertThat(health.problems())
         .containsExactly(
-            "node 2 (n2) does not answer",
-            "node 3 (n3) does not answer",
+            "node 2 (n2) does not respond",
+            "node 3 (n3) does not respond",
             "group 1 has no majority: no working replica on nodes [2, 3]");
   }
 
@@ -166,7 +166,7 @@ final class ClusterHealthTest {
     assertThat(health.remedies())
         .hasSize(2)
         .allMatch(problem -> problem.urgency() == Urgency.CRITICAL)
-        .allMatch(problem -> problem.remedy().startsWith("node.log names the cause"));
+        .allMatch(problem -> problem.remedy().startsWith("node.log gives the cause"));
   }
 
   @Test

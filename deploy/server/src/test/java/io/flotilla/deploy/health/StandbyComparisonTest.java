@@ -51,7 +51,7 @@ final class StandbyComparisonTest {
   void bothLossesAreCountedWhenEachSideIsAheadInOneShard() {
     survivor.addCounters(45).addCounters(60);
     assertThat(compare("east", 50, 50))
-        .contains("lose 5 changes", "lose 10 changes", "can tear transactions");
+        .contains("lose 5 changes", "lose 10 changes", "can leave transactions partly applied");
   }
 
   @Test
@@ -65,14 +65,14 @@ final class StandbyComparisonTest {
   @Test
   void whatCannotBeComparedGetsNoAdvice() {
     assertThat(compare("east", 50, 50)).contains("may be ahead", "older release");
-    assertThat(compare("north", 50, 50)).contains("is no standby of this one");
+    assertThat(compare("north", 50, 50)).contains("is not a standby of this one");
   }
 
   @Test
   void aPromotedStandbyIsNamedAsSuchButADetachedOneIsNot() {
     ReservationResponse.Builder open = ReservationResponse.newBuilder();
     open.getLineageBuilder().setPromotions(1);
-    assertThat(compare(open.build())).contains("is no standby of this one");
+    assertThat(compare(open.build())).contains("is not a standby of this one");
     open.getLineageBuilder().addPredecessors("east");
     assertThat(compare(open.build())).contains("west:1 has been PROMOTED", "recover nothing");
   }

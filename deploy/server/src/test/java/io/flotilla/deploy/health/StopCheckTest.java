@@ -30,7 +30,7 @@ final class StopCheckTest {
 
     assertThat(mayStop()).containsExactly(3, 9);
     assertThat(StopCheck.obstacle(2, reports(), reports()))
-        .isEqualTo("group 1 would have no majority; node 3 does not answer");
+        .isEqualTo("group 1 would have no majority; node 3 does not respond");
   }
 
   @Test

@@ -58,8 +58,8 @@ final class PageScriptTest {
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines())
         .containsExactly(
             "node 1|\u25a0|\u25a1",
-            "node 2, does not answer|\u2715|\u2715",
-            "node 3, does not answer|\u2715|\u2715");
+            "node 2, unreachable|\u2715|\u2715",
+            "node 3, unreachable|\u2715|\u2715");
   }
 
   @Test
@@ -108,12 +108,12 @@ final class PageScriptTest {
 
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines())
         .containsExactly(
-            "node 1|up|unknown|<= 8.2 ms|no calls|1 of 2|1 B|unknown|1",
-            "node 2|does not answer|||||||",
-            "nodes that answer|1 of 2",
-            "reads, median|<= 1 ms",
+            "node 1|up|unknown|<= 8.2 ms|no requests|1 of 2|1 B|unknown|1",
+            "node 2|unreachable|||||||",
+            "reachable nodes|1 of 2",
+            "read p50|<= 1 ms",
             "false No backup of this cluster is known.",
-            "writes, 99 %|> 8.4 s",
+            "write p99|> 8.4 s",
             "true");
   }
 

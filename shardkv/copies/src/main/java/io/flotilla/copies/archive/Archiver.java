@@ -35,7 +35,8 @@ public final class Archiver {
   private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
 
   private static final String LEAP =
-      "the cluster has changed its role, or was restored or recovered by force, which no size of its history bridges";
+      "the cluster has changed its role, or was restored or recovered by force, which its"
+          + " change history cannot bridge";
 
   private final Source source;
   private final Place series;

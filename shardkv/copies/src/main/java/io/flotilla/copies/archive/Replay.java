@@ -63,8 +63,7 @@ public final class Replay {
       throws IOException {
     if (backups.isEmpty()) {
       throw CopyFailure.badInput(
-          "%s: has no backup of one moment below it; --to needs the target of flotilla archive",
-          series);
+          "%s: contains no consistent backup; --to needs the target of flotilla archive", series);
     }
     int index = backups.size() - 1;
     while (index >= 0 && backups.get(index).time().isAfter(moment.time())) {

@@ -107,7 +107,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
     Optional<DataOrigin> origin = DataOrigin.ask(client, seams, hasCut ? timeout : OUTAGE_WAIT);
     if (origin.isEmpty() && hasCut) {
       seams.warn(
-          "shard 0 does not answer; if this is a standby, its primary's users are not saved");
+          "shard 0 does not respond; if this is a standby, its primary's users are not saved");
     }
     origin.flatMap(known -> known.staleness(seams.now())).ifPresent(seams::warn);
     return origin.orElse(DataOrigin.ITSELF);

@@ -153,7 +153,7 @@ public final class Manifest {
     }
     return cause.isEmpty()
         ? Optional.empty()
-        : Optional.of("is not one moment of the cluster" + cause);
+        : Optional.of("is not a consistent cut of the cluster" + cause);
   }
 
   private String shardsWithout() {

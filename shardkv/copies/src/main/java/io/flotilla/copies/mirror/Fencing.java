@@ -56,7 +56,7 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
         throw new StandbyRefusal("%s", String.valueOf(failure.getMessage()));
       }
       listener.warn(
-          "the cluster at --from does not answer, and may take writes ("
+          "the cluster at --from does not respond, and may take writes ("
               + failure.getMessage()
               + ")");
       return Optional.empty();
@@ -72,7 +72,8 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
               + name
               + ": "
               + failure.getMessage()
-              + "); keep the mirror running, which demotes it when it answers, or run ctl promote with --from when it is back");
+              + "); keep the mirror running, which demotes it when it responds, or run ctl"
+              + " promote with --from when it is back");
     }
   }
 

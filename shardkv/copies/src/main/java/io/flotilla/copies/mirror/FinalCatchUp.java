@@ -57,7 +57,8 @@ final class FinalCatchUp {
       if (answering.isPresent()) {
         throw new StandbyRefusal(
             failure,
-            "%s, so it is not promoted%s; mend that and repeat the command, or give --accept-loss to promote it without the primary's last writes",
+            "%s, so it is not promoted%s; fix that and run the command again, or give"
+                + " --accept-loss to promote it without the primary's last writes",
             obstacle,
             reopen(answering.get(), standby));
       }

@@ -154,7 +154,8 @@ public final class Mirror {
       context
           .listener()
           .warn(
-              "the mirror is no admin of the primary, so it can neither demote it after a promotion nor turn round");
+              "the mirror is not an admin of the primary, so it can neither demote it after"
+                  + " a promotion nor reverse direction");
     }
   }
 
@@ -169,7 +170,8 @@ public final class Mirror {
     ReservationSnapshot seen = target.standing();
     if (target.role() == ClusterRole.DEMOTED) {
       throw new StandbyRefusal(
-          "the cluster %s is demoted, and can follow only its successor, with the login of an admin",
+          "the cluster %s is demoted, and can follow only its successor, with an admin's"
+              + " credentials",
           target.name());
     }
     // SAFETY promoted-stays-promoted: the mirror would undo what applications have written

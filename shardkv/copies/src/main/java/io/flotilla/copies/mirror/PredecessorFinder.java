@@ -37,7 +37,7 @@ public record PredecessorFinder(
   Site at(CopySeams seams, String name, List<String> endpoints) {
     Site found = new ClusterConnection(connect.apply(endpoints), seams, "").look();
     if (!found.name().equals(name)) {
-      throw new StandbyRefusal("the cluster %s answers in its place", found.name());
+      throw new StandbyRefusal("the cluster %s responds in its place", found.name());
     }
     return found;
   }

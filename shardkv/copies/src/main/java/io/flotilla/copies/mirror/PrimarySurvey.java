@@ -33,7 +33,8 @@ final class PrimarySurvey {
   PromotionPlan plan() {
     StandbyState state = standby.state().orElse(StandbyState.getDefaultInstance());
     if (state.getToken().isEmpty() || !standby.standing().isWhole()) {
-      return PromotionPlan.blocked("the keys of the standby are no moment of the primary");
+      return PromotionPlan.blocked(
+          "the keys of the standby are not a consistent cut of the primary");
     }
     Optional<PromotionPlan> known =
         state.getEarlierList().stream()
@@ -47,7 +48,8 @@ final class PrimarySurvey {
       String obstacle = "cannot say what the standby lacks (" + unaccepted.get().getMessage() + ")";
       throw new StandbyRefusal(
           unaccepted.get(),
-          "the primary answers, but %s; repeat the command, or give --accept-loss to promote the standby without the primary's last writes",
+          "the primary responds, but %s; run the command again, or give --accept-loss to"
+              + " promote the standby without the primary's last writes",
           obstacle);
     }
     return plan;
@@ -94,7 +96,7 @@ final class PrimarySurvey {
       // SAFETY no-copy-from-a-primary-that-went-back: the standby has the only copy of some writes
       if (common.hasForked()) {
         return PromotionPlan.blocked(
-            "the primary has been put back or recovered by force, so nothing is copied from it");
+            "the primary has been rolled back or recovered by force, so nothing is copied from it");
       }
       return new PromotionPlan(Optional.of(primary), obstacleToDemoting(primary));
     } catch (RuntimeException failure) {

@@ -176,7 +176,8 @@ public record Promotion(
         isMoment,
         isMoment || detach
             ? plan
-            : PromotionPlan.blocked("the keys of the standby are no moment of the primary"));
+            : PromotionPlan.blocked(
+                "the keys of the standby are not a consistent cut of the primary"));
   }
 
   private Optional<FinalCatchUp> finalCatchUp(PromotionPlan plan) {
@@ -221,8 +222,9 @@ public record Promotion(
     // SAFETY no-promotion-during-a-copy: the keys are no moment of the primary
     if (state.getPhase() == StandbyState.Phase.COPYING) {
       throw new StandbyRefusal(
-          "the standby is in the middle of a full copy, so its keys are no moment of the primary;"
-              + " wait for the mirror, restore a backup, or give --force to keep what it has");
+          "the standby is in the middle of a full copy, so its keys are not a consistent cut"
+              + " of the primary; wait for the mirror, restore a backup, or give --force to keep"
+              + " what it has");
     }
     if (!site.standing().isWhole()) {
       throw new StandbyRefusal(
@@ -248,7 +250,8 @@ public record Promotion(
   private Optional<Reached> conclude(Site promoted) {
     StandbyState state = promoted.state().orElseThrow();
     if (state.getToken().isEmpty()) {
-      listener.warn("the cluster is promoted, but its keys are no moment of the primary");
+      listener.warn(
+          "the cluster is promoted, but its keys are not a consistent cut of the primary");
     }
     if (Predecessors.of(state).isEmpty()) {
       leave(promoted, state);

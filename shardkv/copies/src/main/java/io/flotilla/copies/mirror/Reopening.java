@@ -112,7 +112,8 @@ record Reopening(
       // SAFETY silent-successors-need-force: it may have been promoted, and take writes
       if (!force) {
         throw new StandbyRefusal(
-            "the successor %s may have been promoted, and cannot be asked (%s); give --from with its address and login, or --force if it is lost",
+            "the successor %s may have been promoted, and cannot be asked (%s); give --from"
+                + " with its address and credentials, or --force if it is lost",
             lineage.getSuccessor(), String.valueOf(silence.getMessage()));
       }
       return Optional.empty();

@@ -89,8 +89,9 @@ public final class SharedUsers {
       warn.accept(
           "the users "
               + names
-              + " differ between the old primary and its successor, whose state counts; if you have"
-              + " changed or removed one at the old primary, repeat that with 'ctl user'");
+              + " differ between the old primary and its successor, whose state counts; if you"
+              + " have changed or removed one at the old primary, make the same change with"
+              + " 'ctl user'");
     }
   }
 
@@ -156,7 +157,7 @@ public final class SharedUsers {
             + user.getName()
             + " was changed or removed at the primary, but not here ("
             + reason
-            + "); repeat that with 'ctl user'");
+            + "); make the same change with 'ctl user'");
   }
 
   /** What makes a user equal to the primary's. What it loses comes first, to make room. */

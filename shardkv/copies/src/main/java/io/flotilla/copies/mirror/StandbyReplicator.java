@@ -298,7 +298,8 @@ final class StandbyReplicator {
     Lineage now = facts.role().getLineage();
     return now.getSuccessor().isEmpty()
             && now.getPromotions() < StandbyWriter.lineageOf(standby.state()).getPromotions()
-        ? "the primary has been put back or recovered by force, and may have lost writes that the standby has; either promote the standby, or"
+        ? "the primary has been rolled back or recovered by force, and may have lost"
+            + " writes that the standby has; either promote the standby, or"
         : "the primary has changed its role, and may lack writes that the standby has;";
   }
 
@@ -354,7 +355,7 @@ final class StandbyReplicator {
           .tell(
               "still reading the changes up to the next cut, "
                   + changes
-                  + " so far; if the standby does not catch up, the link is too thin");
+                  + " so far; if the standby does not catch up, the network is too slow");
     }
   }
 

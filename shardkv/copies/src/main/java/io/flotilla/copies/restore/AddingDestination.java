@@ -79,8 +79,8 @@ final class AddingDestination implements Destination {
   @Override
   public String unfinished() {
     return isOnlyMissing
-        ? "some keys may be missing still, so repeat the command"
-        : "the prefix may be filled in part, so repeat the command with --overwrite";
+        ? "some keys may be missing still, so run the command again"
+        : "the prefix may be filled in part, so run the command again with --overwrite";
   }
 
   private CompletableFuture<?> compare(JsonLine.Change head) {

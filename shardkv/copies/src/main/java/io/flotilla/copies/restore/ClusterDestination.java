@@ -129,8 +129,9 @@ final class ClusterDestination implements Destination {
   @Override
   public String unfinished() {
     return mayBeReserved
-        ? "the cluster may be restored in part and then refuses writes, so repeat the command"
-        : "the cluster may be restored in part, so repeat the command with --overwrite";
+        ? "the cluster may be restored in part and then rejects writes, so run the command"
+            + " again"
+        : "the cluster may be restored in part, so run the command again with --overwrite";
   }
 
   /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
@@ -158,7 +159,7 @@ final class ClusterDestination implements Destination {
       if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
         throw refused;
       }
-      return Optional.of("you are no admin of the cluster");
+      return Optional.of("you are not an admin of the cluster");
     }
   }
 
@@ -180,8 +181,8 @@ final class ClusterDestination implements Destination {
     }
     if (!RestoredParts.isNamed(standing, name)) {
       throw CopyFailure.refused(
-          "the cluster holds a part of another restore; repeat that one%s, use a new cluster, or"
-              + " mix the two with --overwrite",
+          "the cluster holds a part of another restore; rerun that one%s, use a new cluster,"
+              + " or mix the two with --overwrite",
           timeOfEarlier(standing).map(time -> " with --to " + time).orElse(""));
     }
   }

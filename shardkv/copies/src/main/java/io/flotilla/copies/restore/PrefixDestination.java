@@ -83,7 +83,7 @@ final class PrefixDestination implements Destination {
 
   @Override
   public String unfinished() {
-    return "the prefix may be restored in part, so repeat the command";
+    return "the prefix may be restored in part, so run the command again";
   }
 
   private void deleteOld(List<KeyValue> rows) {

@@ -392,7 +392,8 @@ public final class Restore {
     boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
     records.end(writesAll ? "restored" : "compared", records.count());
     if (archived > 0 && sequel.mayRepeatKeys()) {
-      seams.say("the archive gave %d of these records, so a key may count several times", archived);
+      seams.say(
+          "the archive gave %d of these records, so a key may be counted several times", archived);
     }
     if (expired.get() > 0) {
       seams.warn(expired + " of these records have expired, so they count as absent keys");
@@ -400,7 +401,8 @@ public final class Restore {
     if (shortened.get() > 0) {
       seams.warn(
           shortened
-              + " of these records have an earlier deadline than their live keys, and so undo renewals");
+              + " of these records have an earlier expiry time than their live keys, and so"
+              + " undo renewals");
     }
     if (writer.deleted() > 0) {
       seams.say("the archive's deletes removed %s", Plural.of(writer.deleted(), "key"));

@@ -34,7 +34,7 @@ final class Backlogs {
   private static final long ALONE_NANOS = 1_000_000_000L;
 
   private static final long REVIEW_NANOS = 100_000_000L;
-  private static final String WHAT = "earlier calls of its client, which shares the node";
+  private static final String WHAT = "earlier requests of its client, which shares the node";
 
   private final EventLoop loop;
   private final Forwarding forwarding;

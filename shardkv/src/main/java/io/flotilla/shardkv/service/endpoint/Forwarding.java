@@ -100,7 +100,7 @@ final class Forwarding {
     TaskLimiter queue =
         limiters.computeIfAbsent(
             node.node(),
-            id -> nodeState.room().limiter("forwarded calls", RUNNING_MAX, WAITING_MAX));
+            id -> nodeState.room().limiter("forwarded requests", RUNNING_MAX, WAITING_MAX));
     queue.add(
         WaitingCall.of(operation, operation::complete),
         over -> new Hop(operation, over).start(node));

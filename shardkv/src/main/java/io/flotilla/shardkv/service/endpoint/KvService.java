@@ -281,7 +281,7 @@ public final class KvService {
 
   private void notForwarded(Operation operation, RpcFailure failure, Caller caller) {
     boolean isDefinite = failure.isDefinite() || Intake.isRead(operation);
-    String message = "the leader of the shard's group did not answer";
+    String message = "the leader of the shard's group did not respond";
     refuse(isDefinite ? Refusals.unavailable(message) : Refusals.unknown(message), caller);
   }
 

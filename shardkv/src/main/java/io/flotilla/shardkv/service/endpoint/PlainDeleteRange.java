@@ -73,7 +73,7 @@ final class PlainDeleteRange {
                     reply.fail(
                         ClientFailures.ofWrite(
                             deleted.isCancelled()
-                                ? delete.partly("the deadline has passed")
+                                ? delete.partly("the request has timed out")
                                 : failure));
                   } else {
                     reply.answer(DeleteRangeResponse.newBuilder().setDeleted(count).build());

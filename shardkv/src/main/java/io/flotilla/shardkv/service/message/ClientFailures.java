@@ -63,6 +63,6 @@ public final class ClientFailures {
               over.run();
               return null;
             });
-    Check.that(!answered.isCompletedExceptionally(), "an answer that cannot be sent");
+    Check.that(!answered.isCompletedExceptionally(), "a response that cannot be sent");
   }
 }

@@ -68,7 +68,7 @@ public final class Refusals {
   public static Outcome unsupported(int needed, int level) {
     return of(
         Refusal.Code.UNSUPPORTED,
-        "the call needs feature level "
+        "the request needs feature level "
             + needed
             + ", and the cluster uses "
             + level
@@ -128,7 +128,7 @@ public final class Refusals {
       case REQUEST_EXPIRED ->
           Outcome.newBuilder().setDecide(DecideResponse.newBuilder().setIsOpExpired(true)).build();
       case REQUEST_USED ->
-          invalid("the operation id was refused before, or is the id of another write");
+          invalid("the operation id was rejected before, or is the id of another write");
       case MALFORMED -> invalid("the operation is malformed");
     };
   }

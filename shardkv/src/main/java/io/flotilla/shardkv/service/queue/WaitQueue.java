@@ -88,7 +88,7 @@ public final class WaitQueue {
   /** Runs {@code then} when a review finds the call ready. Empty if the call was refused. */
   public Optional<Wait> hold(int place, WaitingCall call, BooleanSupplier isReady, Runnable then) {
     while (!hasRoom(call)) {
-      Outcome full = Refusals.busy("too many calls wait for " + what);
+      Outcome full = Refusals.busy("too many requests wait for " + what);
       Optional<Wait> displaced = turns.displacedBy(call.sender(), sizeOf(call));
       if (displaced.isEmpty()) {
         call.refuse().accept(full);

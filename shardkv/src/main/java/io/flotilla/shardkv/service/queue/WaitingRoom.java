@@ -71,7 +71,7 @@ public final class WaitingRoom {
   /** A new queue for work of which only a few run at a time. {@code kind} is a plural noun. */
   public TaskLimiter limiter(String kind, int runningMax, int waitingMax) {
     return new TaskLimiter(
-        loop, runningMax, slots("a turn among the " + kind + " of a node", waitingMax));
+        loop, runningMax, slots("capacity for the " + kind + " of a node", waitingMax));
   }
 
   /** A new queue for calls that take turns at {@code what}. */

@@ -33,7 +33,7 @@ final class TaskLimiterTest {
 
     assertThat(refused).containsOnlyKeys(6, 7);
     assertThat(refused.get(6))
-        .isEqualTo("too many calls wait for a turn among the scans of a node");
+        .isEqualTo("too many requests wait for capacity for the scans of a node");
     assertThat(begun).containsExactly(1, 2);
     assertThat(room.queued()).isEqualTo(3);
     finishAll();

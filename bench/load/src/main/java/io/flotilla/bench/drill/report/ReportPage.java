@@ -70,7 +70,7 @@ public final class ReportPage {
                 Budgets.PAUSE,
                 budget.maxPause().map(ReportPage::span)),
             limited(
-                "failed calls",
+                "failed requests",
                 count(all.errors() + all.unknown()),
                 count(all.unknown()) + " may have taken effect",
                 Budgets.FAILED,
@@ -84,9 +84,8 @@ public final class ReportPage {
             alarm("lost", report.audit().lost(), "acknowledged writes"),
             alarm("duplicated", report.audit().duplicated(), "appends"),
             new Tile("acknowledged", count(all.acknowledged()), "operations"),
-            new Tile(
-                "throughput", count(Math.round(all.acknowledged() / seen.seconds())), "per second"),
-            new Tile("longest wait", millis(all.unavailableMillis()), "of an acknowledged call"),
+            new Tile("throughput", count(Math.round(all.acknowledged() / seen.seconds())), "ops/s"),
+            new Tile("longest wait", millis(all.unavailableMillis()), "of an acknowledged request"),
             new Tile("without a write", millis(all.withoutWriteMillis()), "longest time"),
             new Tile(
                 "moves",
@@ -134,11 +133,7 @@ public final class ReportPage {
     ToDoubleFunction<Analysis.Moment> throughput =
         each -> each.cost().acknowledged() / each.seconds();
     page.figure(
-        figure(
-            "Throughput",
-            "acknowledged operations per second",
-            Axis.over(highest(throughput), 4),
-            throughput));
+        figure("Throughput", "acknowledged ops/s", Axis.over(highest(throughput), 4), throughput));
     // The axis starts at 1 ms; smaller latencies do not matter here.
     page.figure(
         figure(
@@ -176,7 +171,7 @@ public final class ReportPage {
                   : ""),
           String.format(
               Locale.ROOT,
-              "%s, at %s for %s: pause %s, %d failed calls",
+              "%s, at %s for %s: pause %s, %d failed requests",
               fault.what(),
               seconds(fault.atSeconds()),
               seconds(fault.seconds()),
@@ -205,7 +200,7 @@ public final class ReportPage {
     for (int i = 0; i < steps.size(); i++) {
       rows.add(row(i + 1, report.seen().faults().get(i), steps.get(i).result()));
     }
-    page.section("Steps", "the cost of each counts until the next one begins");
+    page.section("Steps", "each step is measured until the next one begins");
     page.table(
         List.of(
             "",
@@ -275,7 +270,7 @@ public final class ReportPage {
   private void shards() {
     page.section("Shards that paused longest", "");
     page.table(
-        List.of("shard", "pause", "longest wait of an acknowledged call"),
+        List.of("shard", "pause", "longest wait of an acknowledged request"),
         report.seen().shards().stream()
             .limit(SHARDS_MAX)
             .map(

@@ -33,8 +33,8 @@ final class ControllerCrash {
     story.part("The same again, but all three nodes of the controller crash");
     Ending ofAll = crash(story, seed, true);
     story.because(
-        "Only the frozen shard had to wait for the controller, and no write was lost. After a longer"
-            + " outage, the append would have failed at its deadline, which is 10 s by default.");
+        "Only the frozen shard had to wait for the controller, and no write was lost. After"
+            + " a longer outage, the append would have timed out, after 10 s by default.");
     return new Outcome(ofLeader, ofAll);
   }
 
@@ -51,14 +51,14 @@ final class ControllerCrash {
     long otherMillis = (lab.nowNanos() - crashed) / LabGroup.MILLI;
     lab.await(2, Phase.READY);
     lab.step(
-        "%s lost power. A client's append of \"y\" to k %s. Its put to the key a, in shard 1, was"
-            + " answered in %d ms.",
+        "%s lost power. A client's append of \"y\" to k %s. Its put to the key a, in shard"
+            + " 1, completed in %d ms.",
         isWhole ? "All three nodes have" : "The controller's leader has",
         state(append),
         otherMillis);
     story.because(
-        "Group 2 has the whole shard, but only the controller can make it the owner. Other shards"
-            + " are served as before, because calls do not pass through the controller.");
+        "Group 2 has the whole shard, but only the controller can make it the owner. Other"
+            + " shards are served as before, because requests do not pass through the controller.");
     if (isWhole) {
       lab.scene.pass(OUTAGE_MILLIS * LabGroup.MILLI);
       lab.step("The controller is still down, and the append %s.", state(append));

@@ -38,9 +38,9 @@ final class Duplicate {
     ByteString command = KvText.write(new Change.Append(ByteString.copyFromUtf8("x")));
     End once = retry(story, seed, KvText::new, KvText.serving(), command);
     story.because(
-        "Both copies carry (session 1, write 1). The first to be applied writes the value and,"
-            + " in the same step, its answer; the second finds that answer. The value is \"%s\", on"
-            + " every replica and after every restart, since it all happens in apply.",
+        "Both copies carry (session 1, write 1). The first to be applied writes the value"
+            + " and, in the same step, its response; the second finds that response. The value is"
+            + " \"%s\", on every replica and after every restart, since it all happens in apply.",
         once.value());
     return new Outcome(once.copies(), naive.value(), once.value(), once.sameAnswer());
   }
@@ -65,7 +65,8 @@ final class Duplicate {
         "A client appends \"x\" to an empty value. S1 commits that as entry %d, and applies it.",
         first.index());
     group.crash(1);
-    story.step(group, "S1 crashes before the answer leaves. The client cannot know what happened.");
+    story.step(
+        group, "S1 crashes before the response is sent. The client cannot know what happened.");
     group.until(5_000, () -> group.replica(2).leads());
     LogPosition second = group.propose(2, command);
     group.until(5_000, () -> group.replica(2).answers().containsKey(second));

@@ -42,11 +42,11 @@ public final class Lab {
               new Figure8()::play),
           seeded(
               "minority-leader",
-              "a leader cut off with a minority commits nothing and is refused later",
+              "a leader cut off with a minority commits nothing and is rejected later",
               new MinorityLeader()::play),
           seeded(
               "duplicate",
-              "a command whose answer was lost is in the log twice and counts once",
+              "a command whose response was lost is in the log twice and is applied once",
               new Duplicate()::play),
           seeded(
               "timeouts",
@@ -62,7 +62,7 @@ public final class Lab {
               new StaleMap()::play),
           seeded(
               "move-retry",
-              "a write that is repeated across a move counts once",
+              "a write that is retried across a shard move is applied once",
               new MoveRetry()::play),
           seeded(
               "controller-crash",

@@ -31,7 +31,7 @@ final class LabClient {
       if (answer.isPresent()) {
         return answer.get();
       }
-      return isUnknown() ? "no answer: outcome unknown" : "no answer: no leader";
+      return isUnknown() ? "no response: outcome unknown" : "no response: no leader";
     }
   }
 

@@ -40,8 +40,8 @@ final class LogsA {
     group.runMillis(150);
     story.step(
         group,
-        "Heartbeats still pass. S3 sees that S1 answers but has not acknowledged entry 11, asks it"
-            + " where its log ends, and sends what is missing.");
+        "Heartbeats still pass. S3 sees that S1 responds but has not acknowledged entry 11,"
+            + " asks it where its log ends, and sends what is missing.");
     story.because(
         "The leader never overwrites its own log; it makes the followers' logs match. S1 learns"
             + " that 11 is committed from a later message.");

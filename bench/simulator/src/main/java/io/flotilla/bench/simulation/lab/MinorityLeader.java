@@ -90,7 +90,7 @@ final class MinorityLeader {
     boolean stepped = !group.replica(1).leads();
     story.step(
         group,
-        "S1 steps down by itself after %d ms in which no majority answered.",
+        "S1 steps down by itself after %d ms in which no majority responded.",
         (group.nowNanos() - cut) / LabGroup.MILLI);
     story.because(
         "It could not commit anyway, and now its clients are sent elsewhere instead of waiting."

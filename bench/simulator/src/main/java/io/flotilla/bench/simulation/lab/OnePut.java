@@ -35,7 +35,7 @@ final class OnePut {
     long confirmed =
         leader.core().probe().peers().stream().filter(peer -> peer.match() == put.index()).count();
     List<String> atAnswer = values(group);
-    story.step(group, "S1 answers the client after %.1f ms.", (group.nowNanos() - began) / 1e6);
+    story.step(group, "S1 responds to the client after %.1f ms.", (group.nowNanos() - began) / 1e6);
     story.because(
         "S1 has read %d of the 2 replies. With its own disk that is a majority, so a slow follower"
             + " delays nobody. On S1, S2 and S3, k is now %s: a read from a follower would miss a"

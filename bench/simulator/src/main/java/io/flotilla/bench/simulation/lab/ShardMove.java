@@ -44,8 +44,9 @@ final class ShardMove {
     long frozen = lab.nowNanos();
     lab.step("Little is left to send, so group 1 stops serving the shard: FROZEN.");
     story.because(
-        "The freeze is an entry in the same log as the writes. So all replicas of group 1 agree on"
-            + " which writes came before it, and no later one takes effect. New calls wait.");
+        "The freeze is an entry in the same log as the writes. So all replicas of group 1"
+            + " agree on which writes came before it, and no later one takes effect. New requests"
+            + " wait.");
     CompletableFuture<Void> late = lab.append("z");
     lab.await(2, Phase.READY);
     lab.step("Group 2 has the last changes and the sessions, and tells the controller: READY.");

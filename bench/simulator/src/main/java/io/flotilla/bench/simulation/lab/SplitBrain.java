@@ -51,8 +51,10 @@ final class SplitBrain {
       story.because(
           "%s",
           verdict.isLinearizable()
-              ? "The checker finds these calls linearizable: one server could have acted so."
-              : "The checker finds these calls NOT linearizable: one server could never act so.");
+              ? "The checker finds these operations linearizable: one server could have"
+                  + " acted so."
+              : "The checker finds these operations NOT linearizable: one server could"
+                  + " never act so.");
       return new Ending(winners, answered, verdict.isLinearizable());
     }
   }
@@ -92,7 +94,7 @@ final class SplitBrain {
           call * LabGroup.MILLI,
           "C%d: test-and-set -> %s (the lock on S1: %s; on S2: %s)",
           client,
-          answer.orElse("no answer yet"),
+          answer.orElse("no response yet"),
           servers.state(1),
           servers.state(2));
     }
@@ -120,7 +122,7 @@ final class SplitBrain {
     LabClient.Reply first = new LabClient(group, List.of(1)).call("C1", 300);
     seen.add("C1", firstCall, group.nowNanos(), first.answer());
     story.step(group, "The network splits. C1 asks S1: test-and-set -> %s", first);
-    story.because("S1 has logged the request but reaches no follower: no majority, no answer.");
+    story.because("S1 has logged the request but reaches no follower: no majority, no response.");
     long secondCall = group.nowNanos();
     LabClient.Reply second = new LabClient(group, List.of(2, 3)).call("C2", 5_000);
     seen.add("C2", secondCall, group.nowNanos(), second.answer());
@@ -142,7 +144,7 @@ final class SplitBrain {
   private static void compare(Story story) {
     story.part("What each costs, if every server is up 99 percent of the time");
     story.table(
-        List.of("policy", "answers with one server down", "can say yes twice", "up"),
+        List.of("policy", "responds with one server down", "can say yes twice", "up"),
         List.of(
             List.of("one server", "no", "no", up(1, 1)),
             List.of("two, any", yes(serves(Policy.ANY)), yes(splits(Policy.ANY)), up(2, 1)),

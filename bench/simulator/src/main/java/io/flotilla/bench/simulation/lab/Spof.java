@@ -27,9 +27,9 @@ final class Spof {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "A service keeps one lock. The clients C1, C2 and C3 try to take it with test-and-set,"
-            + " which sets the lock and returns its old value: 0 means \"you have it\", and 1 means"
-            + " \"it was taken\". A client waits %d s for its answer.",
+        "A service keeps one lock. The clients C1, C2 and C3 try to take it with"
+            + " test-and-set, which sets the lock and returns its old value: 0 means \"you have"
+            + " it\", and 1 means \"it was taken\". A client waits %d s for its response.",
         DEADLINE_MILLIS / 1_000);
     LabGroup one = new LabGroup(seed, 1, TestAndSet::new);
     story.part("One server");

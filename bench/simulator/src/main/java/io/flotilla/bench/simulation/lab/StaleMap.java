@@ -22,8 +22,8 @@ final class StaleMap {
     TwoGroups lab = new TwoGroups(story, seed);
     lab.step("A client has written \"x\" to k. Its own copy of the map says: group 1.");
     story.because(
-        "Clients keep a copy, because the controller would be a bottleneck if every call asked it."
-            + " An idle client renews its copy only about once a minute.");
+        "Clients keep a copy, because the controller would be a bottleneck if every request"
+            + " asked it. An idle client renews its copy only about once a minute.");
     lab.scene.pass(IDLE_MILLIS * LabGroup.MILLI);
     lab.beginMove();
     lab.awaitEndOfMove();
@@ -41,7 +41,8 @@ final class StaleMap {
     String again = lab.get();
     List<ClientTap.Exchange> second = lab.tap.exchanges();
     story.event(lab.nowNanos(), "It has read \"%s\" again, with %d get.", again, second.size());
-    story.because("The map only says where to ask first. The groups' logs keep the answers right.");
+    story.because(
+        "The map only says where to ask first. The groups' logs keep the responses correct.");
     return new Outcome(value, first, second);
   }
 }

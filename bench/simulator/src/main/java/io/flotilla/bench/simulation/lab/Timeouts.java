@@ -38,16 +38,17 @@ final class Timeouts {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "A follower that hears no heartbeat for its election timeout asks for votes. It draws that"
-            + " timeout at random from a range. Here five servers try several ranges. A message"
-            + " takes 5 to 15 ms, and a leader sends four heartbeats in the shortest timeout.");
+        "A follower that receives no heartbeat for its election timeout asks for votes. It"
+            + " draws that timeout at random from a range. Here five servers try several ranges. A"
+            + " message takes 5 to 15 ms, and a leader sends four heartbeats in the shortest"
+            + " timeout.");
     return new Outcome(lengths(story, seed), ranges(story, seed));
   }
 
   private static List<Length> lengths(Story story, long seed) {
     story.part("How long should the timeout be?");
     story.say(
-        "For each row, the leader falls silent %d times for up to %d ms, as on a busy machine. An"
+        "For each row, the leader stalls %d times for up to %d ms, as on a busy machine. An"
             + " election is needless then, because it comes back. Then %d leaders really crash.",
         TRIALS, STALL_MILLIS_MAX, TRIALS);
     List<Length> lengths = new ArrayList<>();

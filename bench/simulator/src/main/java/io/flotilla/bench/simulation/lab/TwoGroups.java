@@ -47,13 +47,13 @@ final class TwoGroups {
   private static final int SHARD = KeySlot.shard(KEY, SHARDS);
 
   static final String LEGEND =
-      "How to read the tables: each row is a whole Raft group, and shows what its committed log"
-          + " says about shard 0. In the controller's map, the owner has the shard and the target"
-          + " should get it. The epoch counts the shard's owners, as a term counts elections. A"
-          + " group serves the shard only while it is SERVING or EXPORTING. \"k\" is the group's"
-          + " copy of the value, and \"sessions\" counts the clients whose last answers it"
-          + " remembers. The version in an answer counts the writes to the shard. All times are"
-          + " simulated.";
+      "How to read the tables: each row is a whole Raft group, and shows what its committed"
+          + " log says about shard 0. In the controller's map, the owner has the shard and the"
+          + " target should get it. The epoch counts the shard's owners, as a term counts"
+          + " elections. A group serves the shard only while it is SERVING or EXPORTING. \"k\" is"
+          + " the group's copy of the value, and \"sessions\" counts the clients whose last"
+          + " responses it remembers. The version in a response counts the writes to the shard."
+          + " All times are simulated.";
 
   final Scene scene;
   final ClientTap tap = new ClientTap(this::nowNanos);

@@ -72,8 +72,9 @@ final class TwoPhase {
     } else {
       story.event(died, "The client dies before the vote reaches it. Home knows nothing.");
       story.because(
-          "Group 1 must not drop the lock after a timeout. For all it knows, home has committed,"
-              + " or the client is only slow. So after a second it asks home to abort.");
+          "Group 1 must not drop the lock after a timeout. For all it knows, the home group"
+              + " has committed, or the client is only slow. So after a second it asks the home"
+              + " group to abort.");
     }
     story.event(died, "Another client appends \"z\" to k, and has to wait for the lock.");
     lab.scene.until("k is free", () -> !rows(lab, 1).index().isLocked(K));

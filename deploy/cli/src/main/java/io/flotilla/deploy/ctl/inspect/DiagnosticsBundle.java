@@ -86,7 +86,7 @@ final class DiagnosticsBundle {
       }
     }
     if (!failed.isEmpty()) {
-      missing.add("the controller does not answer; left out: " + String.join(", ", failed));
+      missing.add("the controller does not respond; left out: " + String.join(", ", failed));
     }
   }
 
@@ -94,7 +94,7 @@ final class DiagnosticsBundle {
     String who = "node " + node + " (" + address + ") ";
     NodeHealth report = reports.byNode().get(node);
     if (report == null) {
-      missing.add(who + "does not answer; copy its logs from its host");
+      missing.add(who + "does not respond; copy its logs from its host");
       return;
     }
     String folder = "node-" + node + "/";

@@ -13,7 +13,7 @@ public final class MissingReports {
 
   /** A failed report has no cause, so the client is asked. It names a refused certificate. */
   public static String explain(List<String> endpoints, FlotillaClient client) {
-    String fact = "no node answers at " + String.join(",", endpoints);
+    String fact = "no node responds at " + String.join(",", endpoints);
     try {
       var unused = Await.end(client.withDeadline(MonitorClient.TIMEOUT).admin().status());
       return fact;

@@ -53,7 +53,7 @@ public final class SettingsCommand extends ListingCommand {
       SettingsComparison settings = new SettingsComparison(Await.end(monitor.settings(reports)));
       reports.addresses().keySet().stream()
           .filter(node -> !settings.byNode().containsKey(node))
-          .forEach(node -> shell().warn("node " + node + " does not answer, and is left out"));
+          .forEach(node -> shell().warn("node " + node + " does not respond, and is left out"));
       return settings;
     }
   }

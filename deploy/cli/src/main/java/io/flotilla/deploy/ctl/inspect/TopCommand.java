@@ -74,7 +74,7 @@ public final class TopCommand extends ListingCommand {
       }
       if (!report.troubles().isEmpty()) {
         throw CommandFailure.of(
-            Exit.UNAVAILABLE, "calls may be missing: %s", String.join("; ", report.troubles()));
+            Exit.UNAVAILABLE, "requests may be missing: %s", String.join("; ", report.troubles()));
       }
       return Exit.DONE;
     }

@@ -96,7 +96,8 @@ public final class UsageCommand extends ListingCommand {
       throw CommandFailure.of(Exit.UNAVAILABLE, "%s", String.join("; ", problems));
     }
     if (tables.report().total().keys() == 0 && prefix.contains("*")) {
-      shell().warn("* is no wildcard, and matches only itself; --prefix a/ selects all below a/");
+      shell()
+          .warn("* is not a wildcard, and matches only itself; --prefix a/ selects all below a/");
     }
     return Exit.DONE;
   }

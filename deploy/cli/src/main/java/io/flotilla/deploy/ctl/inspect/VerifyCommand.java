@@ -151,8 +151,8 @@ public final class VerifyCommand extends ListingCommand {
         .warn(
             String.format(
                 Locale.ROOT,
-                "the directory of keys of group %d on node %d lacked a key, so scans may have missed"
-                    + " rows; the node no longer uses it, and builds a new one",
+                "the key directory of group %d on node %d lacked a key, so scans may have"
+                    + " missed rows; the node no longer uses it, and builds a new one",
                 group.gid(),
                 replica.node()));
   }

@@ -52,7 +52,7 @@ public final class UpgradeCommand extends ClientCommand {
             check.obstacle().isEmpty()
                 ? "all nodes support level "
                     + check.target()
-                    + "; 'ctl upgrade finish' raises it for good"
+                    + "; 'ctl upgrade finish' raises it permanently"
                 : check.obstacle());
     await(standbysBelow(check.target(), client, status)).forEach(shell().out()::println);
     return Exit.DONE;

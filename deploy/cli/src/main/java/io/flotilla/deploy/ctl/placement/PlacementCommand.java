@@ -105,7 +105,8 @@ public final class PlacementCommand extends ListingCommand {
     long bytes = Sizes.parse(rate.replaceFirst("/s$", "")).orElse(0);
     if (bytes == 0) {
       throw CommandFailure.usage(
-          "--copy-rate needs a size above zero with a unit, such as 20MiB, or 'unlimited'; 'ctl placement pause' holds a change");
+          "--copy-rate needs a size above zero with a unit, such as 20MiB, or 'unlimited';"
+              + " to pause a change, run 'ctl placement pause'");
     }
     return bytes;
   }

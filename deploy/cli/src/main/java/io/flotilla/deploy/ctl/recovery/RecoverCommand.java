@@ -156,7 +156,8 @@ public final class RecoverCommand extends ListingCommand {
         int id = node.getNode().getNode();
         shell()
             .say(
-                "warning: node %d is silent and still has replicas; 'ctl drain %d --wait' replaces them",
+                "warning: node %d is unresponsive and still has replicas; 'ctl drain %d"
+                    + " --wait' replaces them",
                 id, id);
       }
     }

@@ -97,9 +97,10 @@ public final class RecoverControllerCommand extends EndpointsCommand {
             : "placement is off; 'ctl placement enable' turns it on");
     out.println(
         orders.getMapVersion() > 0
-            ? "pins and drains are kept; repeat any leave, replace or rebalance that was under way"
-            : "repeat any pin, drain, leave, replace or rebalance that was in effect, and set the"
-                + " leader zones again if you had any");
+            ? "pins and drains are kept; rerun any leave, replace or rebalance that was"
+                + " under way"
+            : "rerun any pin, drain, leave, replace or rebalance that was in effect, and"
+                + " set the leader zones again if you had any");
     if (!plan.lostGroups().isEmpty()) {
       out.println(
           "groups " + list(plan.lostGroups()) + " have no majority: run flotilla ctl recover");
@@ -115,7 +116,7 @@ public final class RecoverControllerCommand extends EndpointsCommand {
         GrpcRpc rpc = openRpc()) {
       ControllerRebuild rebuild =
           new ControllerRebuild(new ClientSeams(loop, rpc, new SecureRandom()), config, holders);
-      shell().err().println("asking every node; a silent one takes as long as --timeout");
+      shell().err().println("asking every node; an unresponsive one takes as long as --timeout");
       return (force ? rebuild.run(lost, shell().err()::println) : rebuild.plan())
           .applyToEither(defect, plan -> plan)
           .join();

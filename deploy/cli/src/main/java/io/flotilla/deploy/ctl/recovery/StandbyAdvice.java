@@ -34,9 +34,11 @@ import picocli.CommandLine.Option;
  */
 final class StandbyAdvice {
   private static final String UNKNOWN =
-      "no node that answers knows of a standby; if there is one, it may be ahead of the surviving replicas, and --standby compares both";
+      "no reachable node knows of a standby; if there is one, it may be ahead of the"
+          + " surviving replicas, and --standby compares both";
   private static final String UNASKED =
-      "no node has reported, so no standby was compared; if there is one, it may be ahead, so repeat this with a node's certificate before you recover anything";
+      "no node has reported, so no standby was compared; if there is one, it may be ahead,"
+          + " so run this again with a node's certificate before you recover anything";
 
   @Option(
       names = "--standby",

@@ -204,7 +204,8 @@ public final class UserCommand extends FlotillaCommand {
     @Override
     String prepare(UserChange.Builder change) {
       change.setMayBackUp(!isRemoved);
-      return (isRemoved ? "removed the backup right of " : "granted the backup right to ") + name;
+      return (isRemoved ? "removed the backup permission of " : "granted the backup permission to ")
+          + name;
     }
   }
 

@@ -35,7 +35,8 @@ final class UserListCommand extends ListingCommand {
             user ->
                 shell()
                     .say(
-                        "user %s takes no certificate, because a removed user had this name",
+                        "user %s cannot log in with a certificate, because a removed user"
+                            + " had this name",
                         user.getName()));
     if (users.isEmpty()) {
       shell().warn("there are no users, so every caller that a node accepts has full access");

@@ -97,7 +97,7 @@ final class RoundTripTest {
     node.run("put", "b", "1", "--ttl", "1h").succeeded();
     node.run("put", "c", "1", "--ttl", "1h").succeeded();
 
-    assertThat(node.run("scan").err()).hasLineCount(2).contains("'export' keeps deadlines");
+    assertThat(node.run("scan").err()).hasLineCount(2).contains("'export' keeps expiry times");
     CommandResult json = node.run("scan", "-o", "json");
     assertThat(json.out()).isEqualTo("[" + exported().strip().replace('\n', ',') + "]\n");
     assertThat(json.err()).isEmpty();

@@ -27,7 +27,7 @@ public final class SystemMetrics {
     gauge(
         registry,
         "flotilla_node_ready",
-        "1 if /readyz answers 200.",
+        "1 if /readyz returns 200.",
         () -> isReady.getAsBoolean() ? 1 : 0);
     gauge(
         registry,

@@ -37,7 +37,7 @@ public final class AdminLogin {
   private static final long STALLED_AFTER_SECONDS = 2;
   private static final long CHECK_SECONDS_MAX = 20;
   private static final RpcFailure STALLED =
-      new RpcFailure(Code.UNAVAILABLE, "this node cannot check logins now");
+      new RpcFailure(Code.UNAVAILABLE, "this node cannot check credentials now");
 
   private final Tls tls;
   private final Logins logins;

@@ -26,17 +26,17 @@ public final class ClientBudget {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_connections",
-        "Open connections of the client port and the Redis port.",
+        "Open connections on the client port and the Redis API.",
         shared::connections);
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_connections_left",
-        "Further connections that may use keys. At 0, the node refuses new clients.",
+        "Remaining capacity for connections that use keys. At 0, the node rejects new clients.",
         shared::freePlaces);
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_bytes",
-        "Memory held for the calls of clients, above 16 KiB a connection.",
+        "Memory held for client requests, beyond 16 KiB per connection.",
         shared::heldBytes);
     loop.every(PortBudget.SWEEP_NANOS, shared::sweep);
     Warnings warnings = new Warnings(loop::nanoTime, warn);

@@ -88,7 +88,7 @@ public final class RedisPorts implements AutoCloseable {
               security.guard("redis"),
               budget,
               role.orElseThrow()::acceptSingle));
-      LOG.info("the Redis port listens on {}", address);
+      LOG.info("the Redis API listens on {}", address);
     }
     if (config.cluster().isPresent()) {
       HostPort address = config.cluster().get();
@@ -100,7 +100,7 @@ public final class RedisPorts implements AutoCloseable {
               security.guard("redis-cluster"),
               budget,
               role.orElseThrow()::acceptCluster));
-      LOG.info("the Redis port listens for cluster clients on {}", address);
+      LOG.info("the Redis API listens for cluster clients on {}", address);
     }
   }
 

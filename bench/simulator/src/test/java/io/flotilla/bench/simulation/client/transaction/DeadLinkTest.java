@@ -125,7 +125,7 @@ final class DeadLinkTest {
     cut(scene, 1, 2);
 
     assertThatThrownBy(() -> scene.await(scene.operator().cut()))
-        .hasMessageEndingWith("the coordinator gets no answer from node 2");
+        .hasMessageEndingWith("the coordinator gets no response from node 2");
   }
 
   @Test

@@ -105,7 +105,7 @@ final class FailbackTest extends TwoSites {
     east.nodes().get(0).restart();
     put(east, "a", "again");
 
-    assertRefused(mirror, "the primary has been put back");
+    assertRefused(mirror, "the primary has been rolled back");
 
     assertThat(warnings).anyMatch(line -> line.contains("no longer kept"));
     assertThat(rows(west)).containsExactly("a=undone");
@@ -142,7 +142,7 @@ final class FailbackTest extends TwoSites {
     east.nodes().get(0).restore(copy);
     restart(east);
 
-    assertRefused(mirror, "the primary has been put back");
+    assertRefused(mirror, "the primary has been rolled back");
     assertThat(rows(west)).isEmpty();
     mirrorAndUndo(east, west);
     awaitCuts();

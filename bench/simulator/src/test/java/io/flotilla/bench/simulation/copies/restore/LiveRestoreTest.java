@@ -228,7 +228,7 @@ final class LiveRestoreTest {
     scene.finish(restore);
 
     assertThat(restore.printed())
-        .contains("the archive gave 1 of these records, so a key may count several times");
+        .contains("the archive gave 1 of these records, so a key may be counted several times");
   }
 
   @Test
@@ -276,7 +276,7 @@ final class LiveRestoreTest {
     SimProcess restore = restore(Restore.Mode.REPLACE, Restore.Sequel.NONE);
 
     assertThat(restore.printed())
-        .anyMatch(line -> line.startsWith("1 of these records have an earlier deadline"));
+        .anyMatch(line -> line.startsWith("1 of these records have an earlier expiry time"));
   }
 
   @Test
@@ -403,7 +403,7 @@ final class LiveRestoreTest {
                           expiring.write(sink);
                         }));
     scene.until("the restore ends", () -> !first.isRunning());
-    assertThat(first.failure().orElseThrow()).hasMessageContaining("repeat the command");
+    assertThat(first.failure().orElseThrow()).hasMessageContaining("run the command again");
 
     scene.run(
         (job, series) ->

@@ -90,7 +90,8 @@ final class ResumedRestoreTest {
     disk.capacity(disk.used() + margin / 2);
     scene.simulation.runFor(2 * SECOND);
 
-    assertThat(fail(process -> {})).hasMessageContainingAll("low on space", "repeat the command");
+    assertThat(fail(process -> {}))
+        .hasMessageContainingAll("low on space", "run the command again");
 
     disk.capacity(disk.used() + 1_000 * margin);
     scene.simulation.runFor(5 * SECOND);

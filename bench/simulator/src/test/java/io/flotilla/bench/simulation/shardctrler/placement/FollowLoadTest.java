@@ -167,7 +167,7 @@ final class FollowLoadTest {
     assertThat(hot)
         .filteredOn(shard -> map().shard(shard).owner() != gid)
         .containsExactly(hot.get(3));
-    assertThat(placement().getUnevenLoad(1)).contains(load.tagOf(0), "is the limit");
+    assertThat(placement().getUnevenLoad(1)).contains(load.tagOf(0), "is the bottleneck");
   }
 
   private void begin(int nodes, int shards, double written) {

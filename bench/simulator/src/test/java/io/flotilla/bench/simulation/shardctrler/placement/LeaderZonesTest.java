@@ -64,7 +64,7 @@ final class LeaderZonesTest {
     assertThat(scene.simulation().now() - lostNanos).isLessThan(3 * SECOND);
     awaitLeadersIn(cluster, "b", 17);
     assertThat(scene.await(cluster.admin.status()).getWarningsList())
-        .anyMatch(line -> line.contains("the leader zone 'a' has no replica that is well"));
+        .anyMatch(line -> line.contains("the leader zone 'a' has no healthy replica"));
     cluster.nodesIn("a").forEach(ClusterNode::restart);
     scene.pass(9 * SECOND);
     assertThat(cluster.leading()).containsExactly("b");

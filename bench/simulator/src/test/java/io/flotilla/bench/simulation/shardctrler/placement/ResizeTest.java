@@ -118,7 +118,7 @@ final class ResizeTest {
 
     long move = cluster.state().moves().iterator().next().id();
     assertThat(scene.await(admin.cancel(move)).getWarningsList())
-        .anyMatch(line -> line.contains("until you repeat 'ctl leave'"));
+        .anyMatch(line -> line.contains("until you run 'ctl leave' again"));
     cluster.awaitBalance();
     assertThat(cluster.placement().getWarningsList())
         .anyMatch(line -> line.startsWith("group " + gid + ": its leave has stopped"));

@@ -158,7 +158,7 @@ final class ReplicatedUsersTest {
 
     assertThatThrownBy(() -> scene.await(client(1).admin().changeUser(removal("ada"))))
         .hasMessageContaining("UNKNOWN_OUTCOME")
-        .hasMessageContaining("nodes [3, 4, 5] may go on with the old rights");
+        .hasMessageContaining("nodes [3, 4, 5] may go on with the old permissions");
 
     scene.simulation().network().heal(scene.node(2), scene.node(4));
     scene.pass(CONFIG.staleAfterNanos());

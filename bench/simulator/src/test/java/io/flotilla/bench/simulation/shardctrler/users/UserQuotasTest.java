@@ -351,7 +351,7 @@ final class UserQuotasTest {
     assertThat(admitted[0]).isBetween(400, 3 * 2 * 400);
     assertThat(IntStream.of(admitted).skip(10).average().orElseThrow()).isBetween(370.0, 400.0);
     assertThat(flood.get(0).charge(1_000).or(() -> flood.get(0).charge(1)).orElseThrow().message())
-        .isEqualTo("user ada is above its quota of 400 requests a second");
+        .isEqualTo("user ada is above its quota of 400 requests/s");
   }
 
   @Test

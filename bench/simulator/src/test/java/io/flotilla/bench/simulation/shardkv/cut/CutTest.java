@@ -123,8 +123,8 @@ final class CutTest {
       assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
       assertThat(failure)
           .hasMessageStartingWith(
-              "no cut before the deadline: group 4 has no leader that answers; the coordinator gets"
-                  + " no answer from nodes ");
+              "no consistent cut within the timeout: group 4 has no reachable leader; the"
+                  + " coordinator gets no response from nodes ");
     }
     repeat(client::cut);
     scene.await(20 * MILLI, client.put(A, bytes("value")));
@@ -136,7 +136,7 @@ final class CutTest {
     scene.nodes(1, 2).forEach(node -> node.crash(false));
     scene.pass(3 * SECOND);
     assertThat(cuts.failureWithin(2_000))
-        .hasMessageContaining("group 1 has no leader that answers node ");
+        .hasMessageContaining("group 1 has no reachable leader node ");
   }
 
   @Test

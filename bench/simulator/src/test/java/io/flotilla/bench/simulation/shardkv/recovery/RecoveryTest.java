@@ -424,7 +424,8 @@ final class RecoveryTest {
         .simulation
         .network()
         .partition(List.of(tool.machine), List.of(outage.node(4), outage.node(5)));
-    assertThatThrownBy(() -> tool.run(true)).hasMessageContaining("node 4 answers the controller");
+    assertThatThrownBy(() -> tool.run(true))
+        .hasMessageContaining("node 4 responds to the controller");
     assertThat(outage.controller().leaving()).isEmpty();
   }
 

@@ -73,7 +73,7 @@ final class NeighbourTest {
     scene.until("the scan has ended", late::isDone);
 
     assertThatThrownBy(late::join)
-        .hasMessageContaining("it waited for a turn among the scans and counts of a node")
+        .hasMessageContaining("it waited for capacity for the scans and counts of a node")
         .hasMessageNotContaining("leader");
   }
 
@@ -102,7 +102,7 @@ final class NeighbourTest {
     scene.until("the put has ended", late::isDone);
 
     assertThatThrownBy(late::join)
-        .hasMessageContaining("it waited for earlier calls of its client");
+        .hasMessageContaining("it waited for earlier requests of its client");
   }
 
   @Test
@@ -115,7 +115,7 @@ final class NeighbourTest {
     scene.nodes(1, 3).forEach(node -> node.crash(false));
     scene.until("the scan has ended", late::isDone);
 
-    assertThatThrownBy(late::join).hasMessageContaining("no answer from a leader");
+    assertThatThrownBy(late::join).hasMessageContaining("no response from a leader");
   }
 
   private void pauseWrites() {
