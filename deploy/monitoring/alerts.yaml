@@ -15,7 +15,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Groups have no leader or no majority"
-          description: /api/health on any node names the groups and the nodes to start.
+          description: /api/health on any node lists the affected groups and the nodes to start.
       - alert: FlotillaControllerWithoutLeader
         expr: max by (job, namespace) (flotilla_controller_leader) == 0
         for: 1m
@@ -28,33 +28,33 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Replicas on {{ $labels.instance }} reach no majority"
-          description: /api/health names the nodes or links that are down.
+          summary: "Replicas on {{ $labels.instance }} cannot reach a majority"
+          description: /api/health lists the nodes or links that are down.
       - alert: FlotillaGroupsWithoutLeader
         expr: flotilla_raft_groups_without_leader > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Replicas on {{ $labels.instance }} know no leader"
+          summary: "Replicas on {{ $labels.instance }} have no known leader"
           description: Read /api/health and /api/events.
       - alert: FlotillaReplicasDiverged
         expr: flotilla_shard_groups_diverged > 0 or increase(flotilla_shard_replicas_diverged_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} found replicas that differ"
-          description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+          summary: "{{ $labels.instance }} found diverged replicas"
+          description: Run flotilla ctl verify, and keep the output of flotilla ctl bundle.
       - alert: FlotillaDamageOnSeveralNodes
         expr: sum by (job, namespace) (flotilla_node_damaged_recently) > 1
         labels: {severity: critical}
         annotations:
           summary: "Several nodes have found damaged data in the last hour"
-          description: Empty no disk. Take a backup, and look for a common cause in node.log.
+          description: Do not wipe any disk. Take a backup, and look for a common cause in node.log.
       - alert: FlotillaReplicasFailingOnSeveralNodes
         expr: count by (job, namespace) (increase(flotilla_shard_groups_not_opened_total[5m]) > 0) > 1
         labels: {severity: critical}
         annotations:
           summary: "Replicas fail or cannot be opened on several nodes"
-          description: Their node.log names the cause. The files are kept, so do not empty a disk or force a recovery.
+          description: Each node's node.log gives the cause. The files are kept, so do not wipe a disk or force a recovery.
       - alert: FlotillaDiskAboveQuota
         expr: flotilla_disk_above_quota == 1
         for: 1m
@@ -70,7 +70,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} is full"
           description: Free space or grow the volume. The node continues without a restart.
       # The first line remembers a cluster for a day, because a pod that is deleted or pending is no
-      # target. The others apply when no node answers and none is remembered.
+      # target. The others apply when no node responds and none is remembered.
       - alert: FlotillaAllNodesDown
         expr: |
           max by (job, namespace) (max_over_time(flotilla:up[1d])) unless max by (job, namespace) (flotilla:up == 1)
@@ -79,14 +79,14 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node answers scrapes"
+          summary: "No node responds to scrapes"
           description: Check the processes, and the network path from Prometheus.
       - alert: FlotillaNodeDown
         expr: flotilla:up == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer scrapes"
+          summary: "{{ $labels.instance }} does not respond to scrapes"
           description: Read the end of its node.log and start it.
       - alert: FlotillaNodeNotReady
         expr: flotilla_node_ready == 0
@@ -100,36 +100,36 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Groups serve with a voter missing"
-          description: Restart no other node. /api/health names the missing replicas.
+          summary: "Groups are serving with a voter missing"
+          description: Do not restart any other node. /api/health lists the missing replicas.
       - alert: FlotillaLinkDown
         expr: flotilla_raft_peers_unreachable > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach a peer"
-          description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+          description: /api/events shows which peer. If it is running, check the firewall and advertise.peer.
       - alert: FlotillaUsersUnconfirmed
         expr: flotilla_users_unconfirmed > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} gets no users from the controller"
-          description: It serves its stored users only while a majority of the nodes confirms them.
+          summary: "{{ $labels.instance }} cannot confirm its user list with the controller"
+          description: The node uses its stored user list only while a majority of the nodes confirms it.
       - alert: FlotillaUserNearQuota
         expr: max by (job) (flotilla_users_quota_used_ratio) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A user has taken more than 90% of its quota
-          description: Above it, the user can add no data. flotilla ctl user quotas names the user.
+          summary: A user is above 90% of the storage quota
+          description: Above the quota, the user cannot add data. flotilla ctl user quotas shows which user.
       - alert: FlotillaFrequentElections
         expr: increase(flotilla_raft_elections_won_total[10m]) > 3 * (flotilla_raft_replicas > 0)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Leaders on {{ $labels.instance }} change often"
-          description: Look for pauses and slow disks in /api/events. On starved machines, raise raft.election.
+          description: Look for pauses and slow disks in /api/events. On overloaded machines, raise raft.election.
       - alert: FlotillaDiskFilling
         expr: flotilla_disk_available_bytes / flotilla_disk_size_bytes < 0.15
         for: 5m
@@ -150,53 +150,53 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is much slower than its peers: {{ $labels.part }}"
-          description: Other nodes lead its groups. Check its disk, or its network and processor, or drain it.
+          description: Other nodes lead its groups. Check its disk, network and CPU, or drain it.
       - alert: FlotillaDiskSlow
         expr: flotilla_wal_write_delay_seconds > 0.25
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Log writes on {{ $labels.instance }} wait more than 250 ms"
-          description: Check the disk and its other users, or drain the node.
+          description: Check the disk and anything else that uses it, or drain the node.
       - alert: FlotillaDiskCorruption
         expr: flotilla_wal_damages_total + flotilla_shard_checkpoints_damaged_total > 0 or flotilla_controller_checkpoints_damaged_total > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found corrupt data since it started"
-          description: The node mends the data or fetches it from its peers. Check or replace the disk.
+          description: The node repairs the data or fetches it from its peers. Check or replace the disk.
       - alert: FlotillaReplicaFailing
         expr: increase(flotilla_shard_groups_not_opened_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "A replica on {{ $labels.instance }} fails or cannot be opened"
-          description: Its node.log names the cause. The files are kept, so do not empty the disk or force a recovery.
+          description: Its node.log gives the cause. The files are kept, so do not wipe the disk or force a recovery.
       - alert: FlotillaCheckpointsFailing
         expr: rate(flotilla_store_checkpoint_failures_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot write checkpoints"
-          description: Check free space and the limit of open files.
+          description: Check free space and the open file limit.
       - alert: FlotillaSlowWrites
         expr: histogram_quantile(0.99, rate(flotilla_shard_write_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The p99 of writes on {{ $labels.instance }} is above 250 ms"
+          summary: "The p99 write latency on {{ $labels.instance }} is above 250 ms"
           description: Its slow.log shows which stage takes the time.
       - alert: FlotillaSlowReads
         expr: histogram_quantile(0.99, rate(flotilla_shard_read_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The p99 of reads on {{ $labels.instance }} is above 250 ms"
+          summary: "The p99 read latency on {{ $labels.instance }} is above 250 ms"
           description: Its slow.log shows which stage takes the time.
       - alert: FlotillaBusy
         expr: sum without (code) (rate(flotilla_shard_errors_total{code="BUSY"}[2m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses operations as BUSY"
+          summary: "{{ $labels.instance }} rejects operations with BUSY"
           description: Check its disk, look for hot shards in flotilla ctl status, or add a node.
       - alert: FlotillaOperationsFailing
         expr: sum without (code) (rate(flotilla_shard_errors_total{code=~"UNAVAILABLE|UNKNOWN"}[2m])) > 1
@@ -218,14 +218,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses more than 80% of its file descriptors"
-          description: Raise the limit of open files.
+          description: Raise the open file limit.
       - alert: FlotillaClockJumped
         expr: flotilla_expiry_clock_step_seconds > 0 or flotilla_expiry_time_ahead_seconds > 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} has jumped, or is behind the time of its shards"
-          description: Correct the clocks. Keys end early if most clocks of a group stay ahead for 5 minutes.
+          description: Correct the clocks. Keys expire early if most of a group's clocks stay ahead for 5 minutes.
       - alert: FlotillaCertificateExpiring
         expr: flotilla_tls_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m
@@ -237,7 +237,7 @@ groups:
         expr: min by (job, namespace) (flotilla_backup_tls_expiry_timestamp_seconds - time() < 14 * 86400)
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of the backups or the archiver expires within 14 days"
+          summary: "The certificate for backups or archiving expires within 14 days"
           description: Renew it and copy the files over the old ones, or the backups stop.
       # A node of release 0.4.0 forgets the time when it restarts. The second line leaves a new cluster its first hours.
       - alert: FlotillaBackupOld
@@ -247,7 +247,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "No backup has succeeded for 13 hours"
-          description: Run flotilla ctl backup, and check the job that should have.
+          description: Run flotilla ctl backup, and check the scheduled backup job.
       # The second case is a cluster that has taken backups for an hour, and whose archiver has never
       # reported. In both cases, a cluster that has had no archive for a week is left alone.
       - alert: FlotillaArchiveBehind
@@ -261,7 +261,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The archive is more than 10 minutes behind"
-          description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+          description: Newer changes would be lost if the cluster were lost. Read the log of flotilla archive.
       - alert: FlotillaStandbyBehind
         expr: time() - max by (job, namespace) (flotilla_standby_timestamp_seconds >= 0) > 60
         for: 5m
@@ -286,22 +286,22 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "A standby of this cluster has been promoted, so both sites take writes"
+          summary: "A standby of this cluster has been promoted, so both sites accept writes"
           description: Keep applications away from this cluster, and run flotilla ctl health.
       - alert: FlotillaPredecessorNotFenced
         expr: max by (job, namespace) (flotilla_cluster_unfenced_predecessors > 0)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "A former primary is not fenced, so both sites may take writes"
-          description: Run flotilla ctl health, which names it.
+          summary: "A former primary is not fenced, so both sites may accept writes"
+          description: Run flotilla ctl health, which identifies it.
       - alert: FlotillaDemoted
         expr: max by (job, namespace) (flotilla_cluster_demoted) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The cluster is demoted, and follows no primary"
-          description: Run flotilla ctl status, which names its successor.
+          summary: "The cluster is demoted, and is not a standby of any primary"
+          description: Run flotilla ctl status, which shows its successor.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

@@ -18,7 +18,7 @@ tests:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
               summary: Groups have no leader or no majority
-              description: /api/health on any node names the groups and the nodes to start.
+              description: /api/health on any node lists the affected groups and the nodes to start.
   - name: FlotillaControllerWithoutLeader
     interval: 1m
     input_series:
@@ -47,8 +47,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla, instance: a}
             exp_annotations:
-              summary: Replicas on a reach no majority
-              description: /api/health names the nodes or links that are down.
+              summary: Replicas on a cannot reach a majority
+              description: /api/health lists the nodes or links that are down.
   - name: FlotillaGroupsWithoutLeader
     interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla, instance: a}
             exp_annotations:
-              summary: Replicas on a know no leader
+              summary: Replicas on a have no known leader
               description: Read /api/health and /api/events.
   - name: FlotillaReplicasDiverged
     interval: 1m
@@ -75,8 +75,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla, instance: a}
             exp_annotations:
-              summary: a found replicas that differ
-              description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+              summary: a found diverged replicas
+              description: Run flotilla ctl verify, and keep the output of flotilla ctl bundle.
   - name: FlotillaDamageOnSeveralNodes
     interval: 1m
     input_series:
@@ -94,7 +94,7 @@ tests:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
               summary: Several nodes have found damaged data in the last hour
-              description: Empty no disk. Take a backup, and look for a common cause in node.log.
+              description: Do not wipe any disk. Take a backup, and look for a common cause in node.log.
       - {alertname: FlotillaDamageOnSeveralNodes, eval_time: 31m, exp_alerts: []}
   - name: FlotillaReplicasFailingOnSeveralNodes
     interval: 1m
@@ -111,7 +111,7 @@ tests:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
               summary: Replicas fail or cannot be opened on several nodes
-              description: Their node.log names the cause. The files are kept, so do not empty a disk or force a recovery.
+              description: Each node's node.log gives the cause. The files are kept, so do not wipe a disk or force a recovery.
   - name: FlotillaDiskAboveQuota
     interval: 1m
     input_series:
@@ -154,7 +154,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
-              summary: No node answers scrapes
+              summary: No node responds to scrapes
               description: Check the processes, and the network path from Prometheus.
   - name: FlotillaAllNodesDown, for one of two clusters in a job with other pods
     interval: 1m
@@ -178,7 +178,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: pods, namespace: one}
             exp_annotations:
-              summary: No node answers scrapes
+              summary: No node responds to scrapes
               description: Check the processes, and the network path from Prometheus.
   - name: FlotillaAllNodesDown, when the targets are gone
     interval: 1m
@@ -192,7 +192,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
-              summary: No node answers scrapes
+              summary: No node responds to scrapes
               description: Check the processes, and the network path from Prometheus.
   - name: FlotillaAllNodesDown, when no pod has ever answered
     interval: 1m
@@ -205,7 +205,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: pods}
             exp_annotations:
-              summary: No node answers scrapes
+              summary: No node responds to scrapes
               description: Check the processes, and the network path from Prometheus.
   - name: FlotillaAllNodesDown, without any target
     interval: 1m
@@ -218,7 +218,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: No node answers scrapes
+              summary: No node responds to scrapes
               description: Check the processes, and the network path from Prometheus.
   - name: FlotillaNodeDown
     interval: 1m
@@ -232,7 +232,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: a does not answer scrapes
+              summary: a does not respond to scrapes
               description: Read the end of its node.log and start it.
   - name: FlotillaNodeNotReady
     interval: 1m
@@ -262,8 +262,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: Groups serve with a voter missing
-              description: Restart no other node. /api/health names the missing replicas.
+              summary: Groups are serving with a voter missing
+              description: Do not restart any other node. /api/health lists the missing replicas.
   - name: FlotillaLinkDown
     interval: 1m
     input_series:
@@ -277,7 +277,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: a cannot reach a peer
-              description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+              description: /api/events shows which peer. If it is running, check the firewall and advertise.peer.
   - name: FlotillaUsersUnconfirmed
     interval: 1m
     input_series:
@@ -290,8 +290,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: a gets no users from the controller
-              description: It serves its stored users only while a majority of the nodes confirms them.
+              summary: a cannot confirm its user list with the controller
+              description: The node uses its stored user list only while a majority of the nodes confirms it.
   - name: FlotillaUserNearQuota
     interval: 1m
     input_series:
@@ -306,8 +306,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: A user has taken more than 90% of its quota
-              description: Above it, the user can add no data. flotilla ctl user quotas names the user.
+              summary: A user is above 90% of the storage quota
+              description: Above the quota, the user cannot add data. flotilla ctl user quotas shows which user.
   - name: FlotillaFrequentElections
     interval: 1m
     input_series:
@@ -323,7 +323,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: Leaders on a change often
-              description: Look for pauses and slow disks in /api/events. On starved machines, raise raft.election.
+              description: Look for pauses and slow disks in /api/events. On overloaded machines, raise raft.election.
   - name: FlotillaDiskFilling
     interval: 1m
     input_series:
@@ -367,7 +367,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a, part: LINK}
             exp_annotations:
               summary: "a is much slower than its peers: LINK"
-              description: Other nodes lead its groups. Check its disk, or its network and processor, or drain it.
+              description: Other nodes lead its groups. Check its disk, network and CPU, or drain it.
   - name: FlotillaDiskSlow
     interval: 1m
     input_series:
@@ -381,7 +381,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: Log writes on a wait more than 250 ms
-              description: Check the disk and its other users, or drain the node.
+              description: Check the disk and anything else that uses it, or drain the node.
   - name: FlotillaDiskCorruption
     interval: 1m
     input_series:
@@ -397,7 +397,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: a has found corrupt data since it started
-              description: The node mends the data or fetches it from its peers. Check or replace the disk.
+              description: The node repairs the data or fetches it from its peers. Check or replace the disk.
   - name: FlotillaReplicaFailing
     interval: 1m
     input_series:
@@ -413,7 +413,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: A replica on a fails or cannot be opened
-              description: Its node.log names the cause. The files are kept, so do not empty the disk or force a recovery.
+              description: Its node.log gives the cause. The files are kept, so do not wipe the disk or force a recovery.
       - {alertname: FlotillaReplicaFailing, eval_time: 36m, exp_alerts: []}
   - name: FlotillaCheckpointsFailing
     interval: 1m
@@ -428,7 +428,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: a cannot write checkpoints
-              description: Check free space and the limit of open files.
+              description: Check free space and the open file limit.
   - name: FlotillaSlowWrites
     interval: 1m
     input_series:
@@ -445,7 +445,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: The p99 of writes on a is above 250 ms
+              summary: The p99 write latency on a is above 250 ms
               description: Its slow.log shows which stage takes the time.
   - name: FlotillaSlowReads
     interval: 1m
@@ -463,7 +463,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: The p99 of reads on a is above 250 ms
+              summary: The p99 read latency on a is above 250 ms
               description: Its slow.log shows which stage takes the time.
   - name: FlotillaBusy
     interval: 1m
@@ -479,7 +479,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: a refuses operations as BUSY
+              summary: a rejects operations with BUSY
               description: Check its disk, look for hot shards in flotilla ctl status, or add a node.
   - name: FlotillaOperationsFailing
     interval: 1m
@@ -530,7 +530,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: a uses more than 80% of its file descriptors
-              description: Raise the limit of open files.
+              description: Raise the open file limit.
   - name: FlotillaClockJumped
     interval: 1m
     input_series:
@@ -546,7 +546,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: The clock of a has jumped, or is behind the time of its shards
-              description: Correct the clocks. Keys end early if most clocks of a group stay ahead for 5 minutes.
+              description: Correct the clocks. Keys expire early if most of a group's clocks stay ahead for 5 minutes.
       - {alertname: FlotillaClockJumped, eval_time: 18m, exp_alerts: []}
       - {alertname: FlotillaClockJumped, eval_time: 22m, exp_alerts: *clock}
   - name: FlotillaCertificateExpiring
@@ -575,7 +575,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: The certificate of the backups or the archiver expires within 14 days
+              summary: The certificate for backups or archiving expires within 14 days
               description: Renew it and copy the files over the old ones, or the backups stop.
   - name: FlotillaBackupOld, 13 hours after a backup that a restarted node has forgotten
     interval: 1m
@@ -590,7 +590,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
               summary: No backup has succeeded for 13 hours
-              description: Run flotilla ctl backup, and check the job that should have.
+              description: Run flotilla ctl backup, and check the scheduled backup job.
   - name: FlotillaArchiveBehind, also when a restarted node has forgotten it, and never without backups or an archive
     interval: 1m
     input_series:
@@ -606,7 +606,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
               summary: The archive is more than 10 minutes behind
-              description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+              description: Newer changes would be lost if the cluster were lost. Read the log of flotilla archive.
   - name: FlotillaArchiveBehind, when backups are taken and the archiver has never run
     interval: 1m
     input_series:
@@ -622,7 +622,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
               summary: The archive is more than 10 minutes behind
-              description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+              description: Newer changes would be lost if the cluster were lost. Read the log of flotilla archive.
   - name: FlotillaStandbyBehind, when the mirror has stopped
     interval: 1m
     input_series:
@@ -671,7 +671,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
-              summary: A standby of this cluster has been promoted, so both sites take writes
+              summary: A standby of this cluster has been promoted, so both sites accept writes
               description: Keep applications away from this cluster, and run flotilla ctl health.
       - {alertname: FlotillaStandbyPromoted, eval_time: 11m, exp_alerts: []}
   - name: FlotillaPredecessorNotFenced, but not while a promotion fences it
@@ -686,8 +686,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: flotilla}
             exp_annotations:
-              summary: A former primary is not fenced, so both sites may take writes
-              description: Run flotilla ctl health, which names it.
+              summary: A former primary is not fenced, so both sites may accept writes
+              description: Run flotilla ctl health, which identifies it.
   - name: FlotillaDemoted, but not during a switch-over
     interval: 1m
     input_series:
@@ -700,8 +700,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: The cluster is demoted, and follows no primary
-              description: Run flotilla ctl status, which names its successor.
+              summary: The cluster is demoted, and is not a standby of any primary
+              description: Run flotilla ctl status, which shows its successor.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:

@@ -1,66 +1,66 @@
-# The names of all objects are fixed, so give each cluster its own namespace.
-# docs/run/kubernetes.md has the steps, and says what each Secret holds.
+# Object names are fixed, so give each cluster its own namespace.
+# docs/run/kubernetes.md has the installation steps and the contents of each Secret.
 
 image:
   repository: registry.example.com/flotilla
-  tag: "" # The default is the chart's release.
+  tag: "" # Defaults to the chart's release.
   pullSecrets: [] # Names of Secrets.
 
-# The number of pods. Drain a node before you lower it.
+# Number of pods. Drain a node before you scale down.
 replicas: 3
 
-# Half of the memory limit is heap. A CPU limit would delay heartbeats.
+# The heap is half of the memory limit. Set no CPU limit, because throttling delays heartbeats.
 resources:
   requests: {cpu: "2", memory: 8Gi}
   limits: {memory: 8Gi}
 
-# For the servers only, not for the backups or the mirror.
-javaOptions: "" # As in "-Xmx6g -XX:+UseZGC".
-env: [] # More variables, as a container has them. Settings go below config.
+# These apply only to the server pods, not to backups or the mirror.
+javaOptions: "" # For example "-Xmx6g -XX:+UseZGC".
+env: [] # Extra container environment variables. Put Flotilla settings under config.
 
-# For all pods.
+# These apply to all pods.
 podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
 
-# Kubernetes refuses to change these two after the installation.
+# Kubernetes does not allow changing these after installation.
 storage:
   size: 100Gi
-  className: "" # The default is the cluster's.
+  className: "" # Defaults to the cluster's default storage class.
 
-# Whether the scheduler must spread the pods, or only tries to. Zones that are required need the
+# Whether spreading the pods is required or only preferred. To require zones, you need the
 # label topology.kubernetes.io/zone on every machine.
 spread:
   machines: required
   zones: preferred
-  skipZoneCheck: false # Accepts values that need the pods' zones on a Kubernetes before 1.35.
-# The zones for the leaders, the best first. The notes of helm show the command that sets them.
+  skipZoneCheck: false # Allows zone-dependent values on Kubernetes older than 1.35.
+# Preferred zones for leaders, best first. Helm's notes show the command that applies them.
 leaderZones: []
 nodeSelector: {}
 tolerations: []
 
-# Admits only namespaces with the label flotilla-client=true or flotilla-monitoring=true.
+# Allows traffic only from namespaces with the label flotilla-client=true or flotilla-monitoring=true.
 networkPolicy: true
 
 tls:
-  # secret: you make the certificates. cert-manager: it makes and renews them.
-  # none: there are no users, and whoever reaches a port has full access.
+  # secret: you provide the certificates. cert-manager: cert-manager issues and renews them.
+  # none: no TLS and no users, so anyone who can reach a port has full access.
   source: secret
-  # For cert-manager, as in {name: vault, kind: ClusterIssuer}. Without it, the chart makes a CA.
+  # For cert-manager, such as {name: vault, kind: ClusterIssuer}. If empty, the chart creates a CA.
   issuerRef: {}
-  # cert-manager puts a certificate for each of these into the Secret flotilla-user-NAME.
+  # cert-manager puts a certificate for each of these users into the Secret flotilla-user-NAME.
   users: [admin]
 
 backups:
   enabled: false
-  target: "" # s3://BUCKET/PATH. The default is TARGET in the Secret flotilla-bucket.
+  target: "" # s3://BUCKET/PATH. Defaults to TARGET in the Secret flotilla-bucket.
   schedule: "17 */6 * * *"
-  keep: 28 # With four backups a day, these are those of a week.
-  keepFor: 7d # Younger backups stay too, however many there are.
-  archive: true # Keeps every change, so that a restore can go to any time.
-  serviceAccountAnnotations: {} # Binds the account flotilla-backup to a role of your cloud.
+  keep: 28 # Number of backups to keep: one week at four backups a day.
+  keepFor: 7d # Newer backups are also kept, however many there are.
+  archive: true # Archives every change, for point-in-time recovery.
+  serviceAccountAnnotations: {} # Binds the service account flotilla-backup to a cloud role.
 
-# Makes this cluster the standby of the one that the Secret flotilla-primary names.
+# Disaster recovery: makes this cluster a standby of the one in the Secret flotilla-primary.
 mirror:
   enabled: false
 
@@ -68,7 +68,7 @@ monitoring:
   podMonitor: false # For the Prometheus Operator.
   rules: "" # --set-file monitoring.rules=deploy/monitoring/alerts.yaml
   dashboard: "" # --set-file monitoring.dashboard=deploy/monitoring/dashboard.json
-  labels: {} # Those by which your Prometheus selects monitors and rules.
+  labels: {} # Labels by which your Prometheus selects monitors and rules.
 
 config:
   # Settings of all pods. The StatefulSet's variables add ids, addresses, hosts and zones.

@@ -29,11 +29,15 @@ import picocli.CommandLine.Parameters;
 /** Runs the archiver until it is stopped, and reports its progress to the cluster. */
 @Command(
     name = "archive",
-    header = "Keep every change, so that a restore can go to any time.",
-    description =
-        "Keep every change beside the backups in TARGET, so that ctl restore --to can go to any"
-            + " time. It runs until it is stopped, and goes on where it was. It takes a backup if"
-            + " there is none, and after a gap. It deletes the changes before the oldest backup.")
+    header = "Archive changes for point-in-time recovery.",
+    description = {
+      "Continuously archive every change next to the backups in TARGET, for point-in-time"
+          + " recovery with 'ctl restore --to'.",
+      "",
+      "The command runs until you stop it, and resumes where it left off. It takes a backup"
+          + " if TARGET has none, and after any gap in the archive. It deletes the changes that"
+          + " are older than the oldest backup."
+    })
 public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Listener {
   private static final Duration REPORT_PAUSE = Duration.ofSeconds(30);
 
@@ -47,21 +51,22 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
   @Option(
       names = "--wait",
       description =
-          "Warn and try again while the cluster does not answer or refuses the login, as before its init.")
+          "Warn and retry while the cluster is unreachable or rejects the credentials, as"
+              + " it does before init.")
   private boolean waits;
 
   @Option(
       names = "--interval",
       converter = Converters.Span.class,
       paramLabel = "DURATION",
-      description = "The time between two moments that can be restored (default 10s).")
+      description = "Interval between restore points (default: 10s).")
   private Duration interval = FeedSpec.INTERVAL_DEFAULT;
 
   @Mixin private EncodingOptions encoding = new EncodingOptions();
 
   @Parameters(
       paramLabel = "TARGET",
-      description = "A directory or s3://BUCKET/PATH, as for ctl backup --into.")
+      description = "Directory or s3://BUCKET/PATH, as for 'ctl backup --into'.")
   private String target = "";
 
   private long reportDueNanos = System.nanoTime();

@@ -23,12 +23,15 @@ import picocli.CommandLine.Parameters;
 /** Writes all data into a directory or a bucket. */
 @Command(
     name = "backup",
-    header = "Save all keys and users to a directory or to S3.",
-    description =
-        "Save all records at one moment, and the users, into DIR: a directory or"
-            + " s3://BUCKET/PATH that is empty or absent. The cluster keeps serving. Exit code 1"
-            + " if no common moment could be found; the backup is then marked. Exit code 1 also if a"
-            + " collection is broken; that backup can be restored.")
+    header = "Back up all keys and users to a directory or S3.",
+    description = {
+      "Write a consistent backup of all keys and users to DIR while the cluster keeps"
+          + " serving. DIR is a directory or s3://BUCKET/PATH, and must be empty or absent.",
+      "",
+      "The exit code is 1 if no consistent cut could be taken; the backup is then marked as"
+          + " incomplete. It is also 1 if a Redis collection is broken, but such a backup can be"
+          + " restored."
+    })
 public final class BackupCommand extends ClientCommand {
   @Parameters(paramLabel = "DIR", arity = "0..1")
   private Optional<String> target = Optional.empty();
@@ -36,13 +39,14 @@ public final class BackupCommand extends ClientCommand {
   @Option(
       names = "--since",
       paramLabel = "LAST",
-      description = "Copy only the changes since the backup in LAST, and link or copy its files.")
+      description =
+          "Copy only the changes since the backup in LAST, and link or copy that backup's files.")
   private Optional<String> since = Optional.empty();
 
   @Option(
       names = "--into",
       paramLabel = "PARENT",
-      description = "Instead of DIR: add an incremental backup below PARENT, and print its path.")
+      description = "Add an incremental backup under PARENT and print its path; replaces DIR.")
   private Optional<String> into = Optional.empty();
 
   @Option(
@@ -57,8 +61,8 @@ public final class BackupCommand extends ClientCommand {
       converter = Converters.Span.class,
       paramLabel = "DURATION",
       description =
-          "With --keep: also keep the backups that a restore to any time of the last DURATION"
-              + " needs, such as 7d.")
+          "With --keep: also keep the backups needed to restore to any time in the last"
+              + " DURATION, such as 7d.")
   private Optional<Duration> keepFor = Optional.empty();
 
   @Mixin private EncodingOptions encoding = new EncodingOptions();

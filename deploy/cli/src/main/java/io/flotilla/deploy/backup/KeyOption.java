@@ -23,8 +23,8 @@ class KeyOption {
       converter = SecretInput.Source.class,
       paramLabel = "FILE",
       description =
-          "Holds the key of encrypted files, and must not be readable by every user. Make a key"
-              + " with: openssl rand -hex 32")
+          "File with the encryption key, not world-readable; create a key with 'openssl"
+              + " rand -hex 32'.")
   private Optional<Path> keyFile = Optional.empty();
 
   private byte[] key = {};

@@ -28,35 +28,41 @@ import picocli.CommandLine.Parameters;
 /** Restores a backup into a new cluster, or one prefix of it into a running cluster. */
 @Command(
     name = "restore",
-    header = "Bring back all keys, or some, from a backup.",
-    description =
-        "Load the backup in SOURCE, or the newest good one below it, into a new cluster, which may"
-            + " have other nodes, groups and shards. It brings back keys, deadlines and users, and"
-            + " new versions are above those of the old cluster. Every file is checked first. The"
-            + " cluster refuses other writers until the restore is complete; repeat an interrupted"
-            + " one.")
+    header = "Restore all or some keys from a backup.",
+    description = {
+      "Restore the backup in SOURCE, or the newest good backup under it, into a new"
+          + " cluster. The new cluster may have different nodes, groups and shards.",
+      "",
+      "The restore brings back keys, expiry times and users. New versions are higher than"
+          + " those of the old cluster. Every file is verified before anything is written.",
+      "",
+      "The cluster rejects other writers until the restore is complete. If the restore is"
+          + " interrupted, run it again.",
+      "",
+      "For point-in-time recovery, give --to. TIME is 2030-01-31T14:05:00Z, '2030-01-31"
+          + " 14:05' in this machine's time zone, or latest. If SOURCE has an archive, a restore"
+          + " over live keys requires --to."
+    })
 public final class RestoreCommand extends ClientCommand {
   @Option(
       names = "--to",
       paramLabel = "TIME",
       description =
-          "Go to the last cut before TIME in the archive below SOURCE, and print its time. Write"
-              + " 2030-01-31T14:05:00Z, '2030-01-31 14:05' in this machine's zone, or latest."
-              + " Beside an archive, a restore over live keys needs it.")
+          "Restore to the last consistent cut before TIME in the archive under SOURCE, and"
+              + " print the cut's time.")
   private Optional<String> to = Optional.empty();
 
   @Option(
       names = "--dry-run",
       description =
-          "Change nothing, and print a line for each key that would be touched: add, change or"
-              + " delete, a tab, and the key.")
+          "Change nothing; print each affected key after add, change or delete and a tab.")
   private boolean isDryRun;
 
   @Mixin private RestoreOptions selection = new RestoreOptions();
 
   @Mixin private KeyOption key = new KeyOption();
 
-  @Parameters(paramLabel = "SOURCE", description = "A directory or s3://BUCKET/PATH.")
+  @Parameters(paramLabel = "SOURCE", description = "Directory or s3://BUCKET/PATH.")
   private String source = "";
 
   public RestoreCommand(Shell shell) {

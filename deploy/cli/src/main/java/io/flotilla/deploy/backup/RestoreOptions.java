@@ -17,65 +17,64 @@ final class RestoreOptions {
       names = "--prefix",
       paramLabel = "P",
       description =
-          "Make only the keys that start with P as they are in the backup, in a running cluster."
-              + " Those that the backup does not have are deleted.")
+          "Restore only the keys that start with P into a running cluster, and delete those"
+              + " that the backup lacks.")
   private Optional<String> prefix = Optional.empty();
 
   @Option(
       names = "--exact",
       description =
-          "Take --prefix as one whole key, such as a collection, and leave longer keys alone.")
+          "Treat --prefix as one whole key, such as a collection, and leave longer keys unchanged.")
   private boolean isExact;
 
   @Option(
       names = "--replace-all",
-      description = "Do what --prefix does, with all keys of a running cluster.")
+      description = "Like --prefix, but for all keys of a running cluster.")
   private boolean replacesAll;
 
   @Option(
       names = "--into-prefix",
       paramLabel = "Q",
       description =
-          "Write the records beside the live keys of a running cluster: Q takes the place of"
-              + " --prefix in their keys. Without --overwrite or --only-missing, no key may start"
-              + " with Q yet.")
+          "Restore next to the live keys, replacing --prefix with Q in each key; Q must be"
+              + " unused unless you give --overwrite or --only-missing.")
   private Optional<String> into = Optional.empty();
 
   @Option(
       names = "--only-missing",
       description =
-          "Add the keys that a running cluster lacks, and change or delete none. It can be limited"
-              + " by --prefix.")
+          "Only add the keys that a running cluster lacks; can be combined with --prefix.")
   private boolean isOnlyMissing;
 
   @Option(
       names = "--overwrite",
       description =
-          "Accept a cluster that holds data. Records of the backup overwrite its keys, and other"
-              + " keys stay.")
+          "Allow a cluster that holds data; keys in the backup are overwritten, and other"
+              + " keys are kept.")
   private boolean overwrites;
 
   @Option(
       names = "--accept-incomplete",
       description =
-          "Accept a marked or partial backup, such as the directory of ctl recover. Over live"
-              + " keys, leave out the collections that are broken in the backup.")
+          "Allow an incomplete or partial backup, such as the directory of 'ctl recover';"
+              + " over live keys, skip the backup's broken collections.")
   private boolean acceptsIncomplete;
 
   @Option(
       names = "--accept-empty",
       description =
-          "With --prefix or --replace-all: delete all those keys if the backup has none of them.")
+          "With --prefix or --replace-all: delete all selected keys if the backup has none"
+              + " of them.")
   private boolean acceptsEmpty;
 
   @Option(
       names = "--force",
       description =
-          "Deprecated, because it takes all these risks at once. Give only the flag that a refusal"
-              + " names.")
+          "Deprecated, because it accepts all these risks at once; use the flag that the"
+              + " error message suggests.")
   private boolean force;
 
-  @Option(names = "--no-users", description = "Leave out the users of the backup.")
+  @Option(names = "--no-users", description = "Do not restore users.")
   private boolean isWithoutUsers;
 
   /** Ends the command if the options do not fit together. */

@@ -26,16 +26,19 @@ import picocli.CommandLine.Parameters;
 /** Reads a backup as a restore would, without a cluster. */
 @Command(
     name = "verify-backup",
-    header = "Check that a backup is whole and readable.",
-    description =
-        "Read all of the backup in SOURCE, or of the newest good one below it, and print its"
-            + " moment, records and size. Also read the archive below SOURCE, and print the times"
-            + " that it restores. Needs no cluster. Exit code 1 if a file is damaged or missing,"
-            + " the backup is marked, or a collection in it is broken.")
+    header = "Verify that a backup is complete and readable.",
+    description = {
+      "Read the whole backup in SOURCE, or the newest good backup under it, and print its"
+          + " time, record count and size. Also read the archive under SOURCE, and print the time"
+          + " ranges that it can restore. No cluster is needed.",
+      "",
+      "The exit code is 1 if a file is damaged or missing, the backup is incomplete, or it"
+          + " contains a broken collection."
+    })
 public final class VerifyBackupCommand extends FlotillaCommand {
   @Mixin private KeyOption key = new KeyOption();
 
-  @Parameters(paramLabel = "SOURCE", description = "A directory or s3://BUCKET/PATH.")
+  @Parameters(paramLabel = "SOURCE", description = "Directory or s3://BUCKET/PATH.")
   private String source = "";
 
   public VerifyBackupCommand(Shell shell) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Makes a CA and the certificates of nodes and users. */
-@Command(name = "certs", description = "Make a CA, and certificates for nodes and users.")
+@Command(name = "certs", description = "Create a CA and certificates for mutual TLS.")
 public final class CertsCommand extends FlotillaCommand {
   private static final int DAYS_MAX = 36_500;
 
@@ -55,13 +55,13 @@ public final class CertsCommand extends FlotillaCommand {
     @Option(
         names = "--dir",
         paramLabel = "DIR",
-        description = "The directory of the CA and the new files (default certs).")
+        description = "Directory for the CA and the new files (default: certs).")
     private Path dir = Path.of("certs");
 
     @Option(
         names = "--days",
         paramLabel = "N",
-        description = "Lifetime (default 365; 3650 for a CA).")
+        description = "Validity in days (default: 365, or 3650 for a CA).")
     private Optional<Integer> days = Optional.empty();
 
     Issuing(Shell shell) {
@@ -131,7 +131,7 @@ public final class CertsCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "ca", description = "Make ca.crt and ca.key.")
+  @Command(name = "ca", description = "Create a CA as ca.crt and ca.key.")
   private static final class ForCa extends Issuing {
     ForCa(Shell shell) {
       super(shell);
@@ -148,9 +148,9 @@ public final class CertsCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "node", description = "Make nodeID.crt and nodeID.key.")
+  @Command(name = "node", description = "Create a node certificate as nodeID.crt and nodeID.key.")
   private static final class ForNode extends Leaf {
-    @Parameters(index = "0", paramLabel = "ID", description = "The node's id.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Node id.")
     private int node;
 
     @Parameters(
@@ -158,13 +158,13 @@ public final class CertsCommand extends FlotillaCommand {
         arity = "1..*",
         split = ",",
         paramLabel = "HOST",
-        description = "Every name and IP address at which the node is reached.")
+        description = "Every host name and IP address at which the node is reached.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
         names = "--count",
         paramLabel = "N",
-        description = "Also make the missing ones for the nodes that node.count N adds.")
+        description = "Also create any missing certificates for the extra nodes of node.count N.")
     private int count = 1;
 
     ForNode(Shell shell) {
@@ -215,7 +215,7 @@ public final class CertsCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "user", description = "Make NAME.crt and NAME.key for a client.")
+  @Command(name = "user", description = "Create a client certificate as NAME.crt and NAME.key.")
   private static final class ForUser extends Leaf {
     @Parameters(paramLabel = "NAME")
     private String name = "";

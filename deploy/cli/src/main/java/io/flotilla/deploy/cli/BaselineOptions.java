@@ -30,15 +30,14 @@ final class BaselineOptions {
       names = "--baseline",
       paramLabel = "FILE",
       description =
-          "Compare the rate with a saved result of the same load; repeat it for several runs."
-              + " Exit code 1 for a regression, and 5 if the noise allows no answer.")
+          "Compare throughput with a saved result of the same load; may be given several times.")
   private List<Path> files = List.of();
 
   @Option(
       names = "--max-regression",
       converter = Converters.Percent.class,
       paramLabel = "PERCENT",
-      description = "How much of the baseline's rate may be lost (default 10).")
+      description = "Allowed drop in throughput from the baseline, in percent (default: 10).")
   private Optional<Double> percent = Optional.empty();
 
   private final Baseline baseline = new Baseline();

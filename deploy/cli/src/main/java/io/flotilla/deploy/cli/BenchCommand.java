@@ -58,20 +58,25 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "bench",
     header = "Measure throughput and latency.",
-    description =
-        "Measure throughput and latency: a closed loop with N operations outstanding,"
-            + " or an open loop at --rate. Several N are measured one after the other, over"
-            + " the same keys. It writes only keys that start with "
-            + KeyNames.PREFIX
-            + ". Exit code 1 if any operation failed.")
+    description = {
+      "Measure throughput and latency, either in a closed loop with N requests in flight or"
+          + " in an open loop at --rate. Several values of N are measured one after another on"
+          + " the same keys. The benchmark writes only keys that start with "
+          + KeyNames.PREFIX
+          + ".",
+      "",
+      "The exit code is 1 if an operation failed, if --baseline finds a regression, or if"
+          + " no rate meets --max-p99. It is 5 if the results are too noisy for --baseline, or"
+          + " the trials are too short for --max-p99."
+    })
 final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--workload",
       required = true,
       paramLabel = "W",
       description =
-          "put, get, mixed, the YCSB workloads a to f, or transactions: txn-local,"
-              + " txn-cross, transfer.")
+          "put, get, mixed, a YCSB workload from a to f, or a transaction workload:"
+              + " txn-local, txn-cross or transfer.")
   private String workload = "";
 
   @Option(
@@ -79,7 +84,7 @@ final class BenchCommand extends EndpointsCommand {
       required = true,
       split = ",",
       paramLabel = "N",
-      description = "Operations outstanding at one time.")
+      description = "Number of requests in flight.")
   private List<Integer> concurrencies = List.of();
 
   @Option(
@@ -87,19 +92,20 @@ final class BenchCommand extends EndpointsCommand {
       converter = Converters.Seconds.class,
       required = true,
       paramLabel = "S",
-      description = "Duration.")
+      description = "Duration of each measurement.")
   private double seconds;
 
   @Option(
       names = "--warmup",
       converter = Converters.Seconds.class,
       paramLabel = "S",
-      description = "Seconds of warm-up with the same load (default 2).")
+      description = "Warm-up time under the same load (default: 2).")
   private Optional<Double> warmup = Optional.empty();
 
   @Option(
       names = "--until-steady",
-      description = "Warm up until the speed is steady, at most for --warmup (then default 300).")
+      description =
+          "Warm up until throughput is steady, for at most --warmup (which then defaults to 300).")
   private boolean awaitsSteady;
 
   @Option(
@@ -107,51 +113,51 @@ final class BenchCommand extends EndpointsCommand {
       converter = Converters.Span.class,
       paramLabel = "DURATION",
       description =
-          "Find the highest rate that keeps this p99, in up to 13 trials of --seconds each."
-              + " Exit code 1 if none does, and 5 if the trials are too short.")
+          "Search for the highest rate that meets this p99 latency, in up to 13 trials of"
+              + " --seconds each.")
   private Optional<Duration> p99Max = Optional.empty();
 
   @Option(
       names = "--rate",
       paramLabel = "R",
-      description = "Start R operations a second, answered or not.")
+      description = "Start R ops/s without waiting for responses (open loop).")
   private Optional<Double> rate = Optional.empty();
 
-  @Option(names = "--keys", paramLabel = "N", description = "Default 100000.")
+  @Option(names = "--keys", paramLabel = "N", description = "Number of keys (default: 100000).")
   private int keys = LoadConfig.KEYS_DEFAULT;
 
-  @Option(names = "--no-preload", description = "Use the keys that an earlier run wrote.")
+  @Option(names = "--no-preload", description = "Reuse the keys that an earlier run wrote.")
   private boolean skipsPreload;
 
-  @Option(names = "--clean", description = "Afterwards remove the keys of this and earlier runs.")
+  @Option(names = "--clean", description = "Afterwards delete the keys of this and earlier runs.")
   private boolean cleans;
 
   @Option(
       names = "--key-bytes",
       converter = Converters.IntBytes.class,
       paramLabel = "SIZE",
-      description = "The prefix included (default 16).")
+      description = "Key size, including the prefix (default: 16).")
   private int keyBytes = LoadConfig.KEY_BYTES_DEFAULT;
 
   @Option(
       names = "--value-bytes",
       converter = Converters.IntBytes.class,
       paramLabel = "SIZE",
-      description = "Default 128.")
+      description = "Value size (default: 128).")
   private int valueBytes = LoadConfig.VALUE_BYTES_DEFAULT;
 
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Number of clients, each with its own connections (default 1).")
+      description = "Number of clients, each with its own connections (default: 1).")
   private int connections = 1;
 
   @Option(
       names = "--protocol",
       paramLabel = "P",
       description =
-          "library (the default); unary: a plain gRPC call for each operation; etcd: the same to"
-              + " the etcd servers at --endpoints.")
+          "library (default), unary for one plain gRPC call per operation, or etcd for the"
+              + " same against etcd servers at --endpoints.")
   private String protocol = Protocol.LIBRARY.word();
 
   @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)
@@ -161,21 +167,24 @@ final class BenchCommand extends EndpointsCommand {
       names = "--cpu-of",
       split = ",",
       paramLabel = "PID",
-      description = "Servers on this machine whose processor time is reported too.")
+      description = "Process ids of local servers whose CPU time is also reported.")
   private List<Long> servers = List.of();
 
-  @Option(names = "--history", paramLabel = "FILE", description = "Record what clients saw.")
+  @Option(
+      names = "--history",
+      paramLabel = "FILE",
+      description = "Record the clients' history in FILE, for 'flotilla check'.")
   private Optional<Path> history = Optional.empty();
 
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private Optional<Path> page = Optional.empty();
 
-  @Option(names = "--json", description = "Print a line of JSON for each load.")
+  @Option(names = "--json", description = "Print one line of JSON per load.")
   private boolean json;
 
   @Option(
       names = "--allow-errors",
-      description = "Exit with 0 even if operations failed, as under faults or overload.")
+      description = "Exit with 0 even if operations failed, as expected under faults or overload.")
   private boolean allowsErrors;
 
   @Mixin private BaselineOptions baseline = new BaselineOptions();

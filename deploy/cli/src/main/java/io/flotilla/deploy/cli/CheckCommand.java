@@ -17,13 +17,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     header = "Check whether a recorded history is linearizable.",
-    description =
-        "Check whether a recorded history is linearizable: exit code 0 yes, 1 no (the"
-            + " smallest offending key is explained), 5 undecided.")
+    description = {
+      "Check whether a recorded history is linearizable. If it is not, explain the"
+          + " violation on the smallest offending key.",
+      "",
+      "The exit code is 0 if it is linearizable, 1 if it is not, and 5 if the check is undecided."
+    })
 final class CheckCommand extends FlotillaCommand {
-  @Parameters(
-      paramLabel = "HISTORY.jsonl",
-      description = "A file, a pipe, or - for standard input.")
+  @Parameters(paramLabel = "HISTORY.jsonl", description = "File, pipe, or - for standard input.")
   private String name = "";
 
   CheckCommand(Shell shell) {

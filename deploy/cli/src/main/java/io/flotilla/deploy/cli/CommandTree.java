@@ -424,7 +424,7 @@ public final class CommandTree implements Commands {
     @Option(
         names = "--version",
         versionHelp = true,
-        description = "Show the version, and the Java it runs on, and exit.")
+        description = "Show the Flotilla and Java versions and exit.")
     void version(boolean wanted) {}
 
     @Override

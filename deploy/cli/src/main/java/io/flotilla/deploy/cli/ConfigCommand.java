@@ -24,17 +24,17 @@ import picocli.CommandLine.Parameters;
 /** Prints the configuration reference, and checks a file. */
 @Command(
     name = "config",
-    header = "Explain the settings of a server, or check its file.",
-    description = "List the configuration keys of a server, or explain one key or section.")
+    header = "Describe server settings, or check a config file.",
+    description = "List all server settings, or describe one setting or section.")
 public final class ConfigCommand extends FlotillaCommand {
-  @Parameters(arity = "0..1", paramLabel = "KEY", description = "A key or a section.")
+  @Parameters(arity = "0..1", paramLabel = "KEY", description = "Setting or section.")
   private String path = "";
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
       scope = CommandLine.ScopeType.INHERIT,
-      description = "How to print (default table).")
+      description = "Output format (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   private ConfigCommand(Shell shell) {
@@ -99,13 +99,18 @@ public final class ConfigCommand extends FlotillaCommand {
 
   @Command(
       name = "check",
-      header = "Check a file, and print the values in force.",
-      description = "Read FILE and the variables as a server would, and print the values in force.")
+      header = "Check a config file and print the effective values.",
+      description =
+          "Read FILE and the environment variables as a server would, and print the"
+              + " effective value of each setting.")
   private final class CheckFile extends FlotillaCommand {
     @Parameters(paramLabel = "FILE")
     private Path file = Path.of("");
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Overrides a key of the file.")
+    @Option(
+        names = "--set",
+        paramLabel = "KEY=VALUE",
+        description = "Override a setting from the file.")
     private List<String> overrides = new ArrayList<>();
 
     CheckFile(Shell shell) {

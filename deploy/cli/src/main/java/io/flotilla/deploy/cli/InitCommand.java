@@ -37,8 +37,8 @@ import picocli.CommandLine.Option;
     name = "init",
     header = "Initialize a new cluster.",
     description =
-        "Initialize a new cluster on its first controllers and create its groups."
-            + " If it is interrupted, run the same command again.")
+        "Initialize a new cluster on its first controller nodes, and create its groups. If"
+            + " the command is interrupted, run it again with the same arguments.")
 final class InitCommand extends TlsCommand {
   /** The first groups need two elections, on servers that have only just started. */
   private static final Duration GROUPS_WAIT_MIN = Duration.ofSeconds(30);
@@ -48,40 +48,41 @@ final class InitCommand extends TlsCommand {
       required = true,
       split = ",",
       paramLabel = "ID=HOST:PORT",
-      description = "Node ids and client ports of the first controllers.")
+      description = "Node ids and client addresses of the first controller nodes.")
   private List<String> controllers = new ArrayList<>();
 
   @Option(
       names = "--shards",
       paramLabel = "N",
       description =
-          "Number of shards, a power of two; only a switch-over to a new cluster changes it (default 256).")
+          "Number of shards, a power of two; changing it later takes a switchover to a new"
+              + " cluster (default: 256).")
   private int shards = 256;
 
   @Option(
       names = "--replicas",
       paramLabel = "R",
-      description = "Replicas of a group unless it names its own (default 3).")
+      description = "Replication factor, for groups that do not set their own (default: 3).")
   private int replicas = 3;
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
       description =
-          "Prefix of the cluster's id (default: 'cluster' in the configuration of the"
-              + " controllers, else flotilla).")
+          "Prefix of the cluster id (default: the controllers' 'cluster' setting, or flotilla).")
   private Optional<String> name = Optional.empty();
 
   @Option(
       names = "--timeout",
       converter = Converters.Span.class,
       paramLabel = "DURATION",
-      description = "How long a node may take to start and to answer (default 10s).")
+      description = "Time to wait for a node to start and respond (default: 10s).")
   private Duration timeout = Duration.ofSeconds(10);
 
   @Option(
       names = "--manual",
-      description = "Create no groups and leave automatic placement off; use 'ctl join'.")
+      description =
+          "Create no groups and leave automatic placement off; add groups with 'ctl join'.")
   private boolean isManual;
 
   @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();

@@ -20,25 +20,27 @@ import picocli.CommandLine.Parameters;
 /** Lists the labs on Raft and on shards, or plays one. */
 @Command(
     name = "lab",
-    header = "Play a lesson on the real code, step by step.",
-    description =
-        "Learn Raft and sharding from situations that the real code plays in simulation. Each is"
-            + " printed step by step, with the reason for its outcome. Without a name, list the"
-            + " situations. docs/start/labs.md leads through them.")
+    header = "Step through a Raft or sharding lesson.",
+    description = {
+      "Learn Raft and sharding from scenarios that run the real code in simulation. Each"
+          + " scenario is printed step by step, with an explanation of its outcome.",
+      "",
+      "Without NAME, list the scenarios. For a guided tour, see docs/start/labs.md."
+    })
 final class LabCommand extends FlotillaCommand {
-  @Parameters(paramLabel = "NAME", arity = "0..1", description = "the situation")
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "Scenario to run.")
   private Optional<String> name = Optional.empty();
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "random seed, for situations that use one (default: ${DEFAULT-VALUE})")
+      description = "Random seed, for scenarios that use one (default: ${DEFAULT-VALUE}).")
   private long seed = 1;
 
   @Option(
       names = "--policy",
       paramLabel = "POLICY",
-      description = "split-brain only: show this policy of two servers alone (any, all)")
+      description = "For split-brain: show only this two-server policy, any or all.")
   private Optional<Policy> policy = Optional.empty();
 
   LabCommand(Shell shell) {

@@ -25,23 +25,26 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "log",
     header = "List and verify the log of a stopped node.",
-    description =
-        "Decode and list the log of a stopped node, and verify every checksum. Changes"
-            + " nothing. Exit code 1 if it is damaged: the node would fetch what is missing"
-            + " from its peers, or refuse to start.")
+    description = {
+      "Decode and list the write-ahead log of a stopped node, and verify every checksum."
+          + " The command changes nothing.",
+      "",
+      "The exit code is 1 if the log is damaged. On its next start, the node would then"
+          + " fetch the missing entries from its peers, or refuse to start."
+    })
 final class LogCommand extends FlotillaCommand {
   private static final String IDENTITY = "identity.json";
   private static final String LOCK = "LOCK";
   private static final String WAL = "wal";
   private static final int GROUP_NONE = -1;
 
-  @Parameters(paramLabel = "DIR", description = "The node's data directory.")
+  @Parameters(paramLabel = "DIR", description = "Data directory of the node.")
   private Path dir = Path.of("");
 
   @Option(
       names = "--group",
       paramLabel = "GID",
-      description = "Only this group; 0 is the controller.")
+      description = "Show only this group; 0 is the controller.")
   private int group = GROUP_NONE;
 
   @Option(names = "--values", description = "Show values as well as keys.")

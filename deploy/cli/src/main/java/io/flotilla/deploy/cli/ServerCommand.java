@@ -26,23 +26,30 @@ import picocli.CommandLine.Option;
 @Command(
     name = "server",
     header = "Run a node.",
-    description =
-        "Run a node, or node.count of them, until INT or TERM. Every key of the file can also be"
-            + " given by --set or as a variable: node.id is FLOTILLA_NODE_ID.")
+    description = {
+      "Run a node, or node.count nodes, until the process receives SIGINT or SIGTERM.",
+      "",
+      "Every setting in the file can also be given with --set or as an environment"
+          + " variable. For example, node.id is FLOTILLA_NODE_ID."
+    })
 final class ServerCommand extends FlotillaCommand {
   @Option(
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The YAML file with the settings of the node.")
+      description = "YAML file with the node's settings.")
   private Path file = Path.of("");
 
-  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Overrides a key of the file.")
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Override a setting from the file.")
   private List<String> overrides = new ArrayList<>();
 
   @Option(
       names = "--until-end-of-input",
-      description = "Also stop when standard input ends, as it does when its writer dies.")
+      description =
+          "Also stop when standard input closes, for example because the parent process died.")
   private boolean untilEndOfInput;
 
   @Option(

@@ -26,11 +26,15 @@ import picocli.CommandLine.Option;
 /** Whole clusters in deterministic simulation. */
 @Command(
     name = "sim",
-    header = "Simulate whole clusters with faults, from a seed.",
-    description =
-        "Run whole clusters under load, faults and moves in virtual time, each in one"
-            + " thread and from its seed; exit code 0 if all passed, 1 if any failed. A"
-            + " failure prints the seed, what was violated and the command that replays it.")
+    header = "Run deterministic simulation tests.",
+    description = {
+      "Run deterministic simulation tests: whole clusters under load, faults and shard"
+          + " moves, in virtual time. Each run uses one thread and is fully determined by its"
+          + " seed.",
+      "",
+      "A failure prints the seed, the violated property and the command that replays it."
+          + " The exit code is 0 if all seeds passed, and 1 if any failed."
+    })
 final class SimCommand extends FlotillaCommand {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
   private static final Range DEFAULT = new Range(1, 20);
@@ -40,56 +44,60 @@ final class SimCommand extends FlotillaCommand {
   @Option(
       names = "--seeds",
       paramLabel = "A-B",
-      description = "the seeds to run (default: 1-20; with --scenario: 1-3)")
+      description = "Range of seeds to run (default: 1-20, or 1-3 with --scenario).")
   private Optional<String> seeds = Optional.empty();
 
-  @Option(names = "--seed", paramLabel = "N", description = "one seed only")
+  @Option(names = "--seed", paramLabel = "N", description = "Run only this seed.")
   private Optional<Long> seed = Optional.empty();
 
   @Option(
       names = "--minutes",
       converter = Converters.Minutes.class,
       paramLabel = "M",
-      description = "stop after this time; without --seeds, seeds go on from 1 until then")
+      description = "Stop after this time; without --seeds, run seeds from 1 upward until then.")
   private Optional<Duration> minutes = Optional.empty();
 
   @Option(
       names = "--scenario",
       paramLabel = "NAME",
       completionCandidates = ScenarioNames.class,
-      description = "one situation instead of random ones: ${COMPLETION-CANDIDATES}")
+      description = "Run one fixed scenario instead of random ones: ${COMPLETION-CANDIDATES}.")
   private Optional<String> scenario = Optional.empty();
 
   @Option(
       names = "--transactions",
-      description = "run transactions in every seed, not only in those that draw them")
+      description = "Run transactions in every seed, not only in those that choose them at random.")
   private boolean hasTransactions;
 
   @Option(
       names = "--trace",
-      description = "print the seed's timeline, the same byte for byte on every run")
+      description = "Print the seed's timeline, which is identical on every run.")
   private boolean isTraced;
 
   @Option(
       names = "--shrink",
       description =
-          "when the seed fails, leave out features, faults and clients while it fails alike")
+          "Minimize a failing seed by removing features, faults and clients while the"
+              + " failure stays the same.")
   private boolean isShrunk;
 
   @Option(
       names = "--without",
       paramLabel = "FAULT,..",
-      description = "leave these faults and features out of the seed: ${COMPLETION-CANDIDATES}",
+      description = "Disable these faults and features: ${COMPLETION-CANDIDATES}.",
       completionCandidates = FaultNames.class)
   private Optional<String> without = Optional.empty();
 
-  @Option(names = "--clients", paramLabel = "N", description = "at most N operations outstanding")
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      description = "Keep at most N operations in flight.")
   private Optional<Integer> clients = Optional.empty();
 
   @Option(
       names = "--strikes",
       paramLabel = "A-B",
-      description = "inject only the individual faults with these numbers")
+      description = "Inject only the individual faults with these numbers.")
   private Optional<String> strikes = Optional.empty();
 
   /** Seeds or faults, both ends included. */

@@ -17,10 +17,11 @@ import picocli.CommandLine.Option;
 /** Writes the JVM's ahead-of-time cache (JEP 514 and 515). The start script names the file. */
 @Command(
     name = "train",
-    header = "Record a cache that lets servers warm up faster.",
+    header = "Record a JVM cache that speeds up server warm-up.",
     description =
-        "Record a cache of classes and profiles, so that this host's servers warm up faster."
-            + " It runs a temporary cluster under full load, and needs Java 25 or later.")
+        "Record an ahead-of-time cache of classes and profiles, so that servers on this"
+            + " host warm up faster. The command runs a temporary cluster under full load, and"
+            + " requires Java 25 or later.")
 final class TrainCommand extends FlotillaCommand {
   private static final int SECONDS_MAX = 3_600;
 
@@ -28,7 +29,7 @@ final class TrainCommand extends FlotillaCommand {
       names = "--seconds",
       converter = Converters.Seconds.class,
       paramLabel = "S",
-      description = "Duration of the load (default 60).")
+      description = "Duration of the load (default: 60).")
   private double seconds = 60;
 
   TrainCommand(Shell shell) {

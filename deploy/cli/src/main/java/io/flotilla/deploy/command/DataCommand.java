@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
 public abstract class DataCommand extends ClientCommand {
   @Option(
       names = "--no-follow",
-      description = "Stay at a cluster that is no longer the primary, and read its copy.")
+      description =
+          "Do not follow a failover; keep reading from a cluster that is no longer the primary.")
   private boolean stays;
 
   @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)

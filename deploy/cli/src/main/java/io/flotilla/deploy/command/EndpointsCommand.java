@@ -19,23 +19,24 @@ public abstract class EndpointsCommand extends TlsCommand {
   public static final String ENDPOINT_DEFAULT = "127.0.0.1:7101";
 
   /** The help of the option --zone, for the commands that have it. */
-  protected static final String ZONE_HELP = "Read from a replica in this zone; else FLOTILLA_ZONE.";
+  protected static final String ZONE_HELP =
+      "Read from a replica in this zone (default: FLOTILLA_ZONE).";
 
   @Option(
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Client ports of any nodes, separated by commas; else FLOTILLA_ENDPOINTS, else "
+          "Comma-separated client addresses of any nodes (default: FLOTILLA_ENDPOINTS, or "
               + ENDPOINT_DEFAULT
-              + ".")
+              + ").")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = "--timeout",
       converter = Converters.Span.class,
       paramLabel = "DURATION",
-      description = "How long a call may take, retries included (default 10s, at most 1h).")
+      description = "Timeout for each request, including retries (default: 10s; at most 1h).")
   private Duration timeout = Duration.ofSeconds(10);
 
   protected EndpointsCommand(Shell shell) {

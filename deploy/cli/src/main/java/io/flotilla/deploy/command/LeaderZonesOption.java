@@ -11,7 +11,7 @@ public final class LeaderZonesOption {
   @Option(
       names = "--leader-zones",
       paramLabel = "ZONE,..",
-      description = "Keep the leaders in the first of these zones that is well; '' for anywhere.")
+      description = "Keep leaders in the first healthy zone of this list; '' allows any zone.")
   private Optional<String> text = Optional.empty();
 
   /** The names in their order, if the option was given. Throws if they are not valid. */

@@ -16,7 +16,7 @@ public abstract class ListingCommand extends ClientCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
-      description = "How to print (default table).")
+      description = "Output format (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   protected ListingCommand(Shell shell) {

@@ -15,21 +15,21 @@ final class LoginOptions {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "Log in by password; else " + USER + ".")
+      description = "User name for password authentication (default: " + USER + ").")
   private Optional<String> user = Optional.empty();
 
   @Option(
       names = "--password-file",
       converter = SecretInput.Source.class,
       paramLabel = "FILE",
-      description = "Holds your password; else " + PASSWORD + ", else a prompt.")
+      description = "File with your password (default: " + PASSWORD + ", or a prompt).")
   private Optional<Path> passwordFile = Optional.empty();
 
   @Option(
       names = "--token-file",
       converter = SecretInput.Source.class,
       paramLabel = "FILE",
-      description = "Log in by the token in FILE; else " + TOKEN + ".")
+      description = "File with a token for authentication (default: " + TOKEN + ").")
   private Optional<Path> tokenFile = Optional.empty();
 
   Optional<String> user() {

@@ -22,19 +22,19 @@ final class TlsOptions {
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "For TLS: the cluster's CA; else " + CA + ".")
+      description = "CA certificate of the cluster, for TLS (default: " + CA + ").")
   private Optional<Path> caFile = Optional.empty();
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "For TLS: your certificate; else " + CERT + ".")
+      description = "Client certificate, for mutual TLS (default: " + CERT + ").")
   private Optional<Path> certFile = Optional.empty();
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "For TLS: your private key; else " + KEY + ".")
+      description = "Private key of the client certificate (default: " + KEY + ").")
   private Optional<Path> keyFile = Optional.empty();
 
   @Mixin private final LoginOptions login = new LoginOptions();

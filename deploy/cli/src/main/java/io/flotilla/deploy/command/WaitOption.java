@@ -7,9 +7,7 @@ import picocli.CommandLine.Option;
 public final class WaitOption {
   private static final long POLL_MILLIS = 100;
 
-  @Option(
-      names = "--wait",
-      description = "Return when the work that this starts has finished; there is no time limit.")
+  @Option(names = "--wait", description = "Wait until the change has finished, with no timeout.")
   private boolean isGiven;
 
   public boolean isGiven() {

@@ -13,8 +13,9 @@ import picocli.CommandLine.Parameters;
 /** Adds to the end of a value. */
 @Command(
     name = "append",
-    header = "Add to the end of a key's value.",
-    description = "Add VALUE to the end of KEY's value; - reads it from standard input.")
+    header = "Append to a key's value.",
+    description =
+        "Append VALUE to the value of KEY. If VALUE is -, it is read from standard input.")
 public final class AppendCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
@@ -25,7 +26,7 @@ public final class AppendCommand extends DataCommand {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Read the value from FILE, in place of VALUE.")
+      description = "Read the value from FILE instead of VALUE.")
   private Optional<String> file = Optional.empty();
 
   public AppendCommand(Shell shell) {

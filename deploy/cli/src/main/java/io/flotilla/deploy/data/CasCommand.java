@@ -17,16 +17,19 @@ import picocli.CommandLine.Parameters;
 /** Sets a key if its value is as expected. */
 @Command(
     name = "cas",
-    header = "Set a key only if it has the expected value.",
+    header = "Compare and set a key.",
     customSynopsis = {
       "flotilla cas [OPTIONS] KEY EXPECTED VALUE",
       "flotilla cas [OPTIONS] KEY --absent VALUE"
     },
-    description =
-        "Set KEY to VALUE if its value is EXPECTED, or if it has none with --absent; exit code 1"
-            + " if not. - reads the value from standard input.")
+    description = {
+      "Set KEY to VALUE if its current value is EXPECTED or, with --absent, if the key does"
+          + " not exist. If VALUE is -, it is read from standard input.",
+      "",
+      "The exit code is 1 if the comparison fails."
+    })
 public final class CasCommand extends DataCommand {
-  @Option(names = "--absent", description = "Expect that there is no such key.")
+  @Option(names = "--absent", description = "Expect that the key does not exist.")
   private boolean absent;
 
   @Parameters(index = "0", paramLabel = "KEY")

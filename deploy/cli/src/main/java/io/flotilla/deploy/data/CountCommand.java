@@ -10,11 +10,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Counts the keys of a range. */
-@Command(name = "count", description = "Print the number of keys.")
+@Command(name = "count", description = "Count keys.")
 public final class CountCommand extends DataCommand {
   @Mixin private RangeOptions keys = new RangeOptions();
 
-  @Option(names = "--consistent", description = "Count the keys as they were at one moment.")
+  @Option(names = "--consistent", description = "Count from a consistent snapshot.")
   private boolean isConsistent;
 
   public CountCommand(Shell shell) {

@@ -20,35 +20,38 @@ import picocli.CommandLine.Parameters;
 /** Removes a key, or the keys of a range. */
 @Command(
     name = "delete",
-    header = "Remove a key, or a range of keys.",
-    description =
-        "Remove KEY; exit code 1 if it was not there. Or remove a range, and print the count.")
+    header = "Delete a key or a range of keys.",
+    description = {
+      "Delete KEY, or delete a range and print the number of deleted keys.",
+      "",
+      "The exit code is 1 if KEY does not exist."
+    })
 public final class DeleteCommand extends DataCommand {
   @Parameters(paramLabel = "KEY", arity = "0..1")
   private Optional<String> key = Optional.empty();
 
-  @Option(names = "--prefix", paramLabel = "P", description = "The keys that start with P.")
+  @Option(names = "--prefix", paramLabel = "P", description = "Delete the keys that start with P.")
   private Optional<String> prefix = Optional.empty();
 
-  @Option(names = "--from", paramLabel = "A", description = "The keys from A on.")
+  @Option(names = "--from", paramLabel = "A", description = "Start of the range, inclusive.")
   private Optional<String> from = Optional.empty();
 
-  @Option(names = "--to", paramLabel = "B", description = "The keys below B.")
+  @Option(names = "--to", paramLabel = "B", description = "End of the range, exclusive.")
   private Optional<String> to = Optional.empty();
 
-  @Option(names = "--all", description = "Every key of the cluster.")
+  @Option(names = "--all", description = "Delete every key in the cluster.")
   private boolean isAll;
 
   @Option(
       names = "--if-version",
       paramLabel = "V",
-      description = "Only if KEY has version V; exit code 1 if not.")
+      description = "Delete only if KEY has version V; otherwise exit with 1.")
   private Optional<Long> version = Optional.empty();
 
   @Option(
       names = "--dry-run",
       description =
-          "Remove nothing, but give the count or the exit code, and say which keys would go.")
+          "Delete nothing; report which keys would be deleted, with the same count or exit code.")
   private boolean isDryRun;
 
   public DeleteCommand(Shell shell) {

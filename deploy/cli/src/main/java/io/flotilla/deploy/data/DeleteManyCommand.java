@@ -14,8 +14,9 @@ import picocli.CommandLine.Parameters;
 /** Removes several keys. */
 @Command(
     name = "delete-many",
-    header = "Remove several keys, not atomically.",
-    description = "Remove the keys, not atomically, and print how many existed.")
+    header = "Delete several keys, not atomically.",
+    description =
+        "Delete the given keys, and print how many of them existed. The deletes are not atomic.")
 public final class DeleteManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")
   private List<String> keys = new ArrayList<>();

@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 /** Says whether a key exists. */
 @Command(
     name = "exists",
-    header = "Tell by the exit code whether a key exists.",
-    description = "Exit with 0 if KEY exists, and with 1 if not.")
+    header = "Check whether a key exists.",
+    description = "Exit with 0 if KEY exists, and with 1 if it does not.")
 public final class ExistsCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";

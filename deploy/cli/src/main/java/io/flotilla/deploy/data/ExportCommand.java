@@ -42,25 +42,35 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "export",
-    header = "Write the keys of one moment as JSON Lines.",
-    description =
-        "Write every record of one moment as a line of JSON, sorted by the unsigned bytes of the"
-            + " key; import reads this format. Exit code 1 if a collection is broken; it is left out.")
+    header = "Export a consistent snapshot as JSON Lines.",
+    description = {
+      "Export a consistent snapshot with one JSON object per line, sorted by key as"
+          + " unsigned bytes. 'import' reads this format.",
+      "",
+      "A broken Redis collection is skipped, and makes the exit code 1."
+    })
 public final class ExportCommand extends DataCommand {
   private static final int PAGE_ROWS = 1_000;
 
-  @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "Export only the keys that start with P.")
   private String prefix = "";
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Write to FILE, which only you can read. It is replaced when all is written.")
+      description =
+          "Write to FILE, readable only by you; an existing file is replaced once the"
+              + " export is complete.")
   private String file = "-";
 
   @Option(
       names = "--no-consistent",
-      description = "Read each page at its own moment. The export may then split transactions.")
+      description =
+          "Read each page separately instead of from a snapshot, so the export may contain"
+              + " partial transactions.")
   private boolean isLive;
 
   private final Set<ByteString> broken = new LinkedHashSet<>();

@@ -32,31 +32,39 @@ import picocli.CommandLine.Option;
 /** Prints changes and cuts until it is stopped. */
 @Command(
     name = "feed",
-    header = "Print all changes, with the cuts between them.",
-    description =
-        "Print all changes, and the cuts between them, as lines of JSON. Exits with 1 if the changes are no longer kept.")
+    header = "Print the change feed (CDC).",
+    description = {
+      "Print the change feed (change data capture) as JSON Lines: every change, and the"
+          + " consistent cuts between them.",
+      "",
+      "The exit code is 1 if the requested changes are no longer retained."
+    })
 public final class FeedCommand extends DataCommand {
-  @Option(names = "--prefix", paramLabel = "P", description = "Only the keys that start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "Print only changes to keys that start with P.")
   private String prefix = "";
 
   @Option(
       names = "--from",
       paramLabel = "TOKEN",
-      description = "Start after the cut that gave TOKEN (default: now).")
+      description = "Start after the cut with this token (default: now).")
   private Optional<String> token = Optional.empty();
 
   @Option(
       names = "--position-file",
       paramLabel = "FILE",
       description =
-          "Save the token of each printed cut in FILE. If FILE exists, start there and not at --from.")
+          "Save each printed cut's token in FILE; if FILE exists, resume from it instead of"
+              + " --from.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--interval",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "The time between two cuts (default 10s).")
+      description = "Interval between cuts (default: 10s).")
   private Duration interval = FeedSpec.INTERVAL_DEFAULT;
 
   @Option(names = "--cuts", paramLabel = "N", description = "Exit after N cuts.")

@@ -27,26 +27,28 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     header = "Print the value of a key.",
-    description = "Write the value of KEY as it is; exit code 1 if there is none.")
+    description =
+        "Print the value of KEY exactly as stored. The exit code is 1 if the key does not exist.")
 public final class GetCommand extends DataCommand {
   @Parameters(paramLabel = "KEY")
   private String key = "";
 
   @Option(
       names = "--stale",
-      description = "Take the answer of any replica; it may be old, but needs no leader.")
+      description = "Read from any replica; works without a leader, but the value may be stale.")
   private boolean isStale;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "raw|json",
-      description = "With json, write one line with key, value, version and ttl_ms (default raw).")
+      description =
+          "Output format; json prints one line with key, value, version and ttl_ms (default: raw).")
   private ValueFormat format = ValueFormat.RAW;
 
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Write to FILE, which is left alone if there is no value.")
+      description = "Write the value to FILE, which stays unchanged if the key does not exist.")
   private String file = "-";
 
   public GetCommand(Shell shell) {

@@ -22,7 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get-many",
     header = "Print the values of several keys.",
-    description = "List the given keys as scan does; exit code 1 if one is absent.")
+    description =
+        "Print the given keys and their values in the format of 'scan'. The exit code is 1"
+            + " if any of them does not exist.")
 public final class GetManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY")
   private List<String> keys = new ArrayList<>();
@@ -30,7 +32,7 @@ public final class GetManyCommand extends DataCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
-      description = "How to print (default table).")
+      description = "Output format (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   public GetManyCommand(Shell shell) {

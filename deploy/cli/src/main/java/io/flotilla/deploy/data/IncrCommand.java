@@ -15,8 +15,10 @@ import picocli.CommandLine.Parameters;
 /** Adds to a number. */
 @Command(
     name = "incr",
-    header = "Add a number to a counter.",
-    description = "Add N to the decimal integer in KEY and print the sum; no key counts as 0.")
+    header = "Increment a counter.",
+    description =
+        "Add N to the decimal integer stored in KEY, and print the result. A missing key"
+            + " counts as 0.")
 public final class IncrCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
@@ -25,14 +27,14 @@ public final class IncrCommand extends DataCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "N",
-      description = "May be negative (default 1).")
+      description = "Amount to add, which may be negative (default: 1).")
   private long delta = 1;
 
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "If KEY is new, remove it after TIME.")
+      description = "TTL to set if KEY is new.")
   private Optional<Duration> ttl = Optional.empty();
 
   public IncrCommand(Shell shell) {

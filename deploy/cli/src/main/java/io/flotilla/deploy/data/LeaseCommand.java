@@ -23,7 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lease",
     header = "Manage leases, which let keys expire together.",
-    description = "Grant, keep alive or revoke a lease, which keys end with.")
+    description =
+        "Grant, renew or revoke a lease. The keys attached to a lease are deleted when it"
+            + " expires or is revoked.")
 public final class LeaseCommand extends FlotillaCommand {
   static final Pattern NAME = Pattern.compile("([0-9]{1,18})@(.+)", Pattern.DOTALL);
 
@@ -58,7 +60,12 @@ public final class LeaseCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "grant", description = "Print a new lease for KEY and the keys with its {tag}.")
+  @Command(
+      name = "grant",
+      header = "Grant a lease.",
+      description =
+          "Grant and print a new lease, which can be attached to KEY and to keys with the"
+              + " same {tag}.")
   private static final class Grant extends DataCommand {
     @Parameters(paramLabel = "KEY")
     private String key = "";
@@ -68,7 +75,7 @@ public final class LeaseCommand extends FlotillaCommand {
         required = true,
         paramLabel = "TIME",
         converter = Converters.Span.class,
-        description = "How long it lasts without a keep-alive.")
+        description = "Time after which the lease expires unless it is renewed.")
     private Duration ttl = Duration.ZERO;
 
     Grant(Shell shell) {
@@ -88,7 +95,8 @@ public final class LeaseCommand extends FlotillaCommand {
   @Command(
       name = "keep-alive",
       header = "Renew a lease.",
-      description = "Start the TTL of LEASE again; exit code 1 if it is gone.")
+      description =
+          "Reset the TTL of LEASE. The exit code is 1 if the lease has expired or was revoked.")
   private static final class KeepAlive extends DataCommand {
     @Parameters(paramLabel = "LEASE")
     private String name = "";
@@ -97,7 +105,9 @@ public final class LeaseCommand extends FlotillaCommand {
         names = "--every",
         paramLabel = "TIME",
         converter = Converters.Span.class,
-        description = "Repeat until the lease is gone, also through an outage of the cluster.")
+        description =
+            "Keep renewing at this interval until the lease is gone, even through a cluster"
+                + " outage.")
     private Optional<Duration> every = Optional.empty();
 
     KeepAlive(Shell shell) {
@@ -124,7 +134,12 @@ public final class LeaseCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "revoke", description = "Remove LEASE and its keys; exit code 1 if it is gone.")
+  @Command(
+      name = "revoke",
+      header = "Revoke a lease and delete its keys.",
+      description =
+          "Revoke LEASE and delete its keys. The exit code is 1 if the lease has already"
+              + " expired or was revoked.")
   private static final class Revoke extends DataCommand {
     @Parameters(paramLabel = "LEASE")
     private String name = "";

@@ -13,13 +13,13 @@ final class LifetimeOptions {
       names = "--ttl",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "Remove KEY after TIME, such as 90s or 24h.")
+      description = "Expire KEY after TIME, such as 90s or 24h.")
   private Optional<Duration> ttl = Optional.empty();
 
   @Option(
       names = "--lease",
       paramLabel = "LEASE",
-      description = "Remove KEY with this lease, from 'lease grant'.")
+      description = "Attach KEY to this lease from 'lease grant'.")
   private Optional<String> lease = Optional.empty();
 
   /** Empty if neither option was given. */

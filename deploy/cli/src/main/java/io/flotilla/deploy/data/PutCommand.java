@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     header = "Set the value of a key.",
-    description = "Set KEY to VALUE; - reads the value from standard input.")
+    description = "Set KEY to VALUE. If VALUE is -, it is read from standard input.")
 public final class PutCommand extends DataCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
@@ -29,18 +29,18 @@ public final class PutCommand extends DataCommand {
   @Option(
       names = "--file",
       paramLabel = "FILE",
-      description = "Read the value from FILE, in place of VALUE.")
+      description = "Read the value from FILE instead of VALUE.")
   private Optional<String> file = Optional.empty();
 
   @Option(
       names = "--if-version",
       paramLabel = "V",
-      description = "Only if KEY has version V, or is absent for 0; exit code 1 if not.")
+      description = "Write only if KEY has version V, where 0 means absent; otherwise exit with 1.")
   private Optional<Long> version = Optional.empty();
 
   @Mixin private LifetimeOptions lifetime = new LifetimeOptions();
 
-  @Option(names = "--keep-ttl", description = "Leave KEY the TTL or lease that it has.")
+  @Option(names = "--keep-ttl", description = "Keep the key's current TTL or lease.")
   private boolean keepsLifetime;
 
   @Mixin private WriteOutput output = new WriteOutput();

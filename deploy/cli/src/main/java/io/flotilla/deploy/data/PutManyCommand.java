@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put-many",
     header = "Set several keys, not atomically.",
-    description = "Set each KEY to its VALUE, not atomically.")
+    description = "Set each KEY to its VALUE. The writes are not atomic.")
 public final class PutManyCommand extends DataCommand {
   @Parameters(arity = "1..*", paramLabel = "KEY VALUE")
   private List<String> pairs = new ArrayList<>();

@@ -16,10 +16,10 @@ final class RangeOptions {
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
   private String prefix = "";
 
-  @Option(names = "--from", paramLabel = "A", description = "Only A and the keys above it.")
+  @Option(names = "--from", paramLabel = "A", description = "Start of the range, inclusive.")
   private String from = "";
 
-  @Option(names = "--to", paramLabel = "B", description = "Only keys below B.")
+  @Option(names = "--to", paramLabel = "B", description = "End of the range, exclusive.")
   private String to = "";
 
   /** A read takes an end above the prefix for the prefix's own end, and warns. */

@@ -28,48 +28,53 @@ import picocli.CommandLine.Option;
     name = "scan",
     header = "List keys and their values in order.",
     description =
-        "List keys and values in order of unsigned bytes, a tab between them; bytes that are not"
-            + " printable are shown as \\xHH, and a backslash as \\\\.")
+        "List keys and their values, separated by a tab and sorted by key as unsigned"
+            + " bytes. Non-printable bytes are shown as \\xHH, and a backslash as \\\\.")
 public final class ScanCommand extends DataCommand {
   private static final int PAGE_ROWS = 1_000;
 
   @Mixin private RangeOptions keys = new RangeOptions();
 
-  @Option(names = "--reverse", description = "Start at the highest key.")
+  @Option(names = "--reverse", description = "List in descending order.")
   private boolean isReverse;
 
-  @Option(names = "--keys-only", description = "Leave the values out.")
+  @Option(names = "--keys-only", description = "Print keys without values.")
   private boolean isKeysOnly;
 
   @Option(
       names = "--null",
-      description = "With --keys-only: write each key unchanged and a zero byte, for xargs -0.")
+      description =
+          "With --keys-only: print each key unescaped and followed by a zero byte, for xargs -0.")
   private boolean isNull;
 
   @Option(
       names = "--limit-bytes",
       paramLabel = "SIZE",
       converter = Converters.Bytes.class,
-      description = "At most SIZE of keys and values, as in 4096 or 4KiB, but at least one key.")
+      description =
+          "Limit on the size of keys and values, such as 4096 or 4KiB; at least one key is"
+              + " printed.")
   private long limitBytes = Long.MAX_VALUE;
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most N keys (default: all).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of keys (default: all).")
   private long limit = Long.MAX_VALUE;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
-      description = "How to print (default table).")
+      description = "Output format (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   @Option(
       names = "--watch-token",
       paramLabel = "FILE",
-      description =
-          "Write a token to FILE, from which 'watch --from' gets the changes after this scan.")
+      description = "Write a token to FILE with which 'watch --from' continues after this scan.")
   private Optional<Path> tokenFile = Optional.empty();
 
-  @Option(names = "--consistent", description = "List the keys as they were at one moment.")
+  @Option(names = "--consistent", description = "Read from a consistent snapshot.")
   private boolean isConsistent;
 
   public ScanCommand(Shell shell) {

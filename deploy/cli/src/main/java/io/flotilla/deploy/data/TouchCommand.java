@@ -15,21 +15,23 @@ import picocli.CommandLine.Parameters;
 /** Replaces the lifetime of a key. */
 @Command(
     name = "touch",
-    header = "Give a key a new lifetime.",
-    description = "Give KEY a new lifetime and version; exit code 1 if it is absent.")
+    header = "Change a key's TTL or lease.",
+    description =
+        "Set a new TTL or lease on KEY, or remove its expiry. The key gets a new version."
+            + " The exit code is 1 if it does not exist.")
 public final class TouchCommand extends DataCommand {
   @Parameters(paramLabel = "KEY")
   private String key = "";
 
   @Mixin private LifetimeOptions lifetime = new LifetimeOptions();
 
-  @Option(names = "--forever", description = "Do not remove KEY.")
+  @Option(names = "--forever", description = "Remove the expiry.")
   private boolean isForever;
 
   @Option(
       names = "--if-version",
       paramLabel = "V",
-      description = "Only if KEY has version V; exit code 1 if not.")
+      description = "Change KEY only if it has version V; otherwise exit with 1.")
   private Optional<Long> version = Optional.empty();
 
   @Mixin private WriteOutput output = new WriteOutput();

@@ -25,10 +25,14 @@ import picocli.CommandLine.Parameters;
 /** Runs one transaction. */
 @Command(
     name = "txn",
-    header = "Change several keys atomically.",
-    description =
-        "Change several keys atomically, as the JSON in FILE says. Exit code 0 if all conditions"
-            + " held, 1 if not or if a lease is gone. Prints a line of JSON for each key that it reads.",
+    header = "Run a transaction on several keys.",
+    description = {
+      "Run the transaction in the JSON file FILE atomically, and print one line of JSON for"
+          + " each key that it reads.",
+      "",
+      "The exit code is 0 if all conditions held, and 1 if one did not or a lease no longer"
+          + " exists."
+    },
     footer = {
       "",
       "Every part is optional. Conditions and reads see the keys before the writes.",
@@ -41,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "A put may have \"ttl\":\"90s\" or \"lease\":\"ID@KEY\"."
     })
 public final class TxnCommand extends DataCommand {
-  @Parameters(paramLabel = "FILE", description = "A file, a pipe, or - for standard input.")
+  @Parameters(paramLabel = "FILE", description = "File, pipe, or - for standard input.")
   private String name = "";
 
   public TxnCommand(Shell shell) {

@@ -29,11 +29,14 @@ import picocli.CommandLine.Parameters;
 /** Prints the changes of a key or a prefix until it is stopped. */
 @Command(
     name = "watch",
-    header = "Print each change of a key or a prefix.",
-    description =
-        "Print each change of a key or a prefix as a line of JSON. Exits with 1 if the changes are no longer kept.")
+    header = "Watch a key or a prefix for changes.",
+    description = {
+      "Print each change to a key or a prefix as one line of JSON.",
+      "",
+      "The exit code is 1 if the requested changes are no longer retained."
+    })
 public final class WatchCommand extends DataCommand {
-  @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key to watch.")
+  @Parameters(paramLabel = "KEY", arity = "0..1", description = "Key to watch.")
   private Optional<String> key = Optional.empty();
 
   @Option(names = "--prefix", paramLabel = "P", description = "Watch all keys that start with P.")
@@ -48,7 +51,7 @@ public final class WatchCommand extends DataCommand {
   @Option(
       names = "--from",
       paramLabel = "TOKEN",
-      description = "Start after the change or scan that gave TOKEN (default: now).")
+      description = "Resume after the change or scan that returned TOKEN (default: now).")
   private Optional<String> token = Optional.empty();
 
   @Option(names = "--limit", paramLabel = "N", description = "Exit after N changes.")
@@ -58,7 +61,7 @@ public final class WatchCommand extends DataCommand {
       names = "--progress",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "After each TIME without a change, print a line with only a fresh token.")
+      description = "Print a line with only a fresh token whenever TIME passes without a change.")
   private Optional<Duration> progress = Optional.empty();
 
   public WatchCommand(Shell shell) {

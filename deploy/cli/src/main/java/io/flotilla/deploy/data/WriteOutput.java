@@ -10,7 +10,8 @@ final class WriteOutput {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "raw|json",
-      description = "With json, print whether it was stored and the key's version.")
+      description =
+          "Output format; json prints whether the write was applied, and the key's version.")
   private ValueFormat format = ValueFormat.RAW;
 
   /** Returns the exit code. */

@@ -34,9 +34,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     header = "Check whether a host is fit to run a node.",
-    description =
-        "Check ports, clock, file limits, fsync and round-trip times, and whether"
-            + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
+    description = {
+      "Check this host's ports, clock, file limits, fsync latency and round-trip times."
+          + " Also check Raft's timing requirement, broadcast time << election timeout.",
+      "",
+      "The exit code is 1 if a check fails."
+    })
 public final class DoctorCommand extends TlsCommand {
   private static final long FILES_MIN = 4_096;
   private static final Path MAPPINGS_MAX = Path.of("/proc/sys/vm/max_map_count");
@@ -52,26 +55,28 @@ public final class DoctorCommand extends TlsCommand {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Check the ports, directory and timeouts of this server's configuration.")
+      description = "Server configuration whose ports, directory and timeouts to check.")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where to measure fsync (default: that of the configuration, else here).")
+      description =
+          "Directory in which to measure fsync (default: the configured data directory, or"
+              + " the current one).")
   private Optional<Path> dir = Optional.empty();
 
   @Option(
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Nodes to measure round trips to (default: those of FLOTILLA_ENDPOINTS).")
+      description = "Nodes to measure round trips to (default: FLOTILLA_ENDPOINTS).")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
-      description = "How to print (default table).")
+      description = "Output format (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   private final Table table = new Table("check", "result", "found", "advice");

@@ -13,20 +13,21 @@ final class BudgetOptions {
       names = "--max-pause",
       converter = Converters.Span.class,
       paramLabel = "TIME",
-      description = "Fail if clients wait longer for a shard, failed calls included.")
+      description =
+          "Fail if clients wait longer than this for a shard, counting failed requests too.")
   private Optional<Duration> maxPause = Optional.empty();
 
   @Option(
       names = "--max-failed",
       paramLabel = "N",
-      description = "Fail if more calls fail or end with an unknown outcome.")
+      description = "Fail if more than N requests fail or have an unknown outcome.")
   private Optional<Long> maxFailed = Optional.empty();
 
   @Option(
       names = "--max-p99",
       converter = Converters.Span.class,
       paramLabel = "TIME",
-      description = "Fail if the p99 latency of the acknowledged calls is higher.")
+      description = "Fail if the p99 latency of acknowledged requests exceeds this.")
   private Optional<Duration> maxP99 = Optional.empty();
 
   Budget get() {

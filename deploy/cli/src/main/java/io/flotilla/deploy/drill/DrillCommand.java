@@ -51,16 +51,28 @@ import picocli.CommandLine.Spec;
 /** Changes and faults under client load, with a verdict. */
 @Command(
     name = "drill",
-    header = "Inject faults under load, and check the outcome.",
-    description =
-        "Reconfigure a cluster and inject faults under client load, then check the history."
-            + " 'drill plan FILE' runs your own steps. The built-in drills are join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, wipe-node, replace-node, transfers, lose-zone, backup, standby, switch-over, redis, full-disk,"
-            + " rolling-restart, scale-out, scale-in, change-setting, or all of them;"
-            + " soak, which looks for leaks;"
-            + " upgrade --from DIR; large --gigabytes N; manual, while you change the cluster at --endpoints by hand."
-            + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
-            + " once; 1 if not, or if a step failed or a budget was exceeded; 5 if undecided or cancelled.")
+    header = "Inject faults under load and check the outcome.",
+    description = {
+      "Rehearse faults and changes on a cluster under client load, and then check the"
+          + " recorded history. 'drill plan FILE' runs your own steps.",
+      "",
+      "The built-in drills are join-leave, move-storm, kill-leaders, move-and-kill,"
+          + " kill-any, pause, partition, wipe-node, replace-node, transfers, lose-zone, backup,"
+          + " standby, switch-over, redis, full-disk, rolling-restart, scale-out, scale-in and"
+          + " change-setting. 'drill all' runs all of these.",
+      "",
+      "Four more drills run only by name. soak looks for leaks, upgrade rehearses an"
+          + " upgrade from the release in --from, and large works with --gigabytes of data."
+          + " manual applies load while you change the cluster at --endpoints yourself.",
+      "",
+      "The exit code is 0 if the history was linearizable, every write was applied exactly"
+          + " once, nothing was lost and every shard has one owner. It is 1 if not, or if a step"
+          + " failed or a budget was exceeded. It is 5 if the check was undecided or the drill"
+          + " was cancelled.",
+      "",
+      "With --simulate, the plan runs once as written, and then once per seed with one"
+          + " extra failure. The exit code is also 1 if a single failure stops the service."
+    })
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
   private static final String PLAN = "plan";
@@ -77,34 +89,33 @@ public final class DrillCommand extends TlsCommand {
 
   private static final double LOG_GIGABYTES = 3;
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "A drill, all, or plan.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "Built-in drill, all, or plan.")
   private String name = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "For plan: the YAML file with the steps.")
+      description = "For plan: YAML file with the steps.")
   private Optional<String> file = Optional.empty();
 
   @Option(
       names = "--print-plan",
-      description = "Print the plan of a built-in drill, to start your own from.")
+      description = "Print the plan of a built-in drill, as a template for your own.")
   private boolean printsPlan;
 
   @Option(
       names = "--simulate",
       paramLabel = "SEEDS",
       description =
-          "Play the plan in the simulator instead: as written, and then with one more failure"
-              + " for each seed, from --seed or 1 on. Exit code 1 also if one failure stops the service.")
+          "Run the plan in the simulator instead, with this many seeds, starting at --seed or 1.")
   private Optional<Integer> simulatedSeeds = Optional.empty();
 
   @Option(
       names = "--seconds",
       converter = Converters.Seconds.class,
       paramLabel = "S",
-      description = "For each built-in drill that repeats (default 60; for soak 20m).")
+      description = "Duration of each built-in drill that loops (default: 60, or 20m for soak).")
   private double seconds = 60;
 
   @Option(names = "--seed", paramLabel = "N", description = "Seed for the random actions.")
@@ -114,34 +125,35 @@ public final class DrillCommand extends TlsCommand {
       names = "--report",
       paramLabel = "DIR",
       description =
-          "DIR/NAME gets history.jsonl, report.json, report.html and junit.xml (default: a"
-              + " temporary directory).")
+          "Write history.jsonl, report.json, report.html and junit.xml to DIR/NAME"
+              + " (default: a temporary directory).")
   private Optional<Path> report = Optional.empty();
 
   @Option(
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "Use this running cluster; only a plan's commands touch its processes.")
+      description =
+          "Run against this existing cluster; only a plan's commands touch its processes.")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "Base port of the drill's own cluster (default: a free one).")
+      description = "Base port of the drill's own cluster (default: a free port).")
   private Optional<Integer> basePort = Optional.empty();
 
   @Option(
       names = "--from",
       paramLabel = "DIR",
-      description = "For upgrade: the unpacked tar.gz or the built checkout of the old release.")
+      description = "For upgrade: unpacked tar.gz or built checkout of the old release.")
   private Optional<Path> from = Optional.empty();
 
   @Option(
       names = "--gigabytes",
       converter = Converters.Gigabytes.class,
       paramLabel = "N",
-      description = "For large: the documents that each of its three nodes holds (default 1).")
+      description = "For large: gigabytes of documents on each of its three nodes (default: 1).")
   private Optional<Long> largeBytes = Optional.empty();
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -28,9 +28,11 @@ import picocli.CommandLine.Parameters;
     name = "lock",
     header = "Run a program while holding a lock.",
     description = {
-      "Wait for the lock NAME, run COMMAND, and release the lock. Write -- before COMMAND.",
-      "COMMAND gets the fencing token in FLOTILLA_LOCK_TOKEN, and its exit code is passed on. If"
-          + " the lock is lost or a signal comes, COMMAND is ended and the exit code is 4."
+      "Acquire the lock NAME, run COMMAND, and release the lock. Put -- before COMMAND.",
+      "",
+      "COMMAND receives the fencing token in FLOTILLA_LOCK_TOKEN, and its exit code is"
+          + " passed on. If the lock is lost or a signal arrives, COMMAND is terminated and the"
+          + " exit code is 4."
     })
 public final class LockCommand extends DataCommand {
   private static final String TOKEN = "FLOTILLA_LOCK_TOKEN";
@@ -50,14 +52,14 @@ public final class LockCommand extends DataCommand {
       names = "--ttl",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "How long the lock outlives a holder that has died. Default: 15s.")
+      description = "Time after which the lock is released if its holder dies (default: 15s).")
   private Duration ttl = Duration.ofSeconds(15);
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
       converter = Converters.Span.class,
-      description = "Exit with 1 if others have the lock for this long. Default: no limit.")
+      description = "Exit with 1 if the lock cannot be acquired within TIME (default: no limit).")
   private Optional<Duration> patience = Optional.empty();
 
   public LockCommand(Shell shell) {

@@ -11,10 +11,14 @@ import picocli.CommandLine.Command;
 /** Closes a primary to all writers. */
 @Command(
     name = "demote",
-    header = "Make a primary refuse all writes.",
-    description =
-        "Make a primary refuse all writes, also after restarts. Its leases end, and their keys stay until their deadlines."
-            + " ctl promote --if-demoted undoes it, and ctl switch-over hands over to a standby.")
+    header = "Make a primary reject all writes.",
+    description = {
+      "Make a primary reject all writes, including after restarts. This also ends all"
+          + " leases, but their keys stay until their expiry times.",
+      "",
+      "To undo this, run 'ctl promote --if-demoted'. To hand over to a standby, run 'ctl"
+          + " switch-over'."
+    })
 public final class DemoteCommand extends ClientCommand {
   public DemoteCommand(Shell shell) {
     super(shell);

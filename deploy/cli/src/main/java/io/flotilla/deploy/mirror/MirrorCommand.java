@@ -23,12 +23,19 @@ import picocli.CommandLine.Option;
 /** Keeps a standby up to date until it is stopped. */
 @Command(
     name = "mirror",
-    header = "Keep a standby cluster up to date.",
-    description =
-        "Keep the cluster at --endpoints, the standby, at the newest cut of the cluster at --from, and print each cut."
-            + " The standby must be empty at first, and then refuses other writers until ctl promote."
-            + " After a switch-over or a promotion, it demotes the old primary and runs the other way."
-            + " Run it again, on any machine, to continue.")
+    header = "Replicate to a standby cluster for disaster recovery.",
+    description = {
+      "Replicate asynchronously from the primary at --from to the standby cluster at"
+          + " --endpoints. The mirror keeps the standby at the primary's newest consistent cut,"
+          + " and prints each cut.",
+      "",
+      "The standby must be empty at first. It then rejects other writers until 'ctl"
+          + " promote'. After a switchover or a failover, the mirror demotes the old primary and"
+          + " reverses direction. To resume a stopped mirror, run it again on any machine.",
+      "",
+      "If the standby has writes that the primary lacks, as after a failover, the mirror"
+          + " stops unless you give --lost-writes."
+    })
 public final class MirrorCommand extends ClientCommand {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
@@ -38,15 +45,15 @@ public final class MirrorCommand extends ClientCommand {
       names = "--interval",
       converter = Converters.Span.class,
       paramLabel = "DURATION",
-      description = "The time between two cuts (default 5s).")
+      description = "Interval between cuts (default: 5s).")
   private Duration interval = Duration.ofSeconds(5);
 
   @Option(
       names = "--lost-writes",
       paramLabel = "FILE",
       description =
-          "Save the writes that the primary lacks in FILE, and undo them in its standby."
-              + " Without this, the mirror stops at such writes. Each FILE allows this once.")
+          "Save the writes that the primary lacks to FILE, and undo them on the standby;"
+              + " each FILE works once.")
   private Optional<Path> lostWrites = Optional.empty();
 
   public MirrorCommand(Shell shell) {

@@ -14,14 +14,14 @@ final class PairOptions {
       names = "--from",
       required = true,
       paramLabel = "ENDPOINTS",
-      description = "Client ports of any nodes of the primary, separated by commas.")
+      description = "Comma-separated client addresses of any nodes of the primary.")
   private String endpoints = "";
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();
 
   @Option(
       names = "--no-users",
-      description = "Do not give the standby the primary's users at its promotion.")
+      description = "Do not copy the primary's users to the standby when it is promoted.")
   private boolean withoutUsers;
 
   /** A primary without TLS may have a standby with it, so the standby's files are not taken. */

@@ -18,39 +18,39 @@ import picocli.CommandLine.Option;
 
 /** The TLS files and login for the primary. None is taken from those for the standby. */
 final class PrimaryOptions {
-  @Option(names = "--from-ca", paramLabel = "FILE", description = "For TLS: the primary's CA.")
+  @Option(
+      names = "--from-ca",
+      paramLabel = "FILE",
+      description = "CA certificate of the primary, for TLS.")
   private Optional<Path> ca = Optional.empty();
 
   @Option(
       names = "--from-cert",
       paramLabel = "FILE",
-      description = "For TLS: your certificate for the primary.")
+      description = "Client certificate for the primary.")
   private Optional<Path> cert = Optional.empty();
 
-  @Option(
-      names = "--from-key",
-      paramLabel = "FILE",
-      description = "For TLS: the private key of --from-cert.")
+  @Option(names = "--from-key", paramLabel = "FILE", description = "Private key of --from-cert.")
   private Optional<Path> key = Optional.empty();
 
   @Option(
       names = "--from-user",
       paramLabel = "NAME",
-      description = "Log in to the primary by password.")
+      description = "User name for password authentication at the primary.")
   private Optional<String> user = Optional.empty();
 
   @Option(
       names = "--from-password-file",
       paramLabel = "FILE",
       converter = SecretInput.Source.class,
-      description = "Holds the password of --from-user; else a prompt.")
+      description = "File with the password of --from-user (default: a prompt).")
   private Optional<Path> passwordFile = Optional.empty();
 
   @Option(
       names = "--from-token-file",
       paramLabel = "FILE",
       converter = SecretInput.Source.class,
-      description = "Log in to the primary by the token in FILE.")
+      description = "File with a token for authentication at the primary.")
   private Optional<Path> tokenFile = Optional.empty();
 
   /** The options mean what those without "from" mean, so the same code checks them. */

@@ -21,12 +21,20 @@ import picocli.CommandLine.Option;
 /** Opens a standby or a demoted cluster to all writers. */
 @Command(
     name = "promote",
-    header = "Open a standby to writers when its primary is lost.",
-    description =
-        "Open a standby to all writers, and print the moment of the primary that it has reached."
-            + " It first copies the last writes of the primary and demotes it, if that answers and continues the standby's history."
-            + " Otherwise it says what is lost and goes on, so it needs neither the primary nor the mirror."
-            + " It also opens a demoted cluster again, and can be run again after a failure.")
+    header = "Fail over to a standby when its primary is lost.",
+    description = {
+      "Fail over to a standby: open it to all writers, and print the point in time of the"
+          + " primary that it has reached.",
+      "",
+      "If the primary responds and its history continues the standby's, the command first"
+          + " copies its last writes and demotes it. Otherwise the command reports what is lost"
+          + " and continues, so it needs neither the primary nor the mirror.",
+      "",
+      "The command also reopens a demoted cluster. If it fails, you can run it again.",
+      "",
+      "After a promotion with --force, keys may be missing or outdated, and transactions"
+          + " may be partly applied."
+    })
 public final class PromoteCommand extends ClientCommand {
   /**
    * A primary that was not named is probably lost, so a long timeout must not delay its successor.
@@ -40,21 +48,21 @@ public final class PromoteCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Promote even in the middle of the first copy, or after the standby has lost shards."
-              + " Keys may then be missing or outdated, and transactions torn."
-              + " Open a demoted cluster even if its successor does not answer.")
+          "Promote even during the first copy or after the standby has lost shards; reopen"
+              + " a demoted cluster even if its successor is unreachable.")
   private boolean force;
 
   @Option(
       names = "--accept-loss",
       description =
-          "Promote even if the standby cannot take the last writes of a primary that answers, such as for lack of space.")
+          "Promote even if the standby cannot store the last writes of a reachable primary,"
+              + " for example for lack of space.")
   private boolean acceptsLoss;
 
   @Option(
       names = "--detach",
       description =
-          "Make the standby a cluster of its own, and leave the primary and its clients alone.")
+          "Make the standby an independent cluster, without affecting the primary or its clients.")
   private boolean detach;
 
   @Option(
@@ -65,18 +73,21 @@ public final class PromoteCommand extends ClientCommand {
   @Option(
       names = "--undo",
       description =
-          "At the old primary: demote its promoted successor, and take writes again without those of the successor.")
+          "On the old primary: demote its promoted successor, and accept writes again"
+              + " without the successor's writes.")
   private boolean undo;
 
-  @Option(names = "--dry-run", description = "Only say which writes would be lost.")
+  @Option(
+      names = "--dry-run",
+      description = "Report which writes would be lost, and change nothing.")
   private boolean dryRun;
 
   @Option(
       names = "--from",
       paramLabel = "ENDPOINTS",
       description =
-          "Client ports of the other cluster; else those last known."
-              + " Without any --from-* option, the login is the same as for this cluster.")
+          "Client addresses of the other cluster (default: the last known ones); without"
+              + " --from-* options, this cluster's credentials are used.")
   private Optional<String> from = Optional.empty();
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();

@@ -21,8 +21,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "sites",
     header = "List the other sites, or forget one.",
-    description =
-        "List the standbys of this cluster with the moment that their mirrors have last reported, and the former primaries that may still take writes. A standby that does not follow is listed as promoted or demoted. The lag is -1 for a site without a moment.")
+    description = {
+      "List this cluster's standbys, each with the point in time that its mirror last"
+          + " reported, and the former primaries that may still accept writes.",
+      "",
+      "A standby that is not replicating is listed as promoted or demoted. The lag is -1"
+          + " for a site with no reported time."
+    })
 public final class SitesCommand extends ListingCommand {
   SitesCommand(Shell shell) {
     super(shell);
@@ -44,9 +49,14 @@ public final class SitesCommand extends ListingCommand {
 
   @Command(
       name = "forget",
-      header = "Forget a site that is gone for good.",
-      description =
-          "Remove this cluster's record of CLUSTER, so that health, alerts, recoveries and upgrades no longer heed it. The other cluster is not changed: a former primary that returns takes writes again, and a running mirror notes its standby again.")
+      header = "Forget a site that is permanently gone.",
+      description = {
+        "Remove this cluster's record of CLUSTER, so that health checks, alerts, recoveries"
+            + " and upgrades ignore it.",
+        "",
+        "The other cluster is not changed. A former primary that comes back accepts writes"
+            + " again, and a running mirror registers its standby again."
+      })
   static final class Forget extends NestedCommand {
     @Parameters(paramLabel = "CLUSTER")
     private String cluster = "";

@@ -19,11 +19,14 @@ import picocli.CommandLine.Mixin;
 /** Makes a primary and its standby change places. */
 @Command(
     name = "switch-over",
-    header = "Swap the primary and the standby, and lose no write.",
-    description =
-        "Make the standby at --endpoints the primary, and the primary at --from its standby."
-            + " It loses no write, and pauses writers briefly. Java clients follow, and a running mirror turns round."
-            + " It needs an admin of both clusters, and can be run again after a failure.")
+    header = "Swap primary and standby without losing writes.",
+    description = {
+      "Perform a planned switchover: the standby at --endpoints becomes the primary, and"
+          + " the primary at --from becomes its standby. No write is lost, and writers pause"
+          + " briefly. Java clients follow automatically, and a running mirror reverses direction.",
+      "",
+      "You must be an admin of both clusters. If the command fails, you can run it again."
+    })
 public final class SwitchOverCommand extends ClientCommand {
   @Mixin private final PairOptions pair = new PairOptions();
 

@@ -20,58 +20,65 @@ import picocli.CommandLine.Option;
 @Command(
     name = "playground",
     header = "Start a whole cluster on this machine.",
-    description =
-        "Start a whole cluster on 127.0.0.1. Node i has its clients at base-port + i,"
-            + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i, and its"
-            + " Redis port at base-port + 300 + i, or + 400 + i for cluster clients. INT"
-            + " or TERM stops it; a restart on the same directory keeps the data.")
+    description = {
+      "Start a whole cluster on 127.0.0.1. SIGINT or SIGTERM stops it. A restart in the"
+          + " same directory keeps the data.",
+      "",
+      "Node i listens for clients on base-port + i, serves its admin page on base-port +"
+          + " 100 + i, and listens for peers on base-port + 200 + i. Its Redis-compatible API is"
+          + " on base-port + 300 + i, or base-port + 400 + i for Redis Cluster clients."
+    })
 public final class PlaygroundCommand extends FlotillaCommand {
-  @Option(names = "--nodes", paramLabel = "N", description = "Nodes (default 3).")
+  @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 3).")
   private int nodes = 3;
 
-  @Option(names = "--groups", paramLabel = "N", description = "Groups (default 3).")
+  @Option(names = "--groups", paramLabel = "N", description = "Number of groups (default: 3).")
   private int groups = 3;
 
-  @Option(
-      names = "--replicas",
-      paramLabel = "N",
-      description = "Replicas of each group (default 3).")
+  @Option(names = "--replicas", paramLabel = "N", description = "Replicas per group (default: 3).")
   private int replicas = 3;
 
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "Shards, a power of two (default 256).")
+      description = "Number of shards, a power of two (default: 256).")
   private int shards = 256;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where to keep everything (default: a temporary directory).")
+      description = "Directory for all files (default: a temporary directory).")
   private Optional<Path> dir = Optional.empty();
 
-  @Option(names = "--base-port", paramLabel = "PORT", description = "Default 7100.")
+  @Option(
+      names = "--base-port",
+      paramLabel = "PORT",
+      description = "Base for all port numbers (default: 7100).")
   private int basePort = 7100;
 
-  @Option(names = "--in-process", description = "All nodes in this process.")
+  @Option(names = "--in-process", description = "Run all nodes in this process.")
   private boolean inProcess;
 
-  @Option(names = "--secure", description = "Require TLS, with certificates made in DIR/certs.")
+  @Option(
+      names = "--secure",
+      description = "Require TLS, with certificates generated in DIR/certs.")
   private boolean secure;
 
   @Option(
       names = "--no-feed-history",
-      description = "Keep no changes on disk for feeds, and delete those that are there.")
+      description = "Keep no change history on disk for change feeds, and delete any that exists.")
   private boolean noFeedHistory;
 
   @Option(
       names = "--demo",
       description =
-          "Load 30,000+ keys, then add a group, move shards and kill a leader under load,"
-              + " and check the clients' history.")
+          "Load 30,000+ keys; add a group, move shards and kill a leader under load; then"
+              + " check the clients' history.")
   private boolean demo;
 
-  @Option(names = "--exit", description = "Stop after the demo; exit code 0 if all checks passed.")
+  @Option(
+      names = "--exit",
+      description = "Stop after the demo, with exit code 0 if all checks passed.")
   private boolean exit;
 
   public PlaygroundCommand(Shell shell) {

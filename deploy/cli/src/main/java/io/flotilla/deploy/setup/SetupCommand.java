@@ -31,28 +31,35 @@ import picocli.CommandLine.Parameters;
 /** Writes the folders of a cluster's hosts, and creates the cluster when they run. */
 @Command(
     name = "setup",
-    header = "Write the files that install a cluster on its hosts.",
-    description =
-        "Write a folder for each host in FILE, with its configuration, certificates, units and an"
-            + " install script, and the first admin's login. Run it again to add a host: it"
-            + " changes no folder that exists, and replaces no key. A short FILE has the lines"
-            + " 'cluster: prod', 'hosts: [db1, db2, db3]', 'package: flotilla.deb' and"
-            + " 'backup: /var/backups/flotilla'.")
+    header = "Generate the files that install a cluster on hosts.",
+    description = {
+      "Generate a folder for each host in the inventory FILE, with its configuration,"
+          + " certificates, systemd units and an install script. Also generate the first admin's"
+          + " credentials.",
+      "",
+      "To add a host, extend FILE and run the command again. It never changes an existing"
+          + " folder or replaces a key.",
+      "",
+      "A short inventory has the lines 'cluster: prod', 'hosts: [db1, db2, db3]', 'package:"
+          + " flotilla.deb' and 'backup: /var/backups/flotilla'."
+    })
 public final class SetupCommand extends FlotillaCommand {
-  @Parameters(paramLabel = "FILE", description = "The hosts, their zones and the backup target.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "Inventory with the hosts, their zones and the backup target.")
   private Path file = Path.of("");
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where to write (default: a folder beside FILE with the cluster's name).")
+      description = "Output directory (default: a folder next to FILE, named after the cluster).")
   private Optional<Path> dir = Optional.empty();
 
   @Option(
       names = "--init",
       description =
-          "Create the cluster on the installed hosts, with the users admin and backup. If it is"
-              + " interrupted, run it again.")
+          "Initialize the cluster on the installed hosts, with the users admin and backup;"
+              + " if interrupted, run it again.")
   private boolean isInit;
 
   private final Function<Shell, Commands> commands;

@@ -100,14 +100,15 @@ final class MetricsTest {
   /** The metrics whose second word is one of {@code topics}, as in "raft wal". */
   private static String table(String topics) {
     return GeneratedParts.table(
-        List.of("metric", "type", "meaning"),
+        List.of("Metric", "Type", "Description"),
         find("# TYPE (flotilla_(?:" + topics.replace(' ', '|') + ")_\\w+)", exported).stream()
             .map(
                 name ->
                     List.of(
                         "`" + name + "`",
                         find("# TYPE " + name + " (\\w+)", exported).get(0),
-                        find("# HELP " + name + " (.+)", exported).get(0) + labels(name)))
+                        GeneratedParts.phrase(find("# HELP " + name + " (.+)", exported).get(0))
+                            + labels(name)))
             .toList());
   }
 
@@ -116,8 +117,8 @@ final class MetricsTest {
     for (String label : find("(?m)^" + metric + "\\{(\\w+)=", exported)) {
       // A label with a single value describes this node, such as its version.
       List<String> values = find("(?m)^" + metric + "\\{" + label + "=\"(.*?)\"", exported);
-      text.append(" Label `").append(label).append('`');
-      text.append(values.size() == 1 ? "." : ": `" + String.join("`, `", values) + "`.");
+      text.append("; label `").append(label).append('`');
+      text.append(values.size() == 1 ? "" : ": `" + String.join("`, `", values) + "`");
     }
     return text.toString();
   }

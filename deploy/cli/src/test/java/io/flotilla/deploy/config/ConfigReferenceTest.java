@@ -89,15 +89,20 @@ final class ConfigReferenceTest {
 
   private static String settings() {
     return GeneratedParts.table(
-        List.of("setting", "default", "meaning"),
+        List.of("Setting", "Default", "Description"),
         Arrays.stream(Keys.values())
-            .map(key -> List.of("`" + key.path() + "`", key.defaultValue(), key.description()))
+            .map(
+                key ->
+                    List.of(
+                        "`" + key.path() + "`",
+                        key.defaultValue(),
+                        GeneratedParts.phrase(key.description())))
             .toList());
   }
 
   private static String bounds() {
     return GeneratedParts.table(
-        List.of("setting", "least", "greatest"),
+        List.of("Setting", "Minimum", "Maximum"),
         Arrays.stream(Keys.values())
             .flatMap(
                 key ->

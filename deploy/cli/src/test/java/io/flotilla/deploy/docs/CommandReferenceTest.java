@@ -40,9 +40,9 @@ final class CommandReferenceTest {
           "DataCommand",
           "data",
           "TlsOptions",
-          "login",
+          "authentication",
           "LoginOptions",
-          "login");
+          "authentication");
 
   private final CommandSpec root = new CommandTree(Shell.real()).parser().getCommandSpec();
 
@@ -142,14 +142,14 @@ final class CommandReferenceTest {
                     TreeMap::new,
                     mapping(CommandReferenceTest::link, joining(", "))));
     return GeneratedParts.table(
-        List.of("options", "commands without them"),
+        List.of("Options", "Commands without them"),
         links.entrySet().stream().map(each -> List.of(each.getKey(), each.getValue())).toList());
   }
 
   private static String lacking(CommandSpec command) {
     List<String> taken =
         command.options().stream().flatMap(option -> sharedList(option).stream()).toList();
-    return Stream.of("connection", "login")
+    return Stream.of("connection", "authentication")
         .filter(list -> !taken.contains(list))
         .collect(joining(" and "));
   }
@@ -209,14 +209,15 @@ final class CommandReferenceTest {
             .map(
                 each ->
                     List.of(
-                        "`" + label(each) + "`", markdown(String.join(" ", each.description()))))
+                        "`" + label(each) + "`",
+                        GeneratedParts.phrase(markdown(String.join(" ", each.description())))))
             .toList();
-    return rows.isEmpty() ? "" : GeneratedParts.table(List.of("argument", "meaning"), rows);
+    return rows.isEmpty() ? "" : GeneratedParts.table(List.of("Argument", "Description"), rows);
   }
 
   /** Many commands have this option, so the page explains it once. */
   private static boolean isUsualOutput(ArgSpec argument) {
-    return List.of(argument.description()).equals(List.of("How to print (default table)."));
+    return List.of(argument.description()).equals(List.of("Output format (default: table)."));
   }
 
   private static Optional<String> sharedList(ArgSpec argument) {

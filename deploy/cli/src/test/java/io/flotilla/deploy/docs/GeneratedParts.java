@@ -62,6 +62,11 @@ public final class GeneratedParts {
     return table.toString();
   }
 
+  /** A help text as a table cell, which has no closing period. */
+  public static String phrase(String help) {
+    return help.replaceFirst("\\.$", "");
+  }
+
   private static String row(List<String> cells) {
     return "| "
         + String.join(" | ", cells.stream().map(cell -> cell.replace("|", "\\|")).toList())

@@ -32,7 +32,7 @@ final class OperatorPagesTest {
             .toList();
     String page = Page.of("docs/run/troubleshooting.md").text();
     List<String> quoted =
-        Page.matches("(?s)\\| message \\|(.*?)\n\n", page).stream()
+        Page.matches("(?s)\\| Message \\|(.*?)\n\n", page).stream()
             .flatMap(table -> Page.matches("(?m)^\\| (.*?) \\|", table).stream())
             .flatMap(cell -> Page.matches("`(.*?)`", cell).stream())
             .flatMap(message -> Stream.of(message.split(" \u2026 ")))

@@ -12,245 +12,267 @@ public enum Keys {
       "cluster",
       Kind.TEXT,
       "(none)",
-      "The cluster's name. `init` takes it from here, and a new node refuses to join another"
-          + " cluster."),
+      "Cluster name, used by `init`; a new node refuses to join a cluster with another name."),
   NODE_ID(
       "node.id",
       Kind.NUMBER,
       "(required)",
-      "The node's id, from 1. It is unique in the cluster and never changes."),
+      "Node id, from 1; must be unique in the cluster and never change."),
   NODE_DIR(
       "node.dir",
       Kind.TEXT,
       "(required)",
-      "The absolute path of the data directory. Logs go to `logs` in it."),
+      "Absolute path of the data directory; logs go to its `logs` subdirectory."),
   NODE_COUNT(
       "node.count",
       Kind.NUMBER,
       "(1 and node.siblings)",
-      "How many nodes this process runs. Further nodes get `node.id` plus 1000, 2000 and so on,"
+      "Number of nodes in this process; extra nodes get `node.id` plus 1000, 2000 and so on,"
           + " and the next ports."),
   NODE_SIBLINGS(
       "node.siblings",
       Kind.LIST,
       "[]",
-      "Further nodes of this process that have ids of their own, each as `id` or `id=directory`."),
-  NODE_ZONE("node.zone", Kind.TEXT, "(none)", "The rack or availability zone of the node."),
+      "Extra nodes in this process with explicit ids, each as `id` or `id=directory`."),
+  NODE_ZONE("node.zone", Kind.TEXT, "(none)", "Rack or availability zone of the node."),
   NODE_HOST(
       "node.host",
       Kind.TEXT,
       "(host of advertise.peer)",
-      "The machine of the node. Set it if nodes on one machine have different addresses."),
+      "Machine that runs the node; set it if nodes on one machine have different addresses."),
   NODE_ROLES(
       "node.roles",
       Kind.LIST,
       "[controller, data]",
-      "`data` lets it hold shards. A node that `controllers` does not list defaults to `[data]`."),
+      "Roles of the node, where `data` lets it hold shards; defaults to `[data]` for a node"
+          + " that is not in `controllers`."),
   COMPRESSION(
       "node.compression",
       Kind.FLAG,
       "true",
-      "Whether new files of rows are compressed with LZ4. Existing files are read either way."),
+      "Compress new data files with LZ4; existing files are readable either way."),
   LISTEN_CLIENT(
       "listen.client",
       Kind.TEXT,
       "127.0.0.1:7101",
-      "The address for gRPC calls of clients and other nodes."),
+      "Address for gRPC requests from clients and other nodes."),
   REFLECTION(
-      "listen.reflection",
-      Kind.FLAG,
-      "true",
-      "Whether the client port describes its services by gRPC reflection."),
-  LISTEN_PEER("listen.peer", Kind.TEXT, "127.0.0.1:7301", "The address for Raft messages."),
+      "listen.reflection", Kind.FLAG, "true", "Enable gRPC server reflection on the client port."),
+  LISTEN_PEER("listen.peer", Kind.TEXT, "127.0.0.1:7301", "Address for Raft messages."),
   LISTEN_ADMIN(
       "listen.admin",
       Kind.TEXT,
       "127.0.0.1:7201",
-      "The HTTP address of the page, metrics and probes."),
+      "HTTP address for the admin page, metrics and probes."),
   LISTEN_REDIS(
       "listen.redis",
       Kind.TEXT,
       "off",
-      "The address at which a node with the role `data` looks like one Redis server, and takes every key."),
+      "Address of the Redis-compatible API in standalone mode, which serves every key; needs"
+          + " the `data` role."),
   LISTEN_REDIS_CLUSTER(
       "listen.redis-cluster",
       Kind.TEXT,
       "off",
-      "The address at which it looks like a node of Redis Cluster, and sends clients to the leaders."),
+      "Address of the Redis-compatible API in Redis Cluster mode, which redirects clients to"
+          + " the leaders."),
   ADVERTISE_CLIENT(
       "advertise.client",
       Kind.TEXT,
       "(listen.client)",
-      "The client address as others reach it. Required when listening on 0.0.0.0."),
-  ADVERTISE_PEER("advertise.peer", Kind.TEXT, "(listen.peer)", "The same for the peer address."),
+      "Client address as others reach it; required when listening on 0.0.0.0."),
+  ADVERTISE_PEER(
+      "advertise.peer",
+      Kind.TEXT,
+      "(listen.peer)",
+      "Peer address as other nodes reach it; required when listening on 0.0.0.0."),
   ADVERTISE_REDIS_CLUSTER(
       "advertise.redis-cluster",
       Kind.TEXT,
       "(listen.redis-cluster)",
-      "Where Redis Cluster clients are sent. For 0.0.0.0, the default has the host of"
-          + " `advertise.client`."),
+      "Address to which Redis Cluster clients are redirected; on 0.0.0.0, the default uses"
+          + " the host of `advertise.client`."),
   ADVERTISE_ADMIN_HOSTS(
       "advertise.admin-hosts",
       Kind.LIST,
       "[]",
-      "More host names under which the page and `/api` may be opened."),
+      "Additional host names under which the admin page and `/api` can be opened."),
   REDIS_ORDERED_PIPELINES(
       "redis.ordered-pipelines",
       Kind.FLAG,
       "true",
-      "Whether all commands of a Redis connection take effect in order. With `false`, those on"
+      "Apply all commands of a Redis connection in order; with `false`, commands on"
           + " different keys run concurrently."),
   REDIS_FLUSH_ALL(
       "redis.flush-all",
       Kind.FLAG,
       "true",
-      "Whether `FLUSHALL`, and `FLUSHDB` in database 0, may delete every key of the store. The"
-          + " files for new installations set `false`."),
+      "Allow `FLUSHALL`, and `FLUSHDB` in database 0, to delete every key in the store; new"
+          + " installations set `false`."),
   REDIS_IDLE_TIMEOUT(
       "redis.idle-timeout",
       Kind.DURATION,
       "0s",
-      "The time after which an idle Redis connection is closed; `0s` for never. Subscribers and"
-          + " blocked clients stay."),
+      "Idle time after which a Redis connection is closed, or `0s` for never; subscribers"
+          + " and blocked clients are exempt."),
   CONTROLLERS(
       "controllers",
       Kind.LIST,
       "[]",
-      "The controller nodes, each as `id=host:port` with its client address."),
-  HEARTBEAT("raft.heartbeat", Kind.DURATION, "100ms", "The time between a leader's heartbeats."),
+      "Controller nodes, each as `id=host:port` with its client address."),
+  HEARTBEAT("raft.heartbeat", Kind.DURATION, "100ms", "Interval between a leader's heartbeats."),
   ELECTION(
       "raft.election",
       Kind.RANGE,
       "400ms-800ms",
-      "The range of the election timeout. It starts at three heartbeats or more."),
+      "Range of the election timeout; the lower bound must be at least three heartbeats."),
   PROFILE(
       "raft.profile",
       Kind.TEXT,
       "default",
-      "`fast` changes the defaults of heartbeat and election to 50ms and 150ms-300ms."),
+      "Timing preset; `fast` changes the defaults to a 50ms heartbeat and a 150ms-300ms"
+          + " election timeout."),
   LEASE(
       "raft.lease",
       Kind.FLAG,
       "false",
-      "Leaders answer reads without a quorum round. This trusts clock rates. A group uses"
-          + " it once all its nodes have it."),
+      "Serve reads under a leader lease, without a quorum round; relies on clock rates, and"
+          + " takes effect once all of a group's nodes enable it."),
   UNAPPLIED(
       "limits.unapplied",
       Kind.SIZE,
       "16MiB",
-      "The unapplied writes of one group. Writes take turns from half of it on, and above it get `BUSY`."),
+      "Limit on unapplied writes per group; clients take turns from half the limit on, and"
+          + " get `BUSY` above it."),
   LOG_TAIL(
       "limits.log-tail",
       Kind.SIZE,
       "256KiB",
-      "The applied log that a group keeps in memory for slow followers."),
+      "Applied log that each group keeps in memory for slow followers."),
   WATCH_HISTORY(
       "limits.watch-history",
       Kind.SIZE,
       "32MiB",
-      "The recent changes that a process keeps for watches. At most a sixteenth of the heap is used."),
+      "Memory per process for the recent changes that watches read, capped at 1/16 of the"
+          + " heap."),
   CHECKPOINT_LOG(
       "limits.checkpoint-log",
       Kind.SIZE,
       "64MiB",
-      "The log that a group writes between checkpoints. Less gives faster restarts and slower"
-          + " writes."),
+      "Log that a group writes between checkpoints; a lower value makes restarts faster and"
+          + " writes slower."),
   WAITING_READS(
       "limits.waiting-reads",
       Kind.NUMBER,
       "65536",
-      "The reads that may wait in one group. More are refused with `BUSY`."),
+      "Maximum number of waiting reads per group; further reads get `BUSY`."),
   USER_REQUESTS(
       "limits.user-requests",
       Kind.NUMBER,
       "0",
-      "The requests a second that this node takes from each user; more get `BUSY`. 0 is no limit."),
+      "Requests/s that this node accepts per user, or 0 for no limit; further requests get"
+          + " `BUSY`."),
   PASSWORD_DELAY(
       "limits.password-delay",
       Kind.DURATION,
       "1s",
-      "The pause after a wrong password before the next one for that name from that address is checked."),
+      "Delay after a wrong password before the next attempt for that user from that address"
+          + " is checked."),
   DISK(
       "limits.disk",
       Kind.SIZE,
       "0B",
-      "The most that the data directory may hold. At least 256MiB, or 0B for the whole volume."),
+      "Maximum size of the data directory: at least 256MiB, or 0B for the whole volume."),
   DISK_RESERVE(
-      "limits.disk-reserve",
-      Kind.SIZE,
-      "64MiB",
-      "The space that the node leaves free on its volume."),
+      "limits.disk-reserve", Kind.SIZE, "64MiB", "Space that the node leaves free on its volume."),
   LOGIN_CONNECTIONS(
       "limits.login-connections",
       Kind.NUMBER,
       "256",
-      "The connections that one address may have on a port before they log in."),
-  LOGIN_BYTES("limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send."),
-  LOGIN_TIMEOUT("limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay."),
+      "Maximum number of unauthenticated connections per address and port."),
+  LOGIN_BYTES(
+      "limits.login-bytes",
+      Kind.SIZE,
+      "64KiB",
+      "Bytes that a connection may send before it authenticates."),
+  LOGIN_TIMEOUT(
+      "limits.login-timeout",
+      Kind.DURATION,
+      "30s",
+      "Time that a connection may stay open before it authenticates."),
   FEED_HISTORY_SIZE(
       "feed.history-size",
       Kind.SIZE,
       "(none)",
-      "The changes that a process keeps on disk, so that feeds and watches resume after long pauses"
-          + " and restarts. `0B` turns that off and deletes them. Without a size it is off too, but the files stay."),
+      "Disk space per process for the change history, which lets feeds and watches resume"
+          + " after long pauses and restarts; `0B` disables and deletes it, and no value disables"
+          + " it but keeps the files."),
   FEED_HISTORY_AGE(
-      "feed.history-age", Kind.DURATION, "24h", "How long a node keeps a change on disk."),
+      "feed.history-age", Kind.DURATION, "24h", "How long the change history on disk is retained."),
   LOG_LEVEL(
       "log.level",
       Kind.TEXT,
       "info",
-      "The least level in `logs/node.log` and on standard error: `debug`, `info`, `warn` or `error`."),
+      "Lowest level written to `logs/node.log` and standard error: `debug`, `info`, `warn`"
+          + " or `error`."),
   LOG_FORMAT(
-      "log.format", Kind.TEXT, "text", "`json` writes each of their lines as a JSON object."),
+      "log.format",
+      Kind.TEXT,
+      "text",
+      "Format of `logs/node.log` and standard error: `text`, or `json` for one object per"
+          + " line."),
   SLOW_OPERATION(
       "log.slow-operation",
       Kind.DURATION,
       "100ms",
-      "Operations that take longer are written to `logs/slow.log`."),
+      "Latency above which an operation is written to `logs/slow.log`."),
   PLACEMENT_AUTO(
       "placement.auto",
       Kind.FLAG,
       "true",
-      "`false` on any node pauses automatic placement in the whole cluster."),
+      "Allow automatic placement; `false` on any node pauses it in the whole cluster."),
   REPLACE_AFTER(
       "placement.replace-after",
       Kind.DURATION,
       "30m",
-      "How long a node may be silent before other nodes take its replicas."),
+      "How long a node may be unresponsive before its replicas are rebuilt on other nodes."),
   GROUP_SIZE(
       "placement.group-size",
       Kind.SIZE,
       "8GiB",
-      "Placement adds groups when they hold more keys and values than this on average."),
+      "Average size of keys and values per group above which placement adds groups."),
   FEATURE_LEVEL(
       "upgrade.feature-level",
       Kind.NUMBER,
       Integer.toString(FeatureLevel.LATEST),
-      "The highest feature level that the node announces. A lower one holds back a new cluster and"
-          + " `ctl upgrade finish`."),
+      "Highest feature level that the node announces; a lower value caps a new cluster's"
+          + " level and blocks `ctl upgrade finish`."),
   TLS_CERT(
       "tls.cert",
       Kind.TEXT,
       "(none)",
-      "The absolute path of the node's certificate, in which `{id}` stands for its id. The three"
-          + " files turn TLS on, and are reloaded when they change."),
-  TLS_KEY("tls.key", Kind.TEXT, "(none)", "The path of its private key."),
-  TLS_CA("tls.ca", Kind.TEXT, "(none)", "The path of the trusted CA certificates."),
+      "Absolute path of the node's certificate, where `{id}` stands for the node id; the"
+          + " three TLS files enable TLS and are reloaded when they change."),
+  TLS_KEY("tls.key", Kind.TEXT, "(none)", "Absolute path of the node's private key."),
+  TLS_CA("tls.ca", Kind.TEXT, "(none)", "Absolute path of the trusted CA certificates."),
   TLS_MODE(
       "tls.mode",
       Kind.TEXT,
       "(`required` once TLS is on)",
-      "`required` refuses plaintext. `both` also accepts it, while a running cluster changes to TLS."),
+      "`required` rejects plaintext; `both` also accepts it, for migrating a running cluster"
+          + " to TLS."),
   USERS_STALE_AFTER(
       "users.stale-after",
       Kind.DURATION,
       "10m",
-      "How long the node serves users that neither the controller nor a majority of the nodes confirms."),
+      "How long the node keeps using a user list that neither the controller nor a majority"
+          + " of the nodes confirms."),
   INSECURE(
       "insecure",
       Kind.FLAG,
       "false",
-      "Allows plaintext beyond loopback. Every host that reaches a port then has full access.");
+      "Allow plaintext on addresses other than loopback; any host that can reach a port then"
+          + " has full access.");
 
   static final String VARIABLE_PREFIX = "FLOTILLA_";
 

@@ -95,7 +95,8 @@ final class Monitoring implements AutoCloseable {
     SystemMetrics.gauge(
         registry,
         "flotilla_backup_tls_expiry_timestamp_seconds",
-        "When the certificate of the backups or the archiver expires; NaN unless one has reported to this node within 25 hours.",
+        "Expiry time of the certificate used for backups or archiving; NaN unless"
+            + " one was reported to this node in the last 25 hours.",
         backupCertificates::firstEndSeconds);
     NodeSettings settings = NodeSettings.of(config);
     StopService stops = new StopService(seams.loop());

@@ -289,7 +289,7 @@ public final class ServerNode implements AutoCloseable {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_framed_connections",
-        "Open connections of clients and peers that carry native frames instead of gRPC.",
+        "Open client and peer connections that use native frames instead of gRPC.",
         () -> clients.grpc.framedConnections() + wire.framedConnections());
     clients.budget.start(
         loop, registry, line -> events.warn(Kind.NODE, "node %d: %s", config.node(), line));

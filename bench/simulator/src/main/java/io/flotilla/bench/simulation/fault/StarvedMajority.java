@@ -179,8 +179,8 @@ public final class StarvedMajority {
 
   /**
    * Some seeds have sessions of a few seconds, which can end before the first answer.
-   * docs/run/troubleshooting.md: "The client could not renew its session in time. The call had no
-   * effect."
+   * docs/run/troubleshooting.md: "Client could not renew its session in time; the request had no
+   * effect".
    */
   private static CompletableFuture<Void> put(FlotillaClient client, ByteString key) {
     return client

@@ -28,10 +28,11 @@ import picocli.CommandLine.Parameters;
 /** Writes a {@link DiagnosticsBundle} to a file. */
 @Command(
     name = "bundle",
-    header = "Collect a zip file for a bug report.",
+    header = "Collect a diagnostics bundle for a bug report.",
     description =
-        "Collect health, status, events, configuration, metrics and logs of all nodes in a zip"
-            + " file for a bug report. It needs no leader, and lists what it could not get.")
+        "Collect health, status, events, configuration, metrics and logs from all nodes"
+            + " into a zip file for a bug report. The command works without a leader, and lists"
+            + " anything that it could not collect.")
 public final class BundleCommand extends ClientCommand {
   private static final DateTimeFormatter DEFAULT_NAME =
       DateTimeFormatter.ofPattern("'flotilla-bundle-'uuuuMMdd-HHmmss'.zip'", Locale.ROOT)
@@ -40,7 +41,7 @@ public final class BundleCommand extends ClientCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "Must not exist (default flotilla-bundle-DATE-TIME.zip).")
+      description = "New file to write (default: flotilla-bundle-DATE-TIME.zip).")
   private Optional<Path> named = Optional.empty();
 
   public BundleCommand(Shell shell) {

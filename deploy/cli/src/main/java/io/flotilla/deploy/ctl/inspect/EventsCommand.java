@@ -33,15 +33,19 @@ import picocli.CommandLine.Option;
 /** What was done to the cluster. It asks the nodes, and needs no leader. */
 @Command(
     name = "events",
-    header = "List range deletes, restores and other drastic events.",
-    description =
-        "List the range deletes, flushes, restores, changes of role and forced recoveries of the"
-            + " whole cluster, oldest first. The time of a delete lies before its first key went,"
-            + " so 'ctl restore --to' can take it. With endpoints of several sites, it lists those of all.")
+    header = "List destructive operations and other events.",
+    description = {
+      "List the cluster's destructive operations, oldest first: range deletes, flushes,"
+          + " restores, role changes and forced recoveries.",
+      "",
+      "The time shown for a delete is before its first key was removed, so you can pass it"
+          + " to 'ctl restore --to'. With endpoints from several sites, the command lists the"
+          + " operations of all of them."
+    })
 public final class EventsCommand extends ListingCommand {
   @Option(
       names = "--all",
-      description = "List the newest events of every kind, such as elections and moves.")
+      description = "List recent events of every kind, such as elections and shard moves.")
   private boolean isAll;
 
   private record Listed(String cluster, JournalEntry entry) {}

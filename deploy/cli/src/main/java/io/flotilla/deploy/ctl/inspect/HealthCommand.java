@@ -35,12 +35,15 @@ import picocli.CommandLine.Command;
 /** What needs an operator. It asks the nodes, and needs no leader. */
 @Command(
     name = "health",
-    header = "Show what needs attention, and how to mend it.",
-    description =
-        "One line on the cluster, then its problems in the order of urgency, each with its remedy."
-            + " It covers nodes, groups, space, certificates, backups, the archive, other sites,"
-            + " placement and upgrades. The exit code is 0 if there are only notes, 1 if something"
-            + " needs attention, and 3 if the cluster does not serve.")
+    header = "Show the cluster's problems and how to fix them.",
+    description = {
+      "Print a one-line summary of the cluster, then its problems in order of urgency, each"
+          + " with a remedy. The check covers nodes, groups, disk space, certificates, backups,"
+          + " the archive, other sites, placement and upgrades.",
+      "",
+      "The exit code is 0 if there are only notes, 1 if something needs attention, and 3 if"
+          + " the cluster is not serving."
+    })
 public final class HealthCommand extends ListingCommand {
   public HealthCommand(Shell shell) {
     super(shell);

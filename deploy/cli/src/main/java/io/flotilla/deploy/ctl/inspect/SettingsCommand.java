@@ -20,9 +20,13 @@ import picocli.CommandLine.Command;
 /** The settings with which the nodes run. It asks the nodes, and needs no leader. */
 @Command(
     name = "settings",
-    header = "Show the nodes' settings, and where they differ.",
-    description =
-        "List each value in force with the nodes that have it. A mismatch is a difference in a setting that should be the same everywhere. Mismatches come first, and make the exit code 1.")
+    header = "Show the nodes' settings and where they differ.",
+    description = {
+      "List the effective value of each setting, and the nodes that have it.",
+      "",
+      "A mismatch is a difference in a setting that should be the same on all nodes."
+          + " Mismatches are listed first, and make the exit code 1."
+    })
 public final class SettingsCommand extends ListingCommand {
   public SettingsCommand(Shell shell) {
     super(shell);

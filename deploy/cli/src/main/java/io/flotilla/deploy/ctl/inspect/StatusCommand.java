@@ -26,8 +26,10 @@ import picocli.CommandLine.Command;
 /** The cluster at a glance. */
 @Command(
     name = "status",
-    header = "Show the leader and the positions of each group.",
-    description = "The cluster, its controller's leader, and each group's leader and positions.")
+    header = "Show each group's leader and log positions.",
+    description =
+        "Show the cluster id, the controller's leader, and the leader and log positions of"
+            + " each group.")
 public final class StatusCommand extends ListingCommand {
   public StatusCommand(Shell shell) {
     super(shell);

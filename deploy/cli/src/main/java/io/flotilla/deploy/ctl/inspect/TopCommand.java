@@ -23,10 +23,13 @@ import picocli.CommandLine.Option;
 /** Names the hottest keys and tags. */
 @Command(
     name = "top",
-    header = "Show the busiest keys.",
-    description =
-        "Sample the calls of all nodes for a few seconds, and show the keys and {tags} with the"
-            + " most reads, writes, bytes and conflicts. Exit code 3 if a node's calls are missing.")
+    header = "Show the hottest keys.",
+    description = {
+      "Sample requests on all nodes for a few seconds, and show the keys and {tags} with"
+          + " the most reads, writes, bytes and conflicts.",
+      "",
+      "The exit code is 3 if a node's sample is missing."
+    })
 public final class TopCommand extends ListingCommand {
   private static final double SECONDS_MIN = 0.1;
 
@@ -34,19 +37,19 @@ public final class TopCommand extends ListingCommand {
       names = "--seconds",
       converter = Converters.Seconds.class,
       paramLabel = "N",
-      description = "How long to sample (default 5, at most " + HotKeys.SECONDS_MAX + ").")
+      description = "Sampling time in seconds (default: 5; at most " + HotKeys.SECONDS_MAX + ").")
   private double seconds = 5;
 
   @Option(
       names = "--by",
       paramLabel = "calls|reads|writes|bytes|conflicts",
-      description = "What orders the lines and gives their percent (default calls).")
+      description = "Measure used for sorting and for the percentages (default: calls).")
   private Measure order = Measure.CALLS;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "Show the N greatest by each measure (default " + TopTables.LIMIT + ").")
+      description = "Show the top N by each measure (default: " + TopTables.LIMIT + ").")
   private int limit = TopTables.LIMIT;
 
   public TopCommand(Shell shell) {

@@ -22,26 +22,35 @@ import picocli.CommandLine.Option;
 /** Shows which prefixes take the space. */
 @Command(
     name = "usage",
-    header = "Show the keys and bytes of each prefix.",
-    description =
-        "Show the keys and bytes of each prefix, like du, and the largest values. A large store is"
-            + " estimated from a sample. Exit code 3 if shards are missing.")
+    header = "Show key counts and sizes by prefix.",
+    description = {
+      "Show the number of keys and bytes under each prefix, like du, and the largest"
+          + " values. For a large store, the figures are estimated from a sample.",
+      "",
+      "The exit code is 3 if some shards could not be counted."
+    })
 public final class UsageCommand extends ListingCommand {
   /** A shard that is moving is counted in a later round. */
   private static final int ROUNDS_MAX = 5;
 
   private static final long PAUSE_MILLIS = 300;
 
-  @Option(names = "--prefix", paramLabel = "P", description = "Divide the keys that start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "Break down only the keys that start with P.")
   private String prefix = "";
 
   @Option(
       names = "--separators",
       paramLabel = "CHARS",
-      description = "Each of these ends a prefix (default " + UsageSurvey.SEPARATORS + ").")
+      description = "Characters that end a prefix (default: " + UsageSurvey.SEPARATORS + ").")
   private String separators = UsageSurvey.SEPARATORS;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Show N prefixes (default 20).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Number of prefixes to show (default: 20).")
   private int limit = 20;
 
   public UsageCommand(Shell shell) {

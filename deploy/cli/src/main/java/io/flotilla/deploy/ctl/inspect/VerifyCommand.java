@@ -29,18 +29,21 @@ import picocli.CommandLine.Option;
 /** Compares the full state of all replicas. */
 @Command(
     name = "verify",
-    header = "Check that the replicas of each shard agree.",
-    description =
-        "Have every replica read all it holds, and compare rows, sessions and counters of every"
-            + " shard. Then check that each collection has its pages. The cluster serves meanwhile. Exit"
-            + " code 1 if replicas differ, a directory of keys was wrong or a collection is broken, and otherwise 3 if something could"
-            + " not be checked. The column shards includes those that a group has given away.")
+    header = "Verify that the replicas of each shard agree.",
+    description = {
+      "Make every replica read all its data, and compare the rows, sessions and counters of"
+          + " each shard. Then check that no Redis collection is missing pages. The cluster keeps"
+          + " serving. The shards column includes shards that a group has handed over to another.",
+      "",
+      "The exit code is 1 if replicas differ, a key directory was wrong or a collection is"
+          + " broken. Otherwise it is 3 if something could not be checked."
+    })
 public final class VerifyCommand extends ListingCommand {
   private static final long RETRY_MILLIS = 1_000;
 
   @Option(
       names = "--wait",
-      description = "Retry until every replica could be compared; there is no time limit.")
+      description = "Retry until every replica has been compared, with no timeout.")
   private boolean wait;
 
   private boolean hasFoundWrongDirectory;

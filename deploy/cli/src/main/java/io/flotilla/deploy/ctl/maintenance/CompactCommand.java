@@ -19,11 +19,14 @@ import picocli.CommandLine.Mixin;
 /** Makes every node free the space of dead data now. */
 @Command(
     name = "compact",
-    header = "Free the space of deleted data now.",
-    description =
-        "Have every node free the space of deleted, overwritten and expired data now, log"
-            + " included. Nodes also do this by themselves. Exit code 1 if a node failed, 3 if none"
-            + " did but one could not be asked.")
+    header = "Reclaim the disk space of deleted data now.",
+    description = {
+      "Make every node reclaim the space of deleted, overwritten and expired data now,"
+          + " including its log. Nodes also do this automatically.",
+      "",
+      "The exit code is 1 if compaction failed on a node. Otherwise it is 3 if a node could"
+          + " not be reached."
+    })
 public final class CompactCommand extends ListingCommand {
   @Mixin private WaitOption wait = new WaitOption();
 

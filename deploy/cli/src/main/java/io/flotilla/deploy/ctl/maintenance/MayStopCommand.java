@@ -23,10 +23,14 @@ import picocli.CommandLine.Parameters;
 /** The question before each step of a rolling restart. It asks the nodes, and needs no leader. */
 @Command(
     name = "may-stop",
-    header = "Tell by the exit code whether a node may stop now.",
-    description =
-        "Exit with 0 if every group keeps a majority of ready, caught-up voters without the process"
-            + " of NODE, and with 1 if not. Only --wait reserves the stop.")
+    header = "Check whether a node can be stopped safely.",
+    description = {
+      "Check whether every group keeps a majority of ready, caught-up voters without the"
+          + " process that runs NODE. The exit code is 0 if so, and 1 if not.",
+      "",
+      "Only --wait reserves the stop. Other callers then count NODE as stopped until it"
+          + " restarts, or for at most 60 s."
+    })
 public final class MayStopCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 500;
 
@@ -38,14 +42,12 @@ public final class MayStopCommand extends ClientCommand {
 
   @Option(
       names = "--wait",
-      description =
-          "Return when the answer is yes; there is no time limit. Other callers then count NODE as"
-              + " stopped, until it restarts or 60 s have passed.")
+      description = "Wait until NODE can be stopped, with no timeout, and reserve the stop.")
   private boolean wait;
 
   @Option(
       names = "--cancel",
-      description = "End the reservation of NODE, because it will not stop.")
+      description = "Release the reservation, because NODE will not be stopped.")
   private boolean cancel;
 
   public MayStopCommand(Shell shell) {

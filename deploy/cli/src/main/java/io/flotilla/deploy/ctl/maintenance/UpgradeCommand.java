@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
     name = "upgrade",
     header = "Show the state of an upgrade, or finish it.",
     description =
-        "Show the feature level, and what an unfinished upgrade waits for. Changes nothing.")
+        "Show the cluster's feature level, and what an unfinished upgrade is waiting for."
+            + " The command changes nothing.")
 public final class UpgradeCommand extends ClientCommand {
   UpgradeCommand(Shell shell) {
     super(shell);
@@ -86,14 +87,18 @@ public final class UpgradeCommand extends ClientCommand {
 
   @Command(
       name = "finish",
-      header = "Turn on the features of the new release, for good.",
-      description =
-          "Turn on the features of the new release. After this, no node can go back to the old one."
-              + " Exit code 1 if a node is in the way, or a standby whose own upgrade is not finished.")
+      header = "Enable the new release's features permanently.",
+      description = {
+        "Enable the features of the new release. After this, no node can be downgraded to"
+            + " the old release.",
+        "",
+        "The exit code is 1 if a node blocks the upgrade, or if a standby has not finished"
+            + " its own upgrade."
+      })
   static final class Finish extends NestedCommand {
     @Option(
         names = "--before-standbys",
-        description = "Finish it although a standby uses a lower feature level.")
+        description = "Finish even if a standby uses a lower feature level.")
     private boolean beforeStandbys;
 
     Finish(Shell shell) {

@@ -11,8 +11,9 @@ import picocli.CommandLine.Parameters;
 /** Cancels an uncommitted move. */
 @Command(
     name = "cancel",
-    header = "Cancel the move of a shard or replica.",
-    description = "Cancel a move that is not committed; its shard or replica stays where it is.")
+    header = "Cancel a shard move or replica move.",
+    description =
+        "Cancel a move that has not committed yet. The shard or replica stays where it is.")
 public final class CancelCommand extends ClientCommand {
   @Parameters(paramLabel = "MOVE")
   private long move;

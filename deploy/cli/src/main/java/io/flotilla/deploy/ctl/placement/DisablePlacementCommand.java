@@ -9,7 +9,8 @@ import picocli.CommandLine.Command;
 /** Turns automatic placement off. */
 @Command(
     name = "disable",
-    description = "Turn automatic placement off. Copies in progress continue.")
+    header = "Turn automatic placement off.",
+    description = "Turn automatic placement off. Copies that are in progress continue.")
 final class DisablePlacementCommand extends NestedCommand {
   DisablePlacementCommand(Shell shell) {
     super(shell);

@@ -31,10 +31,14 @@ import picocli.CommandLine.Parameters;
 /** Moves all replicas off some nodes. */
 @Command(
     name = "drain",
-    header = "Move every replica away from a node.",
-    description =
-        "Move every replica from NODE to other nodes, that of the controller too, and give it no"
-            + " new ones. Name several nodes together, so that no replica is copied twice. The first node of a process stands for all its nodes. With --wait, it returns when NODE may be stopped for good.")
+    header = "Move all replicas off a node.",
+    description = {
+      "Move all replicas off NODE, including its controller replica, and assign it no new"
+          + " ones. With --wait, the command returns when NODE can be shut down permanently.",
+      "",
+      "To remove several nodes, drain them in one command, so that no replica is copied"
+          + " twice. Draining the first node of a process drains all nodes of that process."
+    })
 public final class DrainCommand extends WaitingCommand {
   private static final long POLL_MILLIS = 100;
 
@@ -43,7 +47,7 @@ public final class DrainCommand extends WaitingCommand {
 
   @Option(
       names = "--undo",
-      description = "Allow replicas on NODE again, and cancel the unfinished copies.")
+      description = "Allow replicas on NODE again, and cancel unfinished copies.")
   private boolean undo;
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();

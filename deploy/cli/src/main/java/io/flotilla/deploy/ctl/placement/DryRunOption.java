@@ -11,7 +11,9 @@ import picocli.CommandLine.Option;
 
 /** The option of the commands that resize the cluster, and can show their plan instead. */
 final class DryRunOption {
-  @Option(names = "--dry-run", description = "Only show the steps, and the bytes that they copy.")
+  @Option(
+      names = "--dry-run",
+      description = "Show the planned steps and the bytes to copy, and change nothing.")
   private boolean isGiven;
 
   /** With the option, prints the plan of {@code request} and returns true. */

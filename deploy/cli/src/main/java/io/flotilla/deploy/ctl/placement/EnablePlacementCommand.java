@@ -18,12 +18,12 @@ import picocli.CommandLine.Option;
     name = "enable",
     header = "Turn automatic placement on.",
     description =
-        "Turn automatic placement on, also for groups and leaders that were placed by hand.")
+        "Turn automatic placement on, including for groups and leaders that were placed manually.")
 final class EnablePlacementCommand extends NestedCommand {
   @Option(
       names = "--replicas",
       paramLabel = "R",
-      description = "Replicas of a group (default: unchanged, or those of the smallest group).")
+      description = "Replication factor (default: unchanged, or the size of the smallest group).")
   private Optional<Integer> replicas = Optional.empty();
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();

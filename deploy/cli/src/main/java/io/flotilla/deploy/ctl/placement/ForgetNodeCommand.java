@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "forget",
     header = "Remove a stopped node from the cluster.",
     description =
-        "Remove NODE, which is stopped and has no replicas. If it starts again, it is a new node.")
+        "Remove NODE from the cluster. The node must be stopped and have no replicas. If it"
+            + " starts again, it joins as a new node.")
 final class ForgetNodeCommand extends NestedCommand {
   @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
   private List<Integer> named = new ArrayList<>();

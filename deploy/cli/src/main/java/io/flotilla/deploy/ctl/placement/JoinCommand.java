@@ -13,11 +13,12 @@ import picocli.CommandLine.Parameters;
 /** Adds a group. */
 @Command(
     name = "join",
-    header = "Create a group, and move shards to it.",
+    header = "Create a group and move shards to it.",
     description =
-        "Create group GID on these nodes and rebalance shards to it. Spaces or commas separate the nodes.")
+        "Create group GID on the given nodes, and rebalance shards onto it. Separate the"
+            + " nodes with spaces or commas.")
 public final class JoinCommand extends WaitingCommand {
-  @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
+  @Option(names = "--no-rebalance", description = "Do not move any shards.")
   private boolean hold;
 
   @Parameters(index = "0", paramLabel = "GID")

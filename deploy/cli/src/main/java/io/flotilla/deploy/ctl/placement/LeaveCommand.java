@@ -10,21 +10,21 @@ import picocli.CommandLine.Parameters;
 /** Removes a group. */
 @Command(
     name = "leave",
-    header = "Move a group's shards away, and remove the group.",
-    description = "Take group GID out of the cluster once its shards have moved away.")
+    header = "Move a group's shards away and remove the group.",
+    description = "Move all shards off group GID, and then remove the group from the cluster.")
 public final class LeaveCommand extends WaitingCommand {
-  @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
+  @Option(names = "--no-rebalance", description = "Do not move any shards.")
   private boolean hold;
 
   @Option(
       names = "--discard-all-data",
-      description = "Even if it is the last group. All keys of the cluster are then lost.")
+      description = "Allow removing the last group, which deletes all keys in the cluster.")
   private boolean discardsData;
 
   @Option(
       names = "--force",
       description =
-          "Deprecated. Like --discard-all-data, it loses all keys if this is the last group.")
+          "Deprecated; like --discard-all-data, it deletes all keys if this is the last group.")
   private boolean force;
 
   @Parameters(paramLabel = "GID")

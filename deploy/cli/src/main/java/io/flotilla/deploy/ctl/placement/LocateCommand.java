@@ -31,8 +31,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "locate",
     header = "Show the shard, group and nodes of a key.",
-    description =
-        "Show the shard, group and nodes of KEY. It need not exist, and may be just a {tag}. The leader is 0 if none answers. The target differs from the group while the shard moves.")
+    description = {
+      "Show which shard, group and nodes hold KEY. The key does not have to exist, and can"
+          + " be just a {tag}.",
+      "",
+      "The leader is shown as 0 if none responds. The target differs from the group while"
+          + " the shard is moving."
+    })
 public final class LocateCommand extends ListingCommand {
   private static final Pattern TUPLE_TAG = Pattern.compile("(?s)Tuple\\.tag\\((.+)\\)");
 

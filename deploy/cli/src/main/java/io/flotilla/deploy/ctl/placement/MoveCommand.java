@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "move",
     header = "Move a shard to another group.",
-    description = "Move SHARD to group GID.")
+    description =
+        "Move SHARD to group GID while it keeps serving, apart from a brief pause at the handover.")
 public final class MoveCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

@@ -13,14 +13,14 @@ import picocli.CommandLine.Option;
 /** Moves under way and done. */
 @Command(
     name = "moves",
-    header = "List the moves of shards or replicas.",
+    header = "List shard moves or replica moves.",
     description =
-        "List shard moves and their progress, or with --replicas the replica replacements.")
+        "List shard moves and their progress. With --replicas, list replica replacements instead.")
 public final class MovesCommand extends ListingCommand {
   @Option(names = "--all", description = "Include recently finished moves.")
   private boolean all;
 
-  @Option(names = "--replicas", description = "Replicas of groups, not shards.")
+  @Option(names = "--replicas", description = "List replica replacements instead of shard moves.")
   private boolean replicas;
 
   public MovesCommand(Shell shell) {

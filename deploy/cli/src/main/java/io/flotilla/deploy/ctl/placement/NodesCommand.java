@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "nodes",
     header = "List the nodes, or forget one.",
-    description = "The nodes of the cluster and the groups on them.")
+    description = "List the cluster's nodes and the groups that each of them hosts.")
 public final class NodesCommand extends ListingCommand {
   private NodesCommand(Shell shell) {
     super(shell);

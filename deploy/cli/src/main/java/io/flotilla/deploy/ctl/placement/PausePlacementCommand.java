@@ -10,9 +10,10 @@ import picocli.CommandLine.Command;
 /** Holds all changes of the placement that are not repairs. */
 @Command(
     name = "pause",
-    header = "Hold balancing and drains.",
+    header = "Pause rebalancing and drains.",
     description =
-        "Hold balancing, drains and changes of the replication factor. Repairs go on, and full, slow or stopping nodes still hand over.")
+        "Pause rebalancing, drains and changes of the replication factor. Repairs continue,"
+            + " and nodes that are full, slow or shutting down still hand over their work.")
 final class PausePlacementCommand extends NestedCommand {
   PausePlacementCommand(Shell shell) {
     super(shell);

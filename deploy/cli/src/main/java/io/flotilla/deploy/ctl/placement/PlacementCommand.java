@@ -24,13 +24,13 @@ import picocli.CommandLine.Option;
 /** Shows the placement and its plan. */
 @Command(
     name = "placement",
-    header = "Show and steer automatic placement.",
+    header = "Show and control automatic placement.",
     description =
-        "Show how replicas and leaders are spread, with warnings and the planned steps. Only --leader-zones, --follow-load and --copy-rate change anything.")
+        "Show how replicas and leaders are distributed, with any warnings and the planned"
+            + " steps. The command changes nothing unless you give --leader-zones, --follow-load"
+            + " or --copy-rate.")
 public final class PlacementCommand extends ListingCommand {
-  @Option(
-      names = "--wait",
-      description = "Return when the placement is balanced; there is no time limit.")
+  @Option(names = "--wait", description = "Wait until placement is balanced, with no timeout.")
   private boolean wait;
 
   @Option(
@@ -43,14 +43,15 @@ public final class PlacementCommand extends ListingCommand {
   @Option(
       names = "--follow-load",
       paramLabel = "WHAT",
-      description = "What may move to even out the load: off, leaders or all.")
+      description = "What placement may move to balance the load: off, leaders or all.")
   private Optional<String> followLoad = Optional.empty();
 
   @Option(
       names = "--copy-rate",
       paramLabel = "SIZE",
       description =
-          "What each node may send in a second for copies: 64KiB or more, or 'unlimited'. Running copies obey it too.")
+          "Limit on the bytes per second that each node sends for copies, including running"
+              + " ones: at least 64KiB, or 'unlimited'.")
   private Optional<String> copyRate = Optional.empty();
 
   @Mixin private final LeaderZonesOption leaderZones = new LeaderZonesOption();

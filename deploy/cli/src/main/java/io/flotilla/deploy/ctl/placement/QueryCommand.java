@@ -16,9 +16,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "query",
     header = "Show which group owns each shard.",
-    description =
-        "Map version N: target, owner and epoch of every shard. -1 or too high: the latest"
-            + " (default); 0: the empty map.")
+    description = {
+      "Show version N of the shard map, with the target, owner and epoch of every shard.",
+      "",
+      "Without N, or if N is -1 or higher than any version, show the latest map. Version 0"
+          + " is the empty map."
+    })
 public final class QueryCommand extends ListingCommand {
   @Parameters(paramLabel = "N", arity = "0..1", defaultValue = "-1")
   private long version = -1;

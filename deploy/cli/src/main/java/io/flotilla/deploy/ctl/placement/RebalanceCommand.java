@@ -17,12 +17,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Spreads the shards evenly. */
-@Command(name = "rebalance", description = "Spread the shards evenly with the fewest moves.")
+@Command(name = "rebalance", description = "Spread shards evenly with the fewest moves.")
 public final class RebalanceCommand extends WaitingCommand {
   private static final double MEGABYTE = 1e6;
   private static final double TENTHS = 10;
 
-  @Option(names = "--dry-run", description = "Only show what would be moved.")
+  @Option(names = "--dry-run", description = "Show the planned moves, and change nothing.")
   private boolean dryRun;
 
   @Option(names = "--by-load", description = "Move leaders and shards away from the busiest nodes.")
@@ -31,7 +31,7 @@ public final class RebalanceCommand extends WaitingCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
-      description = "How to print the plan (default table).")
+      description = "Output format of the plan (default: table).")
   private Table.Format format = Table.Format.TABLE;
 
   public RebalanceCommand(Shell shell) {

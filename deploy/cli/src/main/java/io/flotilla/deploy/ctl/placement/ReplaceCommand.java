@@ -16,8 +16,9 @@ import picocli.CommandLine.Parameters;
     name = "replace",
     header = "Replace one node of a group with another.",
     description =
-        "Replace node OLD with node NEW in group GID; 0 is the controller's group. The"
-            + " group keeps serving, and OLD is removed when NEW has caught up.")
+        "Move the replica of group GID from node OLD to node NEW. Group 0 is the"
+            + " controller. The group keeps serving, and OLD is removed from it once NEW has"
+            + " caught up.")
 public final class ReplaceCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "GID")
   private int gid;

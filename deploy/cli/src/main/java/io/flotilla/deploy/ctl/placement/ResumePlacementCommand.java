@@ -8,7 +8,7 @@ import io.flotilla.v1.SteerPlacementRequest;
 import picocli.CommandLine.Command;
 
 /** Ends a pause of the placement. */
-@Command(name = "resume", description = "Continue what a pause has held.")
+@Command(name = "resume", description = "Resume rebalancing and drains after a pause.")
 final class ResumePlacementCommand extends NestedCommand {
   ResumePlacementCommand(Shell shell) {
     super(shell);

@@ -14,15 +14,16 @@ import picocli.CommandLine.Option;
 /** Lowers the replication factor, and has the surplus replicas removed. */
 @Command(
     name = "shrink",
-    header = "Keep fewer replicas of each group.",
+    header = "Lower the replication factor.",
     description =
-        "Lower the replication factor, and remove the surplus replicas of each group one at a time. 'ctl placement enable' ends that.")
+        "Lower the replication factor, and remove each group's surplus replicas one at a"
+            + " time. 'ctl placement enable' stops the removal.")
 final class ShrinkCommand extends NestedCommand {
   @Option(
       names = "--replicas",
       required = true,
       paramLabel = "R",
-      description = "The replicas that each group keeps.")
+      description = "Number of replicas that each group keeps.")
   private int replicas;
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();

@@ -13,9 +13,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "transfer-leader",
     header = "Make a node the leader of a group.",
-    description =
-        "Make NODE lead group GID until it fails, is slow, another is chosen, or a better leader zone is well; 0 is the"
-            + " controller's group.")
+    description = {
+      "Transfer the leadership of group GID to NODE. Group 0 is the controller.",
+      "",
+      "NODE stays the leader until it fails or becomes slow, another node is chosen, or a"
+          + " preferred leader zone is healthy."
+    })
 public final class TransferLeaderCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "GID")
   private int gid;

@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 /** Includes a pinned shard in rebalancing again. */
 @Command(
     name = "unpin",
-    header = "Let a pinned shard move again.",
-    description = "Let a pinned SHARD move again.")
+    header = "Allow a pinned shard to move again.",
+    description = "Allow a pinned SHARD to move again.")
 public final class UnpinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

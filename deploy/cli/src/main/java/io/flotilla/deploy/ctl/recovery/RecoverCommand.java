@@ -42,10 +42,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover",
     header = "Plan or force the recovery of a group.",
-    description =
-        "Show each group's reachable replicas, its most advanced log, and the risk of"
-            + " data loss or split brain if it continued without the others; exit code 1 if"
-            + " one has no majority. It compares the surviving replicas with each standby, which may have more. Changes nothing without --force.")
+    description = {
+      "Assess the groups after a quorum loss. For each group, show its reachable replicas,"
+          + " its most advanced log, and the risk of data loss or split brain if it continued"
+          + " without the other replicas. The surviving replicas are also compared with each"
+          + " standby, which may have newer data. The exit code is 1 if a group has no majority.",
+      "",
+      "The command changes nothing without --force. A forced recovery saves what the"
+          + " surviving replicas hold, abandons their groups permanently, and moves the shards to"
+          + " groups that are serving. Use it only if the missing nodes are off and will stay"
+          + " off. If it is interrupted, run the same command to resume."
+    })
 public final class RecoverCommand extends ListingCommand {
   private static final String ALL = "all";
 
@@ -56,25 +63,22 @@ public final class RecoverCommand extends ListingCommand {
       names = "--force",
       split = ",",
       paramLabel = "GID|all",
-      description =
-          "Give up these groups, or all without a majority, for good: save what their"
-              + " surviving replicas hold, and move their shards to groups that serve. Only if the"
-              + " missing nodes are off and will stay off. The same command resumes after a stop.")
+      description = "Force the recovery of these groups, or of all groups without a majority.")
   private List<String> force = new ArrayList<>();
 
   @Option(
       names = "--save",
       paramLabel = "DIR",
       description =
-          "Where --force saves the records first. Must be empty, absent, or the"
-              + " directory of the recovery to resume; is kept.")
+          "Directory in which --force first saves the records, and which is kept; must be"
+              + " empty, absent or that of the recovery to resume.")
   private Optional<Path> save = Optional.empty();
 
   @Option(
       names = "--nothing-left",
       description =
-          "With --force: also give up groups of which nothing can be read, whose shards then start"
-              + " empty, and the records in files that are missing.")
+          "With --force: also abandon records in missing files, and groups with no readable"
+              + " data, whose shards then start empty.")
   private boolean nothingLeft;
 
   @Mixin private final StandbyAdvice standbys = new StandbyAdvice();

@@ -39,11 +39,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "recover-controller",
     header = "Plan or force the recovery of the controller.",
-    description =
-        "Show how a controller without a majority would be rebuilt from what the nodes hold;"
-            + " exit code 1 if it has none. Changes nothing without --force.")
+    description = {
+      "Show how a controller that has lost its majority would be rebuilt from the state on"
+          + " the nodes. The exit code is 1 if the controller has no majority.",
+      "",
+      "The command changes nothing without --force."
+    })
 public final class RecoverControllerCommand extends EndpointsCommand {
-  @Option(names = "--force", description = "Rebuild it. If this is interrupted, run it again.")
+  @Option(
+      names = "--force",
+      description = "Rebuild the controller; if interrupted, run the command again.")
   private boolean force;
 
   @Option(
@@ -51,14 +56,14 @@ public final class RecoverControllerCommand extends EndpointsCommand {
       split = ",",
       paramLabel = "NODE",
       description =
-          "With --force: all missing nodes. They must never start on their old data again.")
+          "With --force: all missing nodes, which must never start on their old data again.")
   private List<Integer> lost = new ArrayList<>();
 
   @Option(
       names = "--on",
       split = ",",
       paramLabel = "NODE",
-      description = "The nodes for the new controller (default: three, spread over zones).")
+      description = "Nodes for the new controller (default: three, spread over zones).")
   private List<Integer> holders = new ArrayList<>();
 
   @Mixin private final StandbyAdvice standbys = new StandbyAdvice();

@@ -45,7 +45,7 @@ final class StandbyAdvice {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Compare the surviving replicas with this standby; else with those that the cluster knows.")
+          "Standby to compare the surviving replicas with (default: all standbys on record).")
   private List<String> named = new ArrayList<>();
 
   @Option(
@@ -53,7 +53,8 @@ final class StandbyAdvice {
       split = ",",
       paramLabel = "FILE",
       description =
-          "The standby's CA, and your certificate and key for it, with commas; else the login is the same as for this cluster.")
+          "The standby's CA, your certificate and your key, comma-separated (default: the"
+              + " credentials for this cluster).")
   private List<Path> files = new ArrayList<>();
 
   /**

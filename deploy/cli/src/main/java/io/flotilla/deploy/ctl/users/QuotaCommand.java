@@ -22,9 +22,10 @@ import picocli.CommandLine.Option;
 /** Sets the quota of a user, and shows how much of it is used. */
 @Command(
     name = "quota",
-    header = "Limit the bytes and the requests of a user.",
+    header = "Set a user's storage and request quotas.",
     description =
-        "Limit the bytes and the requests of a user. A limit that you leave out stays as it is, and 0 removes one.")
+        "Set a user's storage and request quotas. A quota that you omit stays unchanged,"
+            + " and 0 removes a quota.")
 final class QuotaCommand extends UserCommand.Change {
   private static final long LOOK_MILLIS = 250;
   private static final int LOOKS_MAX = 24;
@@ -33,13 +34,14 @@ final class QuotaCommand extends UserCommand.Change {
       names = "--bytes",
       converter = Converters.Bytes.class,
       paramLabel = "SIZE",
-      description = "Of the keys and values below the prefixes that it may write.")
+      description =
+          "Limit on the size of all keys and values under the prefixes that the user can write.")
   private Optional<Long> bytes = Optional.empty();
 
   @Option(
       names = "--requests",
       paramLabel = "N",
-      description = "In a second, at all nodes together.")
+      description = "Limit on requests/s, summed over all nodes.")
   private Optional<Integer> requests = Optional.empty();
 
   private enum State {
@@ -90,9 +92,7 @@ final class QuotaCommand extends UserCommand.Change {
     return exit;
   }
 
-  @Command(
-      name = "quotas",
-      description = "The users with quotas, and what they use. A limit of 0 is none.")
+  @Command(name = "quotas", description = "List quotas and their usage; 0 means no limit.")
   static final class Listing extends ListingCommand {
     Listing(Shell shell) {
       super(shell);

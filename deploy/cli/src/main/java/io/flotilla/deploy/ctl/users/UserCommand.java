@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that change users. */
-@Command(name = "user", description = "Administer users and their rights.")
+@Command(name = "user", description = "Manage users and their permissions (RBAC).")
 public final class UserCommand extends FlotillaCommand {
   private static final String NEW_PASSWORD = "--new-password-file";
 
@@ -85,7 +85,7 @@ public final class UserCommand extends FlotillaCommand {
     @Option(
         names = "--rounds",
         paramLabel = "N",
-        description = "Rounds of the password's hash: 210000 (default) to 2100000.")
+        description = "Iterations of the password hash, from 210000 (default) to 2100000.")
     private int rounds = Secrets.ROUNDS_MIN;
 
     Hashing(Shell shell) {
@@ -101,22 +101,25 @@ public final class UserCommand extends FlotillaCommand {
       name = "add",
       header = "Add a user.",
       description =
-          "Add a user. The certificate user:NAME logs in as this user. The first user turns the checks on.")
+          "Add a user. A client certificate for user:NAME authenticates as this user."
+              + " Adding the first user turns access control on.")
   static final class Add extends Hashing {
-    @Option(names = "--admin", description = "Grant admin on all keys, which includes the cluster.")
+    @Option(
+        names = "--admin",
+        description = "Grant the admin role on all keys, which includes cluster administration.")
     private boolean isAdmin;
 
     @Option(
         names = "--allow-certificates",
         description =
-            "If a removed user had this name: take certificates, also those of that user.")
+            "If a removed user had this name: accept certificates, including that user's old ones.")
     private boolean allowsCertificates;
 
     @Option(
         names = NEW_PASSWORD,
         converter = SecretInput.Source.class,
         paramLabel = "FILE",
-        description = "Holds the user's password; - is standard input.")
+        description = "File with the user's password, or - for standard input.")
     private Optional<Path> file = Optional.empty();
 
     Add(Shell shell) {
@@ -135,7 +138,10 @@ public final class UserCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "remove", description = "Remove a user. Its open connections lose their rights.")
+  @Command(
+      name = "remove",
+      header = "Remove a user.",
+      description = "Remove a user. The user's open connections lose their permissions.")
   static final class Remove extends Change {
     Remove(Shell shell) {
       super(shell);
@@ -148,15 +154,18 @@ public final class UserCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "grant", description = "Set a user's role on the keys that start with PREFIX.")
+  @Command(
+      name = "grant",
+      header = "Grant a user a role on a key prefix.",
+      description = "Set a user's role on the keys that start with PREFIX.")
   static final class GrantRole extends Change {
     @Parameters(
         index = "1",
         paramLabel = "read|write|admin",
-        description = "Each role includes the ones before it.")
+        description = "Role; each includes the ones before it.")
     private Access.Role role = Access.Role.READ;
 
-    @Parameters(index = "2", paramLabel = "PREFIX", description = "'' is all keys.")
+    @Parameters(index = "2", paramLabel = "PREFIX", description = "Key prefix, or '' for all keys.")
     private String prefix = "";
 
     GrantRole(Shell shell) {
@@ -176,7 +185,7 @@ public final class UserCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "revoke", description = "Remove a user's grant on exactly PREFIX.")
+  @Command(name = "revoke", description = "Revoke a user's grant on exactly PREFIX.")
   static final class Revoke extends Change {
     @Parameters(index = "1", paramLabel = "PREFIX")
     private String prefix = "";
@@ -192,9 +201,9 @@ public final class UserCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "backup-right", description = "Allow a user to take backups of all keys.")
+  @Command(name = "backup-right", description = "Allow a user to back up all keys.")
   static final class BackupRight extends Change {
-    @Option(names = "--remove", description = "Take the right away.")
+    @Option(names = "--remove", description = "Revoke the permission.")
     private boolean isRemoved;
 
     BackupRight(Shell shell) {
@@ -213,16 +222,19 @@ public final class UserCommand extends FlotillaCommand {
       name = "password",
       header = "Set or remove a user's password.",
       description =
-          "Set or remove a user's password. A user who logs in by password may set its own.")
+          "Set or remove a user's password. Users who authenticate with a password can"
+              + " change their own.")
   static final class Password extends Hashing {
     @Option(
         names = NEW_PASSWORD,
         converter = SecretInput.Source.class,
         paramLabel = "FILE",
-        description = "Holds the new password; - is standard input; else a prompt.")
+        description = "File with the new password, or - for standard input (default: a prompt).")
     private Optional<Path> file = Optional.empty();
 
-    @Option(names = "--remove", description = "Allow no login by password.")
+    @Option(
+        names = "--remove",
+        description = "Remove the password, which disables password authentication for the user.")
     private boolean isRemoved;
 
     Password(Shell shell) {
@@ -256,20 +268,21 @@ public final class UserCommand extends FlotillaCommand {
 
   @Command(
       name = "token",
-      header = "Print a new token for a user, or revoke one.",
-      description = "Print a new token for a user, or revoke one. A token is shown only once.")
+      header = "Issue or revoke a user's token.",
+      description =
+          "Issue and print a new token for a user, or revoke a token. A token is shown only once.")
   static final class Token extends Change {
     @Option(
         names = "--ttl",
         converter = Converters.Span.class,
         paramLabel = "DURATION",
-        description = "How long it is valid (default 24h).")
+        description = "Validity of the token (default: 24h).")
     private Duration lifetime = Duration.ofDays(1);
 
     @Option(
         names = "--revoke",
         paramLabel = "ID",
-        description = "Revoke the token with this id from 'ctl user list'.")
+        description = "Revoke the token with this id, as shown by 'ctl user list'.")
     private Optional<String> revoked = Optional.empty();
 
     Token(Shell shell) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** The users, without secrets. */
-@Command(name = "list", description = "The users with their grants and tokens.")
+@Command(name = "list", description = "List users with their grants and tokens.")
 final class UserListCommand extends ListingCommand {
   UserListCommand(Shell shell) {
     super(shell);
@@ -44,7 +44,7 @@ final class UserListCommand extends ListingCommand {
     return Exit.DONE;
   }
 
-  @Command(name = "whoami", description = "Your own user, with its grants, tokens and quota.")
+  @Command(name = "whoami", description = "Show your own user, grants, tokens and quota.")
   static final class WhoAmI extends ListingCommand {
     WhoAmI(Shell shell) {
       super(shell);

@@ -32,16 +32,16 @@ public final class SystemMetrics {
     gauge(
         registry,
         "flotilla_disk_size_bytes",
-        "Size of the volume of the data directory, or limits.disk if that is less.",
+        "Size of the data volume, or limits.disk if that is less.",
         () -> (double) sizeBytes(config));
     gauge(
         registry,
         "flotilla_disk_available_bytes",
-        "Free space of that volume, less limits.disk-reserve and within limits.disk.",
+        "Free space on the data volume, minus limits.disk-reserve and capped by limits.disk.",
         () -> freeBytes(disk));
     Info.builder()
         .name("flotilla_build_info")
-        .help("The release that this node runs.")
+        .help("Release that this node runs.")
         .labelNames("version")
         .register(registry)
         .addLabelValues(Resources.version());

@@ -31,7 +31,7 @@ public final class ClientBudget {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_connections_left",
-        "Remaining capacity for connections that use keys. At 0, the node rejects new clients.",
+        "Remaining capacity for connections that use keys; at 0, the node rejects new clients.",
         shared::freePlaces);
     SystemMetrics.gauge(
         registry,

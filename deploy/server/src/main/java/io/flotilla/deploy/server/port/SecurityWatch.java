@@ -60,12 +60,12 @@ public final class SecurityWatch implements AutoCloseable {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_connections_before_login",
-        "Open connections of all ports that have not logged in.",
+        "Open unauthenticated connections on all ports.",
         () -> guards.stream().mapToInt(PortGuard::waiting).sum());
     SystemMetrics.gauge(
         registry,
         "flotilla_tls_expiry_timestamp_seconds",
-        "When the node's certificate or its CA expires; NaN without TLS.",
+        "Expiry time of the node's certificate or its CA; NaN without TLS.",
         () -> tls.expiry().map(end -> (double) end.until().getEpochSecond()).orElse(Double.NaN));
     loop.execute(this::tick);
     loop.every(TICK_NANOS, this::tick);
