@@ -55,7 +55,8 @@ public final class RestoreCommand extends ClientCommand {
   @Option(
       names = "--dry-run",
       description =
-          "Change nothing; print each affected key after add, change or delete and a tab.")
+          "Change nothing; print one line per affected key: the action (add, change or"
+              + " delete), a tab and the key.")
   private boolean isDryRun;
 
   @Mixin private RestoreOptions selection = new RestoreOptions();

@@ -412,8 +412,9 @@ public final class CommandTree implements Commands {
       synopsisSubcommandLabel = "COMMAND",
       footer = {
         "",
-        "Exit codes: 0 done, 1 the answer is no, 2 usage or bad input, 3 not reachable or busy (it"
-            + " never took effect), 4 outcome unknown, 5 undecided."
+        "Exit codes: 0 success, 1 negative result (such as key not found), 2 invalid usage"
+            + " or input, 3 unreachable or busy (the operation had no effect), 4 outcome unknown,"
+            + " 5 undecided."
       })
   static final class Root extends FlotillaCommand {
     Root(Shell shell) {
