@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 /** Runs commands from the terminal or from a script. */
 @Command(
     name = "shell",
-    header = "Type commands at a prompt, over one connection.",
+    header = "Run commands at a prompt, over one connection.",
     description =
-        "Run client commands over one connection, with history and completion. Without a terminal, read them from standard input and stop at the first exit code above 1.")
+        "Run client commands over one connection, with history and completion. Without a terminal, run each line of standard input as it arrives, and stop at the first exit code above 1.")
 public final class ShellCommand extends DataCommand {
   @Option(
       names = "--history-file",

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,9 +18,8 @@ final class ForeignExports {
 
   private static final Pattern RDB = Pattern.compile("REDIS\\d{4}|VALKEY\\d{3}");
 
-  private static final String RDB_ADVICE =
-      "this is an RDB file of Redis; serve it with 'redis-server --bind 127.0.0.1 --port 6390"
-          + " --save \"\" --dir FOLDER --dbfilename NAME', and run 'flotilla import --from redis://127.0.0.1:6390'";
+  /** The first field of an RDB file is the version that wrote it, after a byte for its length. */
+  private static final Pattern RDB_WRITER = Pattern.compile("(?s)(redis|valkey)-ver.(\\d+\\.\\d+)");
 
   private record Shape(Pattern mark, String name, String filter) {}
 
@@ -32,7 +32,7 @@ final class ForeignExports {
               "select(.key?) | {key_b64: .key, value_b64: (.value // \"\")}"),
           new Shape(
               Pattern.compile("\"LockIndex\"\\s*:"),
-              "an answer of Consul's HTTP API, whose values are base64",
+              "a response of Consul's HTTP API, whose values are base64",
               "select(.Key?) | {key: .Key, value_b64: (.Value // \"\")}"),
           new Shape(
               Pattern.compile("\"flags\"\\s*:\\s*\\d+\\s*,\\s*\"(key|value)\"\\s*:"),
@@ -47,7 +47,7 @@ final class ForeignExports {
     String start =
         new String(file.readNBytes(START_BYTES), StandardCharsets.ISO_8859_1).replace("\0", "");
     if (RDB.matcher(start).lookingAt()) {
-      return Optional.of(RDB_ADVICE);
+      return Optional.of(rdbAdvice(start));
     }
     return SHAPES.stream()
         .filter(shape -> shape.mark().matcher(start).find())
@@ -59,5 +59,19 @@ final class ForeignExports {
                     + "; convert it to jsonl with jq -c '.. | "
                     + shape.filter()
                     + "'");
+  }
+
+  /** Redis cannot load a file of Valkey 9, nor Valkey one of Redis 7.4, nor either a newer one. */
+  private static String rdbAdvice(String start) {
+    Matcher writer = RDB_WRITER.matcher(start);
+    boolean isNamed = writer.find();
+    boolean isValkey = start.startsWith("VALKEY") || (isNamed && writer.group(1).equals("valkey"));
+    return "this is an RDB file of "
+        + (isValkey ? "Valkey" : "Redis")
+        + (isNamed ? " " + writer.group(2) : "")
+        + "; serve it with that version or a newer one, as in '"
+        + (isValkey ? "valkey" : "redis")
+        + "-server --bind 127.0.0.1 --port 6390 --save \"\" --dir FOLDER --dbfilename NAME',"
+        + " and run 'flotilla import --from redis://127.0.0.1:6390'";
   }
 }

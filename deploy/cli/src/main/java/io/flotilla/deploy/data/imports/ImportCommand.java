@@ -35,11 +35,12 @@ import picocli.CommandLine.Parameters;
     name = "import",
     header = "Load keys from TSV, CSV, JSON Lines or Redis.",
     description =
-        "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
-            + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
-            + " UTF-8. The whole file is checked first: with a bad line nothing is stored."
+        "Store every record of FILE (- is standard input). tsv and csv have a key and a value in each row. jsonl has"
+            + " {\"key\":..,\"value\":..} on each line, with key_b64 and value_b64 for bytes that are not"
+            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid."
             + " A file of lost writes is replayed only if none of its keys has changed since."
-            + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left.")
+            + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left out."
+            + " The exit code is then 1 if a key is listed, or if the source changed during the import.")
 public final class ImportCommand extends DataCommand {
 
   @Mixin private ImportOptions options = new ImportOptions();
@@ -52,17 +53,18 @@ public final class ImportCommand extends DataCommand {
 
   @Option(
       names = "--keep-later-deadlines",
-      description = "A key that would outlast its record gets the value, but keeps its deadline.")
+      description =
+          "If a live key expires later than its record, write the value but keep the key's expiry time.")
   private boolean keepsLaterDeadlines;
 
   @Option(
       names = "--lost-writes",
-      description = "Replay FILE as lost writes, although it lacks their first line.")
+      description = "Replay FILE as lost writes, even if its header line is missing.")
   private boolean isLostWrites;
 
   @Option(
       names = "--skip-conflicts",
-      description = "Lost writes: leave the keys that have changed, and write the others.")
+      description = "Lost writes: skip the keys that have changed, and write the others.")
   private boolean skipsConflicts;
 
   @Option(
@@ -73,7 +75,8 @@ public final class ImportCommand extends DataCommand {
   @Option(
       names = "--into-prefix",
       paramLabel = "Q",
-      description = "Lost writes: write their values beside the live keys, with Q before each key.")
+      description =
+          "Lost writes: write the values under the prefix Q, and leave the live keys unchanged.")
   private Optional<String> into = Optional.empty();
 
   @Parameters(paramLabel = "FILE", arity = "0..1")
@@ -107,7 +110,7 @@ public final class ImportCommand extends DataCommand {
       if (checked.lost.isPresent()) {
         if (keepsLaterDeadlines) {
           throw CommandFailure.usage(
-              "--keep-later-deadlines is not for lost writes, where such a key is a conflict");
+              "--keep-later-deadlines does not apply to lost writes, where such a key is a conflict");
         }
         LostWritesInput lost = checked.lost.get();
         return replay(
@@ -139,7 +142,7 @@ public final class ImportCommand extends DataCommand {
         || skipsConflicts
         || into.isPresent()) {
       throw CommandFailure.usage(
-          "an import from Redis takes no FILE, and no option for files or lost writes");
+          "--from and --exclude are for Redis, and take no FILE and no option for files or lost writes");
     }
     return new RedisImport(shell(), client, isDryRun, overwritesConflicts).run(redis, timeout());
   }
@@ -245,7 +248,7 @@ public final class ImportCommand extends DataCommand {
       shell()
           .warn(
               doubtful.size()
-                  + " of its keys may be older states or be made from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
+                  + " of its keys may hold older states or values derived from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
     }
 
     replay.check();
@@ -256,7 +259,7 @@ public final class ImportCommand extends DataCommand {
     if (replay.isPartial()) {
       shell()
           .warn(
-              "the replay writes only a part of the file, so it tears each transaction that has one of the other keys; check those keys afterwards");
+              "the replay writes only a part of the file, so a transaction that also wrote a skipped key is replayed only in part; check those keys afterwards");
     }
     if (replay.transactions() > 1) {
       shell()

@@ -25,6 +25,9 @@ import java.util.TreeMap;
 /**
  * A value that the commands of the Redis port build in memory. So it has the port's format and its
  * limits, except for those on the work of one command.
+ *
+ * <p>It is built whole, because its pages are sorted and a scan of the source is not. Any page can
+ * change until the last element has arrived.
  */
 final class BuiltValue {
   /** Any name serves, because only the keys of pages depend on it. */
@@ -33,6 +36,7 @@ final class BuiltValue {
   private static final PageCache NO_PAGES = new PageCache(PagedMap.PAGE_BYTES);
   private static final WorkLimit NO_LIMIT = new WorkLimit(Long.MAX_VALUE);
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+  private static final long SAMPLE_BYTES = BYTES_MAX / 32;
   private static final ByteString HYPERLOGLOG = ByteString.copyFromUtf8("HYLL");
 
   private final Rows rows;
@@ -64,9 +68,24 @@ final class BuiltValue {
   private void apply(Rule rule, Request request) {
     if (rule.apply(request, rows) instanceof Reply.Failure refusal) {
       throw new UnfitKey(refusal.line().replaceAll("^ERR |; the key is 'k'", ""));
-    } else if (bytes() > BYTES_MAX) {
+    }
+  }
+
+  /**
+   * Throws {@link UnfitKey} if the whole value does not fit into the heap. One that is far too
+   * large is recognized from its beginning, and the margin allows for elements of uneven size.
+   *
+   * @param growth the number of all its elements, divided by the number of those that were added
+   */
+  void requireRoom(double growth) {
+    long expected = (long) (bytes() * growth);
+    if (bytes() > BYTES_MAX || (bytes() > SAMPLE_BYTES && expected > 2 * BYTES_MAX)) {
       throw new UnfitKey(
-          "it exceeds a quarter of this command's heap; raise -Xmx in JDK_JAVA_OPTIONS");
+          "it has about "
+              + (expected >> 20)
+              + " MiB, more than a quarter of this command's heap; set JDK_JAVA_OPTIONS=-Xmx"
+              + (5 * (expected >> 20) + 5)
+              + "m");
     }
   }
 

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -29,8 +28,8 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
 
 /**
- * Reads all keys of a database once. The keys of a page of the scan share three pipelines, for
- * their types, their sizes and deadlines, and their first parts. One thread.
+ * Reads all keys of a database once. The keys of a page of the scan share pipelines, for their
+ * types, their sizes and expiry times, their first parts, and the TTLs of their fields. One thread.
  */
 final class DatabaseReader {
   private static final int SCANNED_KEYS = 1_000;
@@ -44,15 +43,22 @@ final class DatabaseReader {
 
   private final Database database;
   private final SourceLink link;
+  private final Exclusions exclusions;
   private final int level;
   private final Runnable onPart;
   private final Consumer<List<SourceKey>> onBatch;
   private final List<SourceKey> batch = new ArrayList<>();
   private long batchBytes;
 
-  DatabaseReader(Database database, int level, Runnable onPart, Consumer<List<SourceKey>> onBatch) {
+  DatabaseReader(
+      Database database,
+      Exclusions exclusions,
+      int level,
+      Runnable onPart,
+      Consumer<List<SourceKey>> onBatch) {
     this.database = database;
     this.link = new SourceLink(database.source(), database.number());
+    this.exclusions = exclusions;
     this.level = level;
     this.onPart = onPart;
     this.onBatch = onBatch;
@@ -64,7 +70,9 @@ final class DatabaseReader {
       do {
         SourceReply page = link.require(Command.SCAN, cursor, "COUNT", SCANNED_KEYS);
         cursor = page.item(0).text();
-        Queue<KeyReader> unread = describe(typesOf(page.item(1).words()));
+        List<ByteString> names = new ArrayList<>(page.item(1).words());
+        names.removeIf(name -> exclusions.takes(database.number(), name));
+        Queue<KeyReader> unread = describe(typesOf(names));
         while (!unread.isEmpty()) {
           readSome(unread);
         }
@@ -116,7 +124,7 @@ final class DatabaseReader {
           pipeline.add(command(Command.PEXPIRETIME, name));
           pipeline.add(command(Command.PTTL, name));
         });
-    LongSupplier clock = clock();
+    LongSupplier clock = database.clock();
     long sentMillis = clock.getAsLong();
     Iterator<SourceReply> replies = link.ask(pipeline).iterator();
     Queue<KeyReader> readers = new ArrayDeque<>();
@@ -132,15 +140,6 @@ final class DatabaseReader {
           }
         });
     return readers;
-  }
-
-  /** The source's time, because the clock of this machine may be wrong. */
-  private LongSupplier clock() {
-    SourceReply time = link.require(Command.TIME);
-    long millis =
-        Long.parseLong(time.item(0).text()) * 1_000 + Long.parseLong(time.item(1).text()) / 1_000;
-    long readNanos = System.nanoTime();
-    return () -> millis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNanos);
   }
 
   /** The result is empty if the key is gone. */
@@ -167,34 +166,35 @@ final class DatabaseReader {
       bytes += unread.element().bytes;
       some.add(unread.remove());
     }
-    Iterator<SourceReply> firstParts =
-        link.ask(some.stream().map(KeyReader::nextPart).toList()).iterator();
-    some.forEach(reader -> read(reader, firstParts.next()));
+    List<SourceReply> firstParts = link.ask(some.stream().map(KeyReader::nextPart).toList());
+    List<List<CommandArguments>> questions =
+        IntStream.range(0, some.size())
+            .mapToObj(i -> database.fieldTtls().questions(some.get(i), firstParts.get(i)))
+            .toList();
+    List<SourceReply> ttls = link.ask(questions.stream().flatMap(List::stream).toList());
+    int from = 0;
+    for (int i = 0; i < some.size(); i++) {
+      int to = from + questions.get(i).size();
+      read(some.get(i), firstParts.get(i), ttls.subList(from, to));
+      from = to;
+    }
   }
 
-  private void read(KeyReader reader, SourceReply firstPart) {
+  private void read(KeyReader reader, SourceReply firstPart, List<SourceReply> firstTtls) {
+    FieldTtls fieldTtls = database.fieldTtls();
     try {
+      fieldTtls.requireNone(firstTtls);
       BuiltValue value = new BuiltValue(level);
       SourceReply part = firstPart;
-      while (reader.add(withoutFieldDeadlines(reader, part), value)) {
+      while (reader.add(part, value)) {
         onPart.run();
         part = link.ask(reader.nextPart());
+        fieldTtls.requireNone(link.ask(fieldTtls.questions(reader, part)));
       }
       add(new SourceKey(keyOf(reader.name), Optional.of(value), reader.end, reader.loss()));
     } catch (UnfitKey unfit) {
       leave(reader.name, unfit);
     }
-  }
-
-  /** Such a hash is left, because a field that should end, such as a token, would stay for good. */
-  private SourceReply withoutFieldDeadlines(KeyReader reader, SourceReply part) {
-    if (database.hasFieldDeadlines()
-        && reader.fieldDeadlines(part).stream()
-            .flatMap(command -> link.ask(command).items().stream())
-            .anyMatch(ttl -> ttl.number() != NO_DEADLINE)) {
-      throw new UnfitKey("its fields have deadlines, which Flotilla lacks");
-    }
-    return part;
   }
 
   /** A key that has expired since the scan can fail at any step, and is no loss. */

@@ -38,7 +38,7 @@ final class KeyReader {
     static ValueType of(String name) {
       return Enums.getIfPresent(ValueType.class, name.toUpperCase(Locale.ROOT))
           .toJavaUtil()
-          .orElseThrow(() -> new UnfitKey("Flotilla lacks the type " + name));
+          .orElseThrow(() -> new UnfitKey("Flotilla does not support the type " + name));
     }
 
     CommandArguments size(ByteString name) {
@@ -54,12 +54,12 @@ final class KeyReader {
   }
 
   final ByteString name;
+  final ValueType type;
   final SourceKey.End end;
 
   /** An estimate of the whole value. */
   final long bytes;
 
-  private final ValueType type;
   private final long length;
   private final long partElements;
   private final String lastId;
@@ -87,7 +87,7 @@ final class KeyReader {
 
   Optional<String> loss() {
     return hasGroups
-        ? Optional.of("Flotilla has no consumer groups, so only the entries come")
+        ? Optional.of("Flotilla has no consumer groups, so only the entries are copied")
         : Optional.empty();
   }
 
@@ -101,17 +101,6 @@ final class KeyReader {
       // Before Redis 6.2, a range cannot leave out its first id.
       case STREAM -> command(Command.XRANGE, name, cursor, "+", "COUNT", partElements + 1);
     };
-  }
-
-  /** The command for the deadlines of the fields in a part, if that has fields. */
-  Optional<CommandArguments> fieldDeadlines(SourceReply part) {
-    if (type != ValueType.HASH || part.item(1).items().isEmpty()) {
-      return Optional.empty();
-    }
-    List<List<ByteString>> pairs = Lists.partition(part.item(1).words(), 2);
-    CommandArguments command = command(Command.HPTTL, name, "FIELDS", pairs.size());
-    pairs.forEach(pair -> command.add(pair.get(0).toByteArray()));
-    return Optional.of(command);
   }
 
   /** Adds the reply to {@link #nextPart} to the value, and returns whether more parts follow. */
@@ -133,6 +122,7 @@ final class KeyReader {
     if (hasMore ? found > length : found != length) {
       throw new UnfitKey("it changed while it was read");
     }
+    value.requireRoom(hasMore ? (double) length / Math.max(1, found) : 1);
     return hasMore;
   }
 

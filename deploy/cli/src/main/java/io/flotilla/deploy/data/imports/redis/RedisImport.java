@@ -17,6 +17,7 @@ import io.flotilla.deploy.data.imports.redis.Target.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -40,12 +41,14 @@ public final class RedisImport {
   /** The first words of the printed lines. */
   private final Multiset<String> listed = TreeMultiset.create();
 
+  private Exclusions exclusions = new Exclusions(List.of());
   private Progress progress;
   private String verb = "";
   private int level;
   private long read;
   private long written;
   private long same;
+  private long excluded;
 
   public RedisImport(Shell shell, FlotillaClient client, boolean isDryRun, boolean overwrites) {
     this.shell = shell;
@@ -58,17 +61,30 @@ public final class RedisImport {
   /** Returns the exit code. */
   public int run(SourceOptions options, Duration timeout) {
     Source source = options.source(shell, timeout);
-    List<SourceServer> servers = SourceServer.allOf(source);
+    exclusions = options.exclusions();
+    SourceLayout layout = SourceLayout.read(source);
+    if (layout.obstacle().isPresent()) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE,
+          "%s; nothing was imported; wait until the source is stable, or repair it with 'redis-cli --cluster fix'",
+          layout.obstacle().get());
+    }
     level = target.level();
-    survey(source, servers);
+    List<SourceServer> servers = survey(source, layout);
     if (isDryRun) {
-      return compare(servers);
+      boolean isComplete = compare();
+      layout.unchecked().forEach(this::warnUnchecked);
+      return isComplete ? Exit.DONE : Exit.NO;
     }
     try (SignalStop stop = new SignalStop(shell, this::interrupted, Exit.UNKNOWN)) {
       stop.arm();
       pass("copied", keys -> written += target.write(withValues(keys)));
       progress.end("imported", written);
-      return compare(servers);
+      boolean isComplete = compare();
+      layout.unchecked().forEach(this::warnUnchecked);
+      return isUnchanged(new SourceChanges(source, layout, servers)) && isComplete
+          ? Exit.DONE
+          : Exit.NO;
     } catch (FlotillaException failure) {
       throw unfinished(Exit.of(failure.code()), failure);
     } catch (CommandFailure failure) {
@@ -76,17 +92,37 @@ public final class RedisImport {
     }
   }
 
-  private void survey(Source source, List<SourceServer> servers) {
+  /** Returns the servers as they were before the first key was read. */
+  private List<SourceServer> survey(Source source, SourceLayout layout) {
+    // This comes first. It sends a command that is never sent again, whose count reveals a reset.
+    List<String> gaps =
+        layout.masters().stream()
+            .flatMap(master -> SourceServer.read(master).warnings().stream())
+            .distinct()
+            .toList();
+    List<SourceServer> servers = layout.masters().stream().map(SourceServer::read).toList();
     servers.forEach(server -> databases.addAll(server.databases()));
     if (databases.removeIf(each -> each.number() != source.database().orElse(each.number()))) {
-      shell.warn("the URL names one database, but others have keys too; without its /N, all come");
+      shell.warn(
+          "the URL selects one database, but others have keys too; remove its /N to copy all");
     }
     shell.say(
         "%s has %s%s; it is only read, and its writers must be stopped for the import",
         source,
         Plural.of(total(), "key"),
         servers.size() == 1 ? "" : " on " + servers.size() + " masters");
-    servers.stream().flatMap(server -> server.warnings().stream()).distinct().forEach(shell::warn);
+    unsupported(servers, false)
+        .ifPresent(
+            names ->
+                shell.warn(
+                    "the source's clients use commands that Flotilla does not support: " + names));
+    unsupported(servers, true)
+        .ifPresent(
+            names ->
+                shell.say(
+                    "administrative commands that the source has run and Flotilla does not support: %s",
+                    names));
+    gaps.forEach(shell::warn);
     pass("checked", keys -> keys.forEach(this::check));
     warnings.forEachEntry(
         (reason, count) -> {
@@ -94,13 +130,25 @@ public final class RedisImport {
             shell.warn(Plural.of(count - EXAMPLES_MAX, "more key") + ": " + reason);
           }
         });
+    exclusions.warnings().forEach(shell::warn);
     progress.end(verb, read);
+    return servers;
+  }
+
+  private static Optional<String> unsupported(
+      List<SourceServer> servers, boolean areAdministrative) {
+    return servers.stream()
+        .flatMap(server -> server.commands().unsupported(areAdministrative))
+        .distinct()
+        .sorted()
+        .reduce((some, next) -> some + ", " + next);
   }
 
   private void check(SourceKey key) {
-    key.loss().ifPresent(loss -> warn(key, key.value().isEmpty() ? "cannot come: " + loss : loss));
+    key.loss()
+        .ifPresent(loss -> warn(key, key.value().isEmpty() ? "cannot be copied: " + loss : loss));
     if (key.value().filter(BuiltValue::isHyperLogLog).isPresent()) {
-      warn(key, "a HyperLogLog comes as a string, but Flotilla lacks its commands");
+      warn(key, "a HyperLogLog is copied as a string, but Flotilla does not support its commands");
     }
   }
 
@@ -111,7 +159,8 @@ public final class RedisImport {
     }
   }
 
-  private int compare(List<SourceServer> servers) {
+  /** Returns whether the cluster has all keys, or would have them after the import. */
+  private boolean compare() {
     pass(
         "compared",
         keys -> {
@@ -126,28 +175,41 @@ public final class RedisImport {
     StringBuilder sums =
         new StringBuilder(isDryRun ? "dry run: " : "").append("same ").append(same);
     listed.forEachEntry((word, count) -> sums.append(", ").append(word).append(' ').append(count));
-    shell.say("%s", sums);
+    shell.say("%s%s", sums, excluded > 0 ? ", excluded " + excluded : "");
     if (listed.contains("conflict") && !overwrites) {
       shell.say(
-          "the cluster keeps its keys that are in conflict; --overwrite-conflicts replaces them");
+          "conflicting keys keep their values in the cluster; --overwrite-conflicts replaces them");
     }
-    boolean hasChanged = !isDryRun && servers.stream().anyMatch(SourceServer::hasChanged);
-    if (hasChanged) {
-      shell.error(
-          "the source was written to or restarted meanwhile, so more keys may differ; stop its writers, and import again");
+    if (listed.contains("left") || listed.contains("partial")) {
+      shell.say("to import without such keys, give --exclude PATTERN");
     }
-    return !hasChanged && List.of("create", "replace").containsAll(listed.elementSet())
-        ? Exit.DONE
-        : Exit.NO;
+    return List.of("create", "replace").containsAll(listed.elementSet());
+  }
+
+  private boolean isUnchanged(SourceChanges changes) {
+    changes.unchecked().forEach(this::warnUnchecked);
+    changes.found().forEach(change -> shell.error("during the import, " + change));
+    if (!changes.found().isEmpty()) {
+      shell.say(
+          "the copy may be incomplete or stale: keep the source stable, stop its writers, and import again;"
+              + " an import deletes nothing, so first delete the copied keys if the source has lost some");
+    } else if (changes.unchecked().isEmpty()) {
+      shell.say("no client wrote to the source during the import");
+    }
+    return changes.found().isEmpty();
+  }
+
+  private void warnUnchecked(String what) {
+    shell.warn("not checked: " + what);
   }
 
   private void found(SourceKey key, State state) {
     String other = isDryRun && overwrites ? "replace" : "conflict";
     switch (state) {
       case SAME -> same += key.loss().isEmpty() ? 1 : 0;
-      case ABSENT -> list(isDryRun ? "create" : "missing", key, "the cluster lacks it");
+      case ABSENT -> list(isDryRun ? "create" : "missing", key, "it is not in the cluster");
       case OTHER_VALUE -> list(other, key, "its value differs");
-      case OTHER_DEADLINE -> list(other, key, "its deadline differs");
+      case OTHER_DEADLINE -> list(other, key, "its expiry time differs");
     }
   }
 
@@ -163,8 +225,11 @@ public final class RedisImport {
     progress = new Progress(shell, "keys");
     try {
       for (Database database : databases) {
-        new DatabaseReader(database, level, this::showProgress, step.andThen(this::count)).run();
+        new DatabaseReader(
+                database, exclusions, level, this::showProgress, step.andThen(this::count))
+            .run();
       }
+      excluded = exclusions.takeCount();
     } finally {
       progress.clear();
     }

@@ -65,13 +65,15 @@ final class SourceLink implements AutoCloseable {
           source,
           Reasons.of(Throwables.getRootCause(broken)),
           source.sockets().tls().isPresent()
-              ? "that it has TLS and fits --from-ca and --from-cert"
+              ? "that it uses TLS and matches --from-ca and --from-cert"
               : "whether it needs rediss://");
     }
   }
 
   private void connect() {
-    connection = Optional.of(new Connection(() -> source.sockets().open(source.address())));
+    connection =
+        Optional.of(
+            new Connection(() -> source.sockets().open(source.address(), source.givenHost())));
     if (!source.login().isEmpty()) {
       prepare(Command.AUTH, source.login().toArray());
     }
@@ -95,13 +97,14 @@ final class SourceLink implements AutoCloseable {
       return reply;
     }
     String error = reply.error().get();
-    String refusal = source + " answers " + name + " with " + error;
+    String refusal = source + " rejects " + name + " with " + error;
     if (name == Command.AUTH || error.equals("NOAUTH")) {
       throw CommandFailure.usage(
           "%s; check --from-user, and --from-password-file or %s", refusal, SourceOptions.PASSWORD);
     } else if (error.equals("NOPERM")) {
       throw CommandFailure.usage(
-          "%s; its user needs ~* +@read +info +time +select +cluster|slots", refusal);
+          "%s; its user needs ~* +@read +info +time +select +cluster|slots +cluster|nodes",
+          refusal);
     }
     throw CommandFailure.of(Exit.UNAVAILABLE, "%s", refusal);
   }

@@ -9,6 +9,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -32,32 +33,32 @@ public final class SourceOptions {
       names = "--from",
       paramLabel = "URL",
       description =
-          "Copy from redis://HOST:PORT, or from rediss:// with TLS. Add /N for only that database.")
+          "Copy from redis://HOST:PORT, or from rediss:// with TLS. Add /N to copy only database N.")
   private Optional<String> url = Optional.empty();
 
   @Option(
       names = "--from-user",
       paramLabel = "NAME",
-      description = "Redis: its user; else " + USER + ".")
+      description = "Redis: the user name (default: " + USER + ").")
   private Optional<String> user = Optional.empty();
 
   @Option(
       names = "--from-password-file",
       paramLabel = "FILE",
       converter = SecretInput.Source.class,
-      description = "Redis: holds its password; else " + PASSWORD + ".")
+      description = "Redis: a file with the password (default: the password in " + PASSWORD + ").")
   private Optional<Path> passwordFile = Optional.empty();
 
   @Option(
       names = "--from-ca",
       paramLabel = "FILE",
-      description = "Redis: its CA (default: those that Java trusts).")
+      description = "Redis: the CA certificate (default: the CAs that Java trusts).")
   private Optional<Path> ca = Optional.empty();
 
   @Option(
       names = "--from-cert",
       paramLabel = "FILE",
-      description = "Redis: your certificate for it.")
+      description = "Redis: the client certificate, for mutual TLS.")
   private Optional<Path> cert = Optional.empty();
 
   @Option(
@@ -66,8 +67,20 @@ public final class SourceOptions {
       description = "Redis: the private key of --from-cert.")
   private Optional<Path> key = Optional.empty();
 
+  @Option(
+      names = "--exclude",
+      paramLabel = "PATTERN",
+      description =
+          "Redis: skip the keys that match this pattern, as in 'cache:*'. Can be given several times.")
+  private List<String> excluded = new ArrayList<>();
+
   public boolean hasAny() {
-    return Stream.of(url, user, passwordFile, ca, cert, key).anyMatch(Optional::isPresent);
+    return !excluded.isEmpty()
+        || Stream.of(url, user, passwordFile, ca, cert, key).anyMatch(Optional::isPresent);
+  }
+
+  Exclusions exclusions() {
+    return new Exclusions(excluded);
   }
 
   /** No message quotes the URL, because any part of a wrong one may be the password. */
@@ -78,10 +91,13 @@ public final class SourceOptions {
     }
     SourceSockets sockets = sockets(!parts.group("tls").isEmpty(), timeout);
     try {
-      return new Source(
+      HostAndPort address =
           HostAndPort.fromString(parts.group("address"))
               .requireBracketsForIPv6()
-              .withDefaultPort(USUAL_PORT),
+              .withDefaultPort(USUAL_PORT);
+      return new Source(
+          address,
+          address.getHost(),
           part(parts, "database").map(Integer::valueOf),
           login(shell, parts),
           sockets);
@@ -92,7 +108,7 @@ public final class SourceOptions {
 
   private static CommandFailure wrongUrl() {
     return CommandFailure.usage(
-        "give --from redis://HOST:PORT or rediss://HOST:PORT, and a login with --from-user and --from-password-file");
+        "give --from redis://HOST:PORT or rediss://HOST:PORT, and credentials with --from-user and --from-password-file");
   }
 
   private SourceSockets sockets(boolean hasTls, Duration timeout) {

@@ -61,6 +61,6 @@ record SourceReply(Optional<?> content) {
   }
 
   private UnfitKey unexpected() {
-    return new UnfitKey("Redis answers " + error().orElse("in an unknown form"));
+    return new UnfitKey("Redis returns " + error().orElse("an unexpected reply"));
   }
 }

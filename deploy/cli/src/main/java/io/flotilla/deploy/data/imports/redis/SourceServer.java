@@ -1,10 +1,15 @@
 package io.flotilla.deploy.data.imports.redis;
 
-import com.google.common.net.HostAndPort;
+import static io.flotilla.deploy.data.imports.redis.SourceLink.command;
+
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import redis.clients.jedis.Protocol.Command;
@@ -13,41 +18,17 @@ import redis.clients.jedis.Protocol.Command;
 record SourceServer(Source source, String info) {
   private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):keys=(\\d+)(.*)");
 
-  /** How Redis and Valkey count the hashes whose fields have deadlines. */
-  private static final Pattern FIELD_DEADLINES =
-      Pattern.compile("(subexpiry|volatile_items)=[1-9]");
+  /** How Redis and Valkey count the hashes whose fields have TTLs. */
+  private static final Pattern FIELD_TTLS = Pattern.compile("(?:subexpiry|volatile_items)=(\\d)");
 
-  /** The commands of applications that the port lacks. Those of modules have a dot. */
-  private static final Pattern LACKING =
-      Pattern.compile(
-          "(?m)^cmdstat_((geo|pf|sort|fcall|xreadgroup|hp?expire|h[gs]etex|move|swapdb|\\w+\\.)\\w*):calls=[1-9]");
+  /**
+   * A database of one server that has keys.
+   *
+   * @param clock the server's time, in milliseconds since 1970
+   */
+  record Database(Source source, int number, long keys, FieldTtls fieldTtls, LongSupplier clock) {}
 
-  /** A database of one server that has keys. */
-  record Database(Source source, int number, long keys, boolean hasFieldDeadlines) {}
-
-  /** The server itself, or all masters of its cluster. */
-  static List<SourceServer> allOf(Source source) {
-    SourceServer first = read(source);
-    if (!first.field("cluster_enabled").equals("1")) {
-      return List.of(first);
-    }
-    try (SourceLink link = new SourceLink(source, 0)) {
-      return link.require(Command.CLUSTER, "SLOTS").items().stream()
-          .map(slots -> first.addressOf(slots.item(2)))
-          .distinct()
-          .map(address -> read(source.at(address)))
-          .toList();
-    }
-  }
-
-  /** A node without a host has that of the node that was asked. */
-  private HostAndPort addressOf(SourceReply node) {
-    String host = node.item(0).content().isPresent() ? node.item(0).text() : "";
-    return HostAndPort.fromParts(
-        host.isEmpty() ? source.address().getHost() : host, (int) node.item(1).number());
-  }
-
-  private static SourceServer read(Source source) {
+  static SourceServer read(Source source) {
     try (SourceLink link = new SourceLink(source, 0)) {
       SourceServer server = new SourceServer(source, link.require(Command.INFO, "ALL").text());
       // Each of these would pass for a server with fewer keys, or with none.
@@ -67,60 +48,109 @@ record SourceServer(Source source, String info) {
   }
 
   List<Database> databases() {
-    return DATABASE
-        .matcher(info)
-        .results()
-        .map(
-            line ->
-                new Database(
-                    source,
-                    Integer.parseInt(line.group(1)),
-                    Long.parseLong(line.group(2)),
-                    FIELD_DEADLINES.matcher(line.group(3)).find()))
-        .toList();
+    try (SourceLink link = new SourceLink(source, 0)) {
+      long millis = time(link).orElseGet(() -> Instant.now().toEpochMilli());
+      long readNanos = System.nanoTime();
+      LongSupplier clock =
+          () -> millis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNanos);
+      return DATABASE
+          .matcher(info)
+          .results()
+          .map(
+              line ->
+                  new Database(
+                      source,
+                      Integer.parseInt(line.group(1)),
+                      Long.parseLong(line.group(2)),
+                      fieldTtls(link, line.group(3)),
+                      clock))
+          .toList();
+    }
   }
 
-  /** What its applications may rely on, and will not find in Flotilla. */
+  /** The server's own time is preferred, because the clock of this machine may be wrong. */
+  private Optional<Long> time(SourceLink link) {
+    SourceReply time = link.ask(command(Command.TIME));
+    if (time.error().isEmpty()) {
+      return Optional.of(
+          Long.parseLong(time.item(0).text()) * 1_000
+              + Long.parseLong(time.item(1).text()) / 1_000);
+    }
+    String micros = read(source).field("server_time_usec");
+    return micros.matches("\\d{1,18}")
+        ? Optional.of(Long.parseLong(micros) / 1_000)
+        : Optional.empty();
+  }
+
+  /** A server that does not count such fields may still have them, if it knows their commands. */
+  private FieldTtls fieldTtls(SourceLink link, String counts) {
+    Matcher count = FIELD_TTLS.matcher(counts);
+    if (!field("dragonfly_version").isEmpty()) {
+      return FieldTtls.FIELDTTL;
+    } else if (count.find()) {
+      return count.group(1).equals("0") ? FieldTtls.NONE : FieldTtls.HPTTL;
+    }
+    String error = link.ask(command(Command.HPTTL, "k", "FIELDS", 1, "f")).error().orElse("");
+    return List.of("", "MOVED", "WRONGTYPE").contains(error) ? FieldTtls.HPTTL : FieldTtls.NONE;
+  }
+
+  /** What its applications may rely on and will not find in Flotilla, and what it does not tell. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    List<String> commands =
-        LACKING.matcher(info).results().map(line -> line.group(1)).sorted().toList();
-    if (!commands.isEmpty()) {
+    if (commands().calls().isEmpty()) {
       warnings.add(
-          "the source's clients use commands that Flotilla lacks: " + String.join(", ", commands));
+          "not checked: which commands the source's clients use, because its INFO has no command statistics");
     }
     if (isPositive("number_of_functions")) {
-      warnings.add("the source has functions, which cannot come; Flotilla runs scripts with EVAL");
+      warnings.add(
+          "the source has functions, which are not copied; Flotilla runs scripts with EVAL");
     }
     if (isPositive("maxmemory") && !field("maxmemory_policy").equals("noeviction")) {
       warnings.add(
           "the source evicts keys when it is full, and Flotilla never does; give cached keys a TTL");
     }
     try (SourceLink link = new SourceLink(source, 0)) {
-      // Hosted servers often refuse CONFIG.
-      SourceReply events =
-          link.ask(SourceLink.command(Command.CONFIG, "GET", "notify-keyspace-events"));
+      // Hosted servers often reject CONFIG.
+      SourceReply events = link.ask(command(Command.CONFIG, "GET", "notify-keyspace-events"));
       if (events.error().isEmpty()
           && events.words().stream().skip(1).anyMatch(flags -> !flags.isEmpty())) {
-        warnings.add("the source sends keyspace notifications, which Flotilla lacks");
+        warnings.add("the source sends keyspace notifications, which Flotilla does not support");
+      }
+      if (time(link).isEmpty()) {
+        warnings.add(
+            "the source does not report its time, so TTLs rely on the clock of this machine");
       }
     }
     return warnings;
   }
 
-  /** Whether it has restarted or counted a write since. A save sets that count back to 0. */
-  boolean hasChanged() {
-    SourceServer now = read(source);
-    String writes = "rdb_changes_since_last_save";
-    return !now.field("run_id").equals(field("run_id"))
-        || (now.isPositive(writes) && !now.field(writes).equals(field(writes)));
+  CommandCounts commands() {
+    return CommandCounts.of(info);
   }
 
-  private boolean isPositive(String name) {
+  /** The sum of a count such as {@code keys} or {@code expires} over all databases. */
+  long total(String name) {
+    return Pattern.compile("(?m)^db\\d+:(?:.*,)?" + name + "=(\\d+)")
+        .matcher(info)
+        .results()
+        .mapToLong(count -> Long.parseLong(count.group(1)))
+        .sum();
+  }
+
+  boolean isReplica() {
+    return List.of("slave", "replica").contains(field("role"));
+  }
+
+  boolean differs(SourceServer other, String name) {
+    return !field(name).equals(other.field(name));
+  }
+
+  boolean isPositive(String name) {
     return field(name).matches("[1-9]\\d*");
   }
 
-  private String field(String name) {
+  /** The result is empty if INFO has no such field. */
+  String field(String name) {
     Matcher line = Pattern.compile("(?m)^" + name + ":(.*)").matcher(info);
     return line.find() ? line.group(1) : "";
   }

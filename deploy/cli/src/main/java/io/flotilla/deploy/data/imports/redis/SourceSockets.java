@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -48,7 +49,23 @@ record SourceSockets(Optional<SSLContext> tls, Duration timeout) {
     }
   }
 
-  Socket open(HostAndPort address) {
+  /**
+   * A hosted cluster announces IP addresses, and its certificate has only the name that the user
+   * gave. Other clusters have a certificate for each node. So either name is accepted.
+   */
+  Socket open(HostAndPort address, String givenHost) {
+    try {
+      return openAs(address, givenHost);
+    } catch (JedisConnectionException failure) {
+      if (failure.getCause() instanceof SSLHandshakeException
+          && !givenHost.equals(address.getHost())) {
+        return openAs(address, address.getHost());
+      }
+      throw failure;
+    }
+  }
+
+  private Socket openAs(HostAndPort address, String certifiedHost) {
     Socket plain = new Socket();
     try {
       plain.setTcpNoDelay(true);
@@ -62,11 +79,12 @@ record SourceSockets(Optional<SSLContext> tls, Duration timeout) {
           (SSLSocket)
               tls.get()
                   .getSocketFactory()
-                  .createSocket(plain, address.getHost(), address.getPort(), true);
+                  .createSocket(plain, certifiedHost, address.getPort(), true);
       SSLParameters parameters = secure.getSSLParameters();
       // Without this, any holder of a trusted certificate could get the password.
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secure.setSSLParameters(parameters);
+      secure.startHandshake();
       return secure;
     } catch (IOException failure) {
       IOUtils.closeQuietly(plain);

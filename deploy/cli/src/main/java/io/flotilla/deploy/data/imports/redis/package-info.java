@@ -6,9 +6,14 @@
  * RedisImport         checks, copies and compares, in one pass over the source each
  * ├ SourceOptions     the flags, which make a Source
  * │ └ SourceSockets   plain sockets, or TLS
+ * ├ SourceLayout      the masters of a cluster, and whether a slot is migrating
  * ├ SourceServer      the databases of a server, and what it uses that Flotilla lacks
+ * │ └ CommandCounts   the commands that it has run
+ * ├ SourceChanges     whether the source stayed as it was
  * ├ DatabaseReader    scans a database, and hands out each key as a SourceKey
  * │ ├ SourceLink      sends pipelines, and returns a SourceReply for each command
+ * │ ├ Exclusions      the patterns of --exclude
+ * │ ├ FieldTtls       asks for the TTLs of single elements
  * │ ├ KeyReader       reads one key in parts, or throws UnfitKey
  * │ └ BuiltValue      runs the port's commands in memory
  * └ Target            writes and compares the keys in the cluster

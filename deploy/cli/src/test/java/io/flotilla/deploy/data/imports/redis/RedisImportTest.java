@@ -4,71 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.TlsFiles;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import redis.clients.jedis.Connection;
 
 /** Imports from a real Redis, and reads the result through the Redis port of a real node. */
 @Tag("process")
-final class RedisImportTest {
+final class RedisImportTest extends ImportFixture {
   private static final String SECRET = "s3cr@t+/x";
-
-  @TempDir static Path data;
-  @TempDir Path temp;
-
-  private static SingleNode node;
-  private static FlotillaClient client;
-  private final List<AutoCloseable> opened = new ArrayList<>();
-  private RealRedis source;
-  private Connection port;
-
-  @BeforeAll
-  static void start() throws IOException {
-    node = SingleNode.withRedis(data);
-    client = FlotillaClient.connect(node.endpoint());
-  }
-
-  @AfterAll
-  static void stop() {
-    client.close();
-    node.close();
-  }
-
-  @BeforeEach
-  void open() throws IOException {
-    client.deleteEverything().join();
-    source = own(new RealRedis(temp, "--databases 20"));
-    port = own(RealRedis.connect(HostPort.parse(node.redis()).port()));
-  }
-
-  @AfterEach
-  void close() throws Exception {
-    for (AutoCloseable each : opened) {
-      each.close();
-    }
-  }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 2_500})
@@ -88,6 +42,7 @@ final class RedisImportTest {
     source.call("EXPIRE hash 5000");
     source.call("EXPIRE empty 6000");
     source.call("PEXPIREAT set " + Long.MAX_VALUE);
+    source.call("CONFIG RESETSTAT");
 
     CommandResult result = run().succeeded();
 
@@ -138,7 +93,7 @@ final class RedisImportTest {
     assertThat(repeat.out().lines())
         .containsExactlyInAnyOrder(
             "conflict\t\\x1b[2J\\x0a\\xff\tits value differs",
-                "conflict\ttimed\tits deadline differs",
+                "conflict\ttimed\tits expiry time differs",
             "conflict\tsmall\tits value differs", "conflict\tlarge\tits value differs");
     assertThat(run("--dry-run", "--overwrite-conflicts").succeeded().err())
         .contains("same 1, replace 4");
@@ -177,8 +132,8 @@ final class RedisImportTest {
             "functions",
             "evicts",
             "notifications",
-            "'wide': cannot come: an element",
-            "'huge': cannot come: string exceeds")
+            "'wide': cannot be copied: an element",
+            "'huge': cannot be copied: string exceeds")
         .doesNotContain("'k'");
     assertThat(result.out().lines().map(line -> line.substring(0, line.lastIndexOf('\t'))))
         .containsExactlyInAnyOrder(
@@ -198,7 +153,7 @@ final class RedisImportTest {
     source.repeat(2, "'HSET', 'h' .. i, 'a', 1, 'b', 2");
     source.call("HEXPIRE h2 5000 FIELDS 1 b");
 
-    assertThat(run().out()).hasLineCount(1).startsWith("left\th2\tits fields have deadlines");
+    assertThat(run().out()).hasLineCount(1).startsWith("left\th2\tits fields or members have TTLs");
   }
 
   @Test
@@ -258,6 +213,63 @@ final class RedisImportTest {
     CommandResult denied = secure.run(token.getBytes(UTF_8), line);
     assertThat(denied.exit()).isEqualTo(2);
     assertThat(denied.err()).contains("redis-db2/other", "import again");
+  }
+
+  @Test
+  void excludedKeysAreNeitherCopiedNorListed() {
+    source.call("MSET good 1 cache:a 1 report 1");
+    source.call("SETRANGE huge 17000000 x");
+    source.call("SELECT 1");
+    source.call("MSET cache:b 1 good 1 other 1");
+
+    CommandResult result =
+        run(
+            "--exclude=hug?",
+            "--exclude=cache:*",
+            "--exclude=r*",
+            "--exclude=redis-db1/oth*",
+            "--exclude=typo");
+
+    assertThat(result.succeeded().out()).isEmpty();
+    assertThat(result.err())
+        .contains("same 2, excluded 5", "'typo' matches no key")
+        .containsOnlyOnce("warning");
+    assertThat(ours("EXISTS good redis-db1/good")).isEqualTo(ours("DBSIZE")).isEqualTo(2L);
+    node.run("import", "a.tsv", "--exclude=a").refused("--exclude are for Redis");
+    run("--exclude=*" + "a".repeat(300)).refused("too long");
+  }
+
+  @Test
+  void theDryRunNamesTheCommandsThatWouldFail() {
+    source.call("XADD events 1-1 a 1");
+    for (String used :
+        List.of(
+            "XSETID events 5-5",
+            "CLIENT TRACKING OFF",
+            "OBJECT IDLETIME events",
+            "XGROUP DESTROY events g",
+            "OBJECT ENCODING events",
+            "SLOWLOG LEN")) {
+      source.call(used);
+    }
+
+    assertThat(run("--dry-run").succeeded().err())
+        .contains(
+            "support: client tracking, object idletime, xgroup destroy, xsetid\n",
+            "support: slowlog len\n");
+  }
+
+  @Test
+  void aCommandIsCalledUnsupportedOnlyIfTheNodeLacksIt() {
+    List<?> served = (List<?>) ours("COMMAND LIST");
+    for (Object name : (List<?>) source.call("COMMAND LIST")) {
+      CommandCounts counts = CommandCounts.of("cmdstat_" + name + ":calls=1");
+      if (!name.toString().contains("|")) {
+        assertThat(counts.unsupported(true).count() + counts.unsupported(false).count())
+            .as("%s", name)
+            .isEqualTo(served.contains(name) ? 0 : 1);
+      }
+    }
   }
 
   @Test
@@ -348,25 +360,13 @@ final class RedisImportTest {
     assertThat(ours("GET k")).isEqualTo("v");
   }
 
-  @Test
-  void allMastersOfAClusterAreRead() throws IOException {
-    int bus = RealRedis.freePort();
-    String options = "--cluster-enabled yes --cluster-port ";
-    RealRedis low = own(new RealRedis(temp.resolve("low"), options + bus));
-    RealRedis high = own(new RealRedis(temp.resolve("high"), options + RealRedis.freePort()));
-    low.call("CLUSTER ADDSLOTSRANGE 0 8000 16000 16383");
-    high.call("CLUSTER ADDSLOTSRANGE 8001 15999");
-    high.call("CLUSTER MEET 127.0.0.1 " + low.port + " " + bus);
-    while (!Stream.of(low, high)
-        .allMatch(each -> each.call("CLUSTER INFO").toString().contains("state:ok"))) {
-      Await.pause(50);
-    }
-    low.call("SET b 1");
-    high.call("SET a 2");
+  @ParameterizedTest
+  @ValueSource(strings = {"VALKEY080", "REDIS0011"})
+  void theRecipeForAFileOfValkeyNamesValkey(String format) throws IOException {
+    Path file =
+        Files.writeString(temp.resolve("dump.rdb"), format + "\u00fa\nvalkey-ver\u00059.1.0");
 
-    assertThat(node.run("import", "--from", low.url()).succeeded().err())
-        .contains("2 keys on 2 masters");
-    assertThat(ours("MGET b a")).isEqualTo(List.of("1", "2"));
+    node.run("import", file.toString()).refused("of Valkey 9.1", "'valkey-server ");
   }
 
   @Test
@@ -382,27 +382,12 @@ final class RedisImportTest {
     RealRedis served =
         own(
             new RealRedis(
-                data,
+                temp.resolve("served"),
                 RealRedis.freePort(),
                 quoted[1].replace("NAME", "dump.rdb").replace("FOLDER", temp.toString())));
     node.run(quoted[3].replace("flotilla ", "").replace("6390", "" + served.port).split(" "))
         .succeeded();
 
     assertThat(ours("HGET h f")).isEqualTo("v");
-  }
-
-  private CommandResult run(String... options) {
-    return node.run(
-        Stream.concat(Stream.of("import", "--from", source.url()), Stream.of(options))
-            .toArray(String[]::new));
-  }
-
-  private Object ours(String line) {
-    return RealRedis.call(port, line);
-  }
-
-  private <T extends AutoCloseable> T own(T resource) {
-    opened.add(resource);
-    return resource;
   }
 }

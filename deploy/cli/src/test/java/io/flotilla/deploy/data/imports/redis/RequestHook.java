@@ -21,18 +21,25 @@ final class RequestHook implements AutoCloseable {
     Consumer<String> onRequest =
         request -> {
           if (request.contains(text) && seen.incrementAndGet() == nth) {
-            action.run();
+            synchronized (this) {
+              action.run();
+            }
           }
         };
     threads.submit(
         () -> {
           while (true) {
             Socket client = listener.accept();
-            Socket server = new Socket(InetAddress.getLoopbackAddress(), port);
+            Socket server = connect(port);
             threads.execute(() -> relay(client, server, onRequest));
             threads.execute(() -> relay(server, client, reply -> {}));
           }
         });
+  }
+
+  /** Waits for a running action, which may restart the server. */
+  private synchronized Socket connect(int port) throws IOException {
+    return new Socket(InetAddress.getLoopbackAddress(), port);
   }
 
   private static void relay(Socket from, Socket to, Consumer<String> before) {
