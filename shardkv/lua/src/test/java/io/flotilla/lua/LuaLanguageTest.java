@@ -29,13 +29,7 @@ class LuaLanguageTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "cjson.new()",
-        "coroutine.wrap(type)",
-        "loadstring('')",
-        "string.dump(type)",
-        "(function(...) return arg.n end)()"
-      })
+      strings = {"cjson.new()", "coroutine.wrap(type)", "loadstring('')", "string.dump(type)"})
   void whatIsLeftOutSaysSo(String source) {
     assertThatThrownBy(() -> Examples.run("pcall(function() " + source + " end)"))
         .isInstanceOf(LeftOut.class)

@@ -12,7 +12,7 @@ import java.util.List;
 /** Assembles the global variables. */
 public final class Globals {
   /** Redis offers these, so a script that uses one has made no typing error. */
-  private static final List<String> LEFT_OUT = List.of("arg", "coroutine", "load", "loadstring");
+  private static final List<String> LEFT_OUT = List.of("coroutine", "load", "loadstring");
 
   private Globals() {}
 
