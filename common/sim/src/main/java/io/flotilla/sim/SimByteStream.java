@@ -105,11 +105,6 @@ public final class SimByteStream implements ByteStream {
   }
 
   @Override
-  public boolean hasMoreInput() {
-    return !unread.isEmpty();
-  }
-
-  @Override
   public CallerMemory memory() {
     return stream.orElseThrow().memory();
   }

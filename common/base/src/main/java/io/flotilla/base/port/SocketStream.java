@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 
 /** A socket as a {@link ByteStream}. On the socket's loop. */
 public final class SocketStream implements ByteStream {
-  /** The sizes of full read buffers and TLS records are multiples of this. */
-  private static final int BUFFER_UNIT_BYTES = 1 << 10;
-
   private static final Logger LOG = LoggerFactory.getLogger(SocketStream.class);
 
   /** How long a connection that is being closed may take to read its last bytes. */
@@ -46,7 +43,6 @@ public final class SocketStream implements ByteStream {
   private Optional<Listener> listener = Optional.empty();
   private Optional<Origin> origin = Optional.empty();
   private boolean isClosing;
-  private boolean wasPieceFull;
   private boolean hasInputEnded;
 
   /** A stream whose {@link #handler} must be added to a pipeline before it can {@link #begin}. */
@@ -114,11 +110,6 @@ public final class SocketStream implements ByteStream {
   }
 
   @Override
-  public boolean hasMoreInput() {
-    return wasPieceFull;
-  }
-
-  @Override
   public CallerMemory memory() {
     return account;
   }
@@ -163,7 +154,6 @@ public final class SocketStream implements ByteStream {
       ByteBuf bytes = (ByteBuf) message;
       try {
         if (!isClosing) {
-          wasPieceFull = bytes.readableBytes() % BUFFER_UNIT_BYTES == 0;
           listener.orElseThrow().onBytes(bytes.nioBuffer());
         }
       } finally {

@@ -19,11 +19,6 @@ public interface ByteStream {
   /** Stops or resumes reading. Bytes that are already on their way may still be delivered. */
   void pause(boolean isPaused);
 
-  /** Whether more bytes probably wait behind those that were delivered last. */
-  default boolean hasMoreInput() {
-    return false;
-  }
-
   /** Ends the connection after the bytes written so far. {@code onClosed} follows. */
   void close();
 

@@ -40,8 +40,16 @@ public record Command(
   public enum Flag {
     /** Its first argument is one more key, to which it writes what it computes from the others. */
     STORES,
+    /** It reads its other keys, and writes the result to the key in its second argument. */
+    COPIES,
+    /** It removes or overwrites data of its keys without returning it. */
+    REMOVES,
+    /** It removes its key if its second argument, a time, is not positive. */
+    EXPIRES,
     /** Its keys follow the word STREAMS. */
     STREAM_KEYS,
+    /** It only notes the versions of its keys, for a later EXEC. */
+    WATCHES,
     /** It runs a script. */
     SCRIPT,
     /** It sends a message to a channel. */
@@ -117,6 +125,30 @@ public record Command(
       keys.add(request.word(index));
     }
     return keys;
+  }
+
+  /** The keys whose data a request returns or copies. A script that may write counts none. */
+  public List<ByteString> readKeys(Request request) {
+    List<ByteString> keys = keys(request);
+    if (!has(Flag.STORES) && !has(Flag.COPIES)) {
+      return kind == Kind.READ && !has(Flag.WATCHES) ? keys : List.of();
+    }
+    List<ByteString> sources = new ArrayList<>(keys);
+    sources.remove(destination(request));
+    return sources;
+  }
+
+  /** The keys whose data a request removes or overwrites without returning it. */
+  public List<ByteString> removedKeys(Request request) {
+    if (has(Flag.STORES) || has(Flag.COPIES)) {
+      return List.of(destination(request));
+    }
+    boolean expiresNow = has(Flag.EXPIRES) && DecimalValue.parse(request.word(2)).orElse(1) <= 0;
+    return has(Flag.REMOVES) || expiresNow ? keys(request) : List.of();
+  }
+
+  private ByteString destination(Request request) {
+    return request.word(has(Flag.STORES) ? 1 : 2);
   }
 
   /** The key whose rights hold for the channel of a request that publishes. */

@@ -1,8 +1,10 @@
 package io.flotilla.shardkv.redis;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,6 +34,9 @@ public interface DataConnection {
    * @return QUEUED, or an error if the transaction is too large
    */
   Reply queue(Request request, Supplier<Reply> command);
+
+  /** The keys that the commands since MULTI would read. The result outlasts the EXEC. */
+  Supplier<List<ByteString>> queuedReads();
 
   /** The memory of its transactions and watched keys, whose commands already have replies. */
   long heldBytes();

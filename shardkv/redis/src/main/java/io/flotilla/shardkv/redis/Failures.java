@@ -5,25 +5,17 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.shardkv.redis.resp.Outage;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /**
  * The error replies for failures of the store. Libraries repeat a command after TRYAGAIN and
  * CLUSTERDOWN, so only a command that certainly had no effect gets one of these. Pure.
  */
 public final class Failures {
-  private static final Pattern OF_STORE =
-      Pattern.compile("(EXECABORT[^:]*: )?(UNKNOWN|CLUSTERDOWN|TRYAGAIN|OOM|READONLY) ");
-
   private Failures() {}
-
-  /** Whether the error says that the store cannot serve the command at present. */
-  public static boolean isOfStore(Reply.Failure failure) {
-    return OF_STORE.matcher(failure.line()).lookingAt();
-  }
 
   /** The reply for a failed call of the node's client. */
   public static Reply of(Throwable thrown) {
@@ -33,10 +25,9 @@ public final class Failures {
     }
     String message = String.valueOf(failure.getMessage());
     return switch (failure.code()) {
-      // No library knows this code, so none repeats the command.
       case UNKNOWN_OUTCOME -> unknown(message);
-      case UNAVAILABLE -> reply("CLUSTERDOWN", message);
-      case BUSY, SESSION_EXPIRED -> reply("TRYAGAIN", message);
+      case UNAVAILABLE -> Outage.CLUSTERDOWN.error(asBytes(message));
+      case BUSY, SESSION_EXPIRED -> Outage.TRYAGAIN.error(asBytes(message));
       case NO_SPACE -> reply("OOM", message);
       case RESERVED -> reply("READONLY", message);
       // The port checks all else before it sends a transaction.
@@ -50,12 +41,12 @@ public final class Failures {
     return switch (refusal.code()) {
       case UNAUTHENTICATED -> reply("NOAUTH", refusal.message());
       case PERMISSION_DENIED -> reply("NOPERM", refusal.message());
-      default -> reply("TRYAGAIN", refusal.message());
+      default -> Outage.TRYAGAIN.error(asBytes(refusal.message()));
     };
   }
 
   private static Reply unknown(String message) {
-    return reply("UNKNOWN", "the command may have been executed: " + message);
+    return Outage.UNKNOWN.error("the command may have been executed: " + asBytes(message));
   }
 
   private static Reply reply(String code, String message) {

@@ -102,6 +102,8 @@ final class RedisPipelines {
       }
       if (hasTinyLimit) {
         refuse(round);
+        flush(link);
+        refuseBesideOthers(round);
       }
       if (random.nextBoolean()) {
         // The port takes some shortcuts only if no other command follows.
@@ -159,6 +161,21 @@ final class RedisPipelines {
           refuseExec(new Refused(scriptOf(commands), refused.error()), /* isQueued= */ true);
         }
       }
+    }
+  }
+
+  /**
+   * Callers share a connection. Outside a transaction, a refusal fails no command on another key,
+   * so the model executes those. Only the removal of the key that was not read fails with it.
+   */
+  private void refuseBesideOthers(int round) {
+    // The network may cut the pipeline into pieces. Behind this command, all of them arrive first.
+    add(List.of("BLPOP", "none", "0.1"), Reply.NIL_ARRAY);
+    Refused refused = inTurn(RedisRefusals.ALL, round);
+    add(refused.words(), refused.error());
+    pipeline();
+    if (refused.equals(RedisRefusals.LONG_READ)) {
+      add(List.of("DEL", "long"), Reply.error("an earlier read of the key"));
     }
   }
 

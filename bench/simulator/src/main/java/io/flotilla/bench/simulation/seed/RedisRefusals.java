@@ -24,10 +24,12 @@ final class RedisRefusals {
   /** A command, and the beginning of its error. */
   record Refused(List<String> words, Reply error) {}
 
+  static final Refused LONG_READ = command("LRANGE long 0 -1", "a command or transaction may read");
+
   /** These are refused when they run, also inside a script. */
   static final List<Refused> COMMANDS =
       List.of(
-          command("LRANGE long 0 -1", "a command or transaction may read"),
+          LONG_READ,
           command("RENAME long other", "RENAME and COPY take"),
           command("LRANGE " + BROKEN + " 0 -1", "the collection is damaged"),
           command("SETRANGE wide 10485760 x", "string exceeds"),
@@ -47,7 +49,7 @@ final class RedisRefusals {
           script("local function f() f() f() end f()", "stack overflow"),
           script("return " + "(".repeat(150) + 1 + ")".repeat(150), "Error compiling"),
           script("redis.pcall('pfadd', 'other', 1)", "Flotilla's scripts have no"),
-          script("redis.pcall('get', '')", "a key has"),
+          script("redis.pcall('set', '', 1)", "a key has"),
           script(
               "redis.call('del', 'wide') redis.pcall('flotilla.version', 'wide')", "a key that"));
 
@@ -55,7 +57,7 @@ final class RedisRefusals {
   static final List<Refused> UNQUEUED =
       List.of(
           script("-".repeat(65_537), "a script has"),
-          command("GET ", "a key has"),
+          command("SET  v", "a key has"),
           command("CLIENT PAUSE 9", "unknown subcommand"),
           command("CLIENT SETNAME " + "n".repeat(1_100), "a client name has"),
           new Refused(
@@ -65,6 +67,9 @@ final class RedisRefusals {
                           .mapToObj(i -> "k" + i))
                   .toList(),
               Reply.error("an atomic command")));
+
+  static final List<Refused> ALL =
+      Stream.of(COMMANDS, SCRIPTS, UNQUEUED).flatMap(List::stream).toList();
 
   private RedisRefusals() {}
 

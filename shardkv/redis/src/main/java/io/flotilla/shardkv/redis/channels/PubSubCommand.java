@@ -85,7 +85,7 @@ final class PubSubCommand {
       query.setPattern(ByteString.copyFromUtf8("*")).setListsPatterns(true);
     } else {
       throw new CommandError(
-          "unknown subcommand or wrong number of arguments. This port has PUBSUB CHANNELS, NUMSUB,"
+          "unknown subcommand or wrong number of arguments. Flotilla supports PUBSUB CHANNELS, NUMSUB,"
               + " NUMPAT, SHARDCHANNELS and SHARDNUMSUB.");
     }
     Optional<RpcFailure> refusal = access.charge(1);

@@ -70,7 +70,7 @@ public final class Keys {
   static Reply memory(Request request, Rows rows) {
     if (!request.keyword(1).equals("usage") || request.size() < 3) {
       throw CommandError.of(
-          Refusal.MISSING, "unknown subcommand or missing key. This port has MEMORY USAGE.");
+          Refusal.MISSING, "unknown subcommand or missing key. Flotilla supports MEMORY USAGE.");
     } else if (request.size() > 3
         && (request.size() != 5 || !request.keyword(3).equals("samples"))) {
       throw CommandError.syntax();
@@ -87,7 +87,8 @@ public final class Keys {
   /** Serves OBJECT ENCODING, with the name that Redis has for large values of the type. */
   static Reply object(Request request, Rows rows) {
     if (!request.keyword(1).equals("encoding")) {
-      throw CommandError.of(Refusal.MISSING, "unknown subcommand. This port has OBJECT ENCODING.");
+      throw CommandError.of(
+          Refusal.MISSING, "unknown subcommand. Flotilla supports OBJECT ENCODING.");
     } else if (request.size() != 3) {
       throw CommandError.arity("object|encoding");
     }

@@ -135,14 +135,22 @@ public final class Multi {
         .map(Failures::of);
   }
 
-  /** The first veto on a command. It meets all of them, so that one repetition is enough. */
+  /** The first veto on a command. */
   Optional<Reply> veto(ReplyRoom room) {
-    Optional<Reply> first = Optional.empty();
     for (Step step : steps) {
       Optional<Reply> veto = room.vetoOn(step.rule().command(), step.request());
-      first = first.or(() -> veto);
+      if (veto.isPresent()) {
+        return veto;
+      }
     }
-    return first;
+    return Optional.empty();
+  }
+
+  /** The keys whose data the commands return or copy. */
+  public List<ByteString> readKeys() {
+    return steps.stream()
+        .flatMap(step -> step.rule().command().readKeys(step.request()).stream())
+        .toList();
   }
 
   /** The keys of the commands, and the watched ones. */

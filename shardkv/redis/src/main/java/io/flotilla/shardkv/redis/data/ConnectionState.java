@@ -96,12 +96,7 @@ final class ConnectionState implements DataConnection {
           addAlone(
               caller.memory(),
               done,
-              reply ->
-                  caller
-                      .memory()
-                      .vetoOn(command, request)
-                      .ifPresentOrElse(
-                          reply, () -> keyspace.execute(command, request, caller.access(), reply)));
+              reply -> keyspace.execute(command, request, caller.access(), reply));
         }
       }
     }
@@ -252,6 +247,11 @@ final class ConnectionState implements DataConnection {
   @Override
   public Reply queue(Request request, Supplier<Reply> command) {
     return multi.orElseThrow().add(request, command);
+  }
+
+  @Override
+  public Supplier<List<ByteString>> queuedReads() {
+    return multi.isPresent() ? multi.get()::readKeys : List::of;
   }
 
   @Override

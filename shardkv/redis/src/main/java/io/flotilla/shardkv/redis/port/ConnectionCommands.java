@@ -37,7 +37,7 @@ final class ConnectionCommands {
     return Refusal.MISSING.error(
         "unknown subcommand or wrong number of arguments for '"
             + request.quoted(1)
-            + "'. This port has "
+            + "'. Flotilla supports "
             + known
             + ".");
   }

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.RedisCommands;
+import io.flotilla.shardkv.redis.commands.CommandTable;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Refusal;
@@ -141,14 +142,9 @@ final class Dispatcher {
     Optional<PortCommands.Entry> known = PortCommands.find(request, data.isQueuing());
     count(request, known.isPresent());
     if (known.isEmpty()) {
-      // SAFETY redis-missing-reads-are-guarded: the pipeline would remove the key of a SORT unread
-      Removals.standInFor(request)
-          .ifPresent(
-              read ->
-                  place.begin(
-                      read,
-                      Databases.place(read, request, connection.database()),
-                      data.isQueuing()));
+      CommandTable.missingRead(request)
+          .map(read -> read.readKeys(Databases.place(read, request, connection.database())))
+          .ifPresent(keys -> place.reads(() -> keys));
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
@@ -160,7 +156,8 @@ final class Dispatcher {
     }
     Call call =
         new Call(known.get(), Databases.place(command, request, connection.database()), place);
-    place.begin(command, call.request(), data.isQueuing());
+    place.reads(
+        command.has(Flag.ENDS_MULTI) ? data.queuedReads() : () -> command.readKeys(call.request()));
     if (command.has(Flag.SHOWS_ROLE) && !port.role().isKnown()) {
       await(port.role()::find, () -> admit(call, hasRoom));
     } else {
@@ -220,9 +217,8 @@ final class Dispatcher {
 
   /** The same for a request of which only the name is known. */
   void refuse(String name, Reply error, Place place) {
-    Optional<Command> known = PortCommands.command(name);
-    place.beginSkipped(known);
-    known.ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
+    PortCommands.command(name)
+        .ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
   }
 
   private void refuse(Command command, Reply error, Place place) {

@@ -30,7 +30,7 @@ final class Redirections implements Masters {
   private static final List<String> LISTINGS = List.of("dbsize", "keys");
   private static final String INEXACT =
       "a Redis cluster client has called KEYS or DBSIZE after a change of the masters, so its total"
-          + " may miss keys; use SCAN, or the port in standalone mode";
+          + " may miss keys; use SCAN, or standalone mode";
 
   private final Topology topology;
   private final Warnings warnings;

@@ -93,14 +93,7 @@ final class RedisConnection implements ByteStream.Listener {
             + " has filled its memory with a pipeline whose replies its client does not read."
             + " The node closes it unless the client reads soon; send smaller pipelines";
     this.warning = Optional.of(() -> port.log().accept(problem));
-    this.replies =
-        new ReplyQueue(
-            loop,
-            stream,
-            port.meter(),
-            port.refusals(),
-            this::advanceSoon,
-            removal -> port.refusals().warnOfUnread(removal, login().address()));
+    this.replies = new ReplyQueue(loop, stream, port.meter(), port.refusals(), this::advanceSoon);
     this.dispatcher = new Dispatcher(port, stream, replies, id, this::advanceSoon, this::end);
     this.traffic = port.traffic();
     this.openedNanos = loop.nanoTime();
@@ -289,9 +282,6 @@ final class RedisConnection implements ByteStream.Listener {
     if (isEnding) {
       backlog.clear();
       backlogBytes = 0;
-    }
-    if (backlog.isEmpty() && reader.isBetweenRequests() && !stream.hasMoreInput()) {
-      replies.refusedReads.caughtUp(replies.isEmpty() && stream.isWritable());
     }
     replies.holdInput(backlogBytes, reader.heldBytes() + dispatcher.heldBytes());
     if (isPaused == mayRead()) {

@@ -1,8 +1,6 @@
 package io.flotilla.shardkv.redis.port;
 
-import com.google.common.base.Ascii;
 import io.flotilla.base.Meter;
-import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import java.util.Optional;
 
@@ -30,19 +28,6 @@ final class Refusals {
             });
   }
 
-  /** A key may be a secret, so the line names only the client and the command. */
-  void warnOfUnread(Command removal, String address) {
-    meter.count("flotilla_redis_unread_removals_total", 1);
-    warnings.warn(
-        "unread removal",
-        "the Redis client at "
-            + address
-            + " has run "
-            + Ascii.toUpperCase(removal.name())
-            + " after a failed command. Unless it had seen that error, it may have removed"
-            + " or overwritten data that it has not read or copied; put both into one MULTI");
-  }
-
   /** An error may quote its client, so the log gets only these words. */
   private static Optional<String> adviceOn(Refusal reason) {
     return switch (reason) {
@@ -61,7 +46,7 @@ final class Refusals {
           Optional.of("a command on a damaged collection; restore it, or remove it with DEL");
       case OTHER ->
           Optional.of(
-              "a command that Redis would run, such as one with an empty key, KEYS inside MULTI, or a removal after a failed read");
+              "a command that Redis would run, such as a write to an empty key, KEYS inside MULTI, or a removal after a failed read");
       // MissingCommands counts and logs these by name.
       case MISSING -> Optional.empty();
     };
@@ -69,7 +54,7 @@ final class Refusals {
 
   private void warn(String what) {
     warnings.warn(
-        "the Redis port has refused "
+        "the Redis API has rejected "
             + what
             + ". The client's library may hide this error; "
             + METRIC

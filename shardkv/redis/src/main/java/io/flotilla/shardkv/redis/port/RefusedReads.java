@@ -1,89 +1,52 @@
 package io.flotilla.shardkv.redis.port;
 
-import com.google.common.collect.LinkedListMultimap;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Outage;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import io.flotilla.shardkv.redis.script.Programs;
-import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * Keeps a pipeline from removing or overwriting what it has failed to read because of a limit that
- * Redis lacks, or a passing outage. Positions count the bytes of the connection's input. Owned by
- * the loop.
+ * Keeps a pipeline from removing a key that it has failed to read. Owned by the loop.
  *
- * <p>A removal that had arrived before the refusal cannot have been sent in knowledge of it. A
- * later one may be the rest of a long pipeline, so a veto stays open until the connection has
- * nothing left to do, and may then join the {@link PausedVetoes}. A connection that many threads
- * share may never get there. So a veto that has stopped a command already closes when no input
- * waits, and then lets the repetition of that command pass.
+ * <p>Programs drain a list with {@code LRANGE q 0 -1} and {@code DEL q} in one pipeline, because
+ * that read cannot fail in Redis. Here it can, at a limit or in an outage, and the {@code DEL}
+ * would then destroy data that nobody has seen. So a read that fails for a reason that Redis lacks
+ * also fails those removals and overwrites of <i>the same key</i> that had <i>already arrived</i>.
+ * Their sender cannot have known of the error.
+ *
+ * <p>The rule must not be wider. Many independent callers share one connection, and the protocol
+ * marks neither the callers nor the end of a pipeline. A guard that covers other keys, scripts or
+ * later commands therefore fails innocent callers, and leaves their locks held.
+ *
+ * <p>A position is the number of input bytes up to the end of a command.
  */
 final class RefusedReads {
+  /** Beyond this, the oldest keys lose their guard. */
+  private static final int KEYS_MAX = 16_384;
+
   private static final String UNREAD =
-      "an earlier read or script in this pipeline has failed, so nothing is removed";
-  private static final String ABORT = "EXECABORT";
+      "an earlier read of the key in this pipeline has failed, so nothing is removed";
+  private static final Reply AFTER_REFUSAL = Refusal.OTHER.error(UNREAD);
+  private static final Reply AFTER_CLUSTERDOWN = Outage.CLUSTERDOWN.error(UNREAD);
+  private static final Reply AFTER_OTHER_OUTAGE = Outage.TRYAGAIN.error(UNREAD);
 
-  /** The errors after which libraries repeat a command. They may repeat the removal too. */
-  private static final Pattern PASSING =
-      Pattern.compile("(?:" + ABORT + "[^:]*: )?(TRYAGAIN|CLUSTERDOWN) ");
+  /** The error for the removals of one key after the position {@code start}, up to {@code end}. */
+  private record Veto(long start, long end, Reply error) {}
 
-  /** The errors for a value that is too large to be written. */
-  private static final Pattern LARGE_VALUE =
-      Pattern.compile("an element of a collection has at most|string exceeds maximum");
+  /** By the fingerprints of their keys, because a key can be long. They are sorted by their end. */
+  private final Map<Long, Veto> vetoes = new LinkedHashMap<>();
 
-  /**
-   * What a command would read.
-   *
-   * @param readers by the fingerprints of their keys
-   * @param isPlain whether it is neither a script nor an EXEC
-   */
-  record Reads(Supplier<Map<Long, String>> readers, boolean isPlain) {
-    static final Reads NONE = new Reads(Collections::emptyMap, false);
-    static final Reads ANY =
-        new Reads(() -> Collections.singletonMap(Veto.EVERY_KEY, Veto.SEVERAL), false);
-  }
-
-  private final PausedVetoes paused;
-
-  /** By the fingerprints of their keys. The oldest come first. */
-  private final LinkedListMultimap<Long, Veto> vetoes = LinkedListMultimap.create();
-
-  /** The open vetoes that have stopped a command, or stem from one that was stopped. */
-  private final Set<Veto> closing = new LinkedHashSet<>();
-
-  /** The last end of a veto that has stopped a command. */
-  private long stoppedUpTo;
-
-  /** The error for removals, if a command since the last MULTI was refused. */
-  private Optional<Reply.Failure> sinceMulti = Optional.empty();
-
-  private long multiPosition;
   private long arrived;
   private long taken;
-  private long commandsSinceIdle;
-
-  /** Whether a queued removal may still meet its veto. */
-  private boolean awaitsExec;
-
-  /** What the commands since the last MULTI would read. */
-  private Map<Long, String> queued = new TreeMap<>();
-
-  RefusedReads(LongSupplier clock) {
-    this.paused = new PausedVetoes(clock);
-  }
 
   void countArrived(int bytes) {
     arrived += bytes;
@@ -93,186 +56,69 @@ final class RefusedReads {
     taken += bytes;
   }
 
-  /** The end of the command that was taken last. */
+  /** The position of the command that was taken last. */
   long position() {
     return taken;
   }
 
-  /** Notes the command that was taken last. */
-  Reads begin(Command command, Request request, boolean isQueuing) {
-    commandsSinceIdle++;
-    awaitsExec = isQueuing && command.kind() != Command.Kind.CONNECTION;
-    paused.meet(command, request, vetoes::put);
-    if (!isQueuing) {
-      queued.clear();
-      if (command.name().equals("multi")) {
-        multiPosition = taken;
-        sinceMulti = Optional.empty();
-      }
-    } else if (command.has(Command.Flag.ENDS_MULTI)) {
-      Map<Long, String> all = queued;
-      queued = new TreeMap<>();
-      return new Reads(() -> all, /* isPlain= */ false);
-    } else {
-      addReads(command, request, queued);
-      return Reads.NONE;
-    }
-    return new Reads(
-        () -> addReads(command, request, new TreeMap<>()), !command.has(Command.Flag.SCRIPT));
+  /** Whether this is the error of a removal that was stopped. */
+  static boolean isVeto(Reply reply) {
+    return List.of(AFTER_REFUSAL, AFTER_CLUSTERDOWN, AFTER_OTHER_OUTAGE).contains(reply);
   }
 
-  private static Map<Long, String> addReads(
-      Command command, Request request, Map<Long, String> to) {
-    String reader = Removals.reader(command, request);
-    if (command.has(Command.Flag.SCRIPT)) {
-      to.merge(Veto.UNDECLARED, reader, Veto::merge);
+  /** Takes the failure of the command at a position, which would have read these keys. */
+  void note(Supplier<List<ByteString>> keys, Reply.Failure failure, long position) {
+    Optional<Reply> error = errorAfter(failure);
+    if (error.isEmpty() || position == arrived) {
+      return;
     }
-    for (ByteString key : Removals.savedKeys(command, request)) {
-      if (to.size() < Veto.COUNT_MAX) {
-        to.merge(Veto.fingerprint(key), reader, Veto::merge);
-      } else {
-        to.put(Veto.EVERY_KEY, Veto.SEVERAL);
-      }
-    }
-    return to;
-  }
-
-  /** Takes the failure of the command that ends at a position. */
-  void note(Reads reads, Reply.Failure failure, long position) {
-    Optional<Reply.Failure> error =
-        errorAfter(failure).or(() -> sinceMulti.filter(any -> failure.line().startsWith(ABORT)));
-    if (error.isPresent()) {
-      sinceMulti = position > multiPosition ? error : sinceMulti;
-      boolean wasStopped = failure.line().contains(UNREAD);
-      boolean isLimit = error.get().refusal().isPresent();
-      // After an outage, a script or an EXEC, programs often go on with a write of the same key.
-      boolean lasts = reads.isPlain() && isLimit;
-      Map<Long, String> readers = new TreeMap<>(reads.readers().get());
-      // A script that has failed to read may delete the data when it gets other arguments.
-      if (!reads.isPlain() && !LARGE_VALUE.matcher(failure.line()).find()) {
-        readers.replaceAll((key, reader) -> Veto.SEVERAL);
-      }
-      Optional<String> ofAll = readers.values().stream().reduce(Veto::merge);
-      boolean hasScript = readers.remove(Veto.UNDECLARED) != null;
-      readers.forEach(
-          (key, reader) -> add(key, new Veto(position, error.get(), reader, lasts), wasStopped));
-      // A program may ignore a missing command on every run, and its scripts must still work.
-      boolean isMissing = reads.isPlain() && failure.refusal().equals(Optional.of(Refusal.MISSING));
-      // A script may use any key. But the outage of one group must not fail the writes to all.
-      if (isLimit && !isMissing && ofAll.isPresent()) {
-        Veto wide = new Veto(position, error.get(), ofAll.get(), /* outlastsPause= */ false);
-        add(hasScript ? Veto.EVERY_KEY : Veto.UNDECLARED, wide, wasStopped);
+    for (ByteString key : keys.get()) {
+      Veto earlier = vetoes.remove(fingerprint(key));
+      long start = earlier == null ? position : Math.min(earlier.start, position);
+      vetoes.put(fingerprint(key), new Veto(start, arrived, error.get()));
+      if (vetoes.size() > KEYS_MAX) {
+        vetoes.remove(vetoes.keySet().iterator().next());
       }
     }
   }
 
-  private void add(long key, Veto fresh, boolean wasStopped) {
-    Veto veto = fresh;
-    Optional<Veto> earlier =
-        vetoes.get(key).stream().filter(old -> old.covers(fresh.start)).findFirst();
-    if (earlier.isPresent()) {
-      Veto old = earlier.get();
-      old.reader = Veto.merge(old.reader, fresh.reader);
-      // Commands that stop each other in turn must not prolong a veto for ever.
-      if (wasStopped) {
-        return;
-      }
-      vetoes.remove(key, old);
-      closing.remove(old);
-      veto = new Veto(old.start, fresh.error, old.reader, old.outlastsPause || fresh.outlastsPause);
+  /** After an outage, a library that retries the read must retry the removal too. */
+  private static Optional<Reply> errorAfter(Reply.Failure failure) {
+    // SAFETY redis-vetoes-do-not-spread: a stopped EXEC would fail the removals of its other keys
+    if (isVeto(failure)) {
+      return Optional.empty();
     }
-    veto.end = wasStopped ? stoppedUpTo : arrived;
-    veto.isOpen = !wasStopped || !closing.isEmpty();
-    if (wasStopped && veto.isOpen) {
-      closing.add(veto);
+    if (failure.refusal().isPresent()) {
+      // The error for a damaged collection advises its removal.
+      return failure.refusal().filter(cause -> cause != Refusal.DAMAGE).map(any -> AFTER_REFUSAL);
     }
-    vetoes.put(key, veto);
+    return Outage.of(failure)
+        .map(outage -> outage == Outage.CLUSTERDOWN ? AFTER_CLUSTERDOWN : AFTER_OTHER_OUTAGE);
   }
 
-  /** Damage is no limit, and its error advises the removal. */
-  private static Optional<Reply.Failure> errorAfter(Reply.Failure failure) {
-    // SAFETY redis-unknown-copies-are-guarded: the source would go, although no copy may exist
-    if (failure.line().startsWith("UNKNOWN ")) {
-      return Optional.of(new Reply.Failure("TRYAGAIN " + UNREAD));
-    }
-    Matcher passing = PASSING.matcher(failure.line());
-    return passing.lookingAt()
-        ? Optional.of(new Reply.Failure(passing.group(1) + " " + UNREAD))
-        : failure
-            .refusal()
-            .filter(cause -> cause != Refusal.DAMAGE)
-            .map(cause -> Refusal.OTHER.error(UNREAD));
-  }
-
-  /** The error for the command that ends at a position, if it must not run. */
+  /** The error for the command at a position, if it must not run. */
   Optional<Reply> vetoOn(Command command, Request request, long position) {
     if (vetoes.isEmpty()) {
       return Optional.empty();
     }
-    Stream<Veto> concerned =
-        command.kind() == Command.Kind.ADMIN
-            ? vetoes.values().stream()
-            : Veto.against(command, request).stream().flatMap(key -> vetoes.get(key).stream());
-    // One job that is too large must not fail the other calls of the script that adds it.
-    Optional<String> script =
-        command.has(Command.Flag.SCRIPT)
-            ? Optional.of(Programs.sha(request.word(1)))
-            : Optional.empty();
-    List<Veto> stopping =
-        concerned
-            .filter(veto -> veto.covers(position))
-            .filter(veto -> !script.equals(Optional.of(veto.reader)))
-            .toList();
-    for (Veto veto : stopping) {
-      if (veto.isOpen) {
-        closing.add(veto);
+    for (ByteString key : command.removedKeys(request)) {
+      Veto veto = vetoes.get(fingerprint(key));
+      if (veto != null && veto.start < position && position <= veto.end) {
+        return Optional.of(veto.error);
       }
-      stoppedUpTo = Math.max(stoppedUpTo, veto.end);
     }
-    return stopping.stream().findFirst().map(veto -> veto.error);
-  }
-
-  /**
-   * No input waits, and no command has arrived in part.
-   *
-   * @param isIdle whether all replies have been sent too
-   */
-  void caughtUp(boolean isIdle) {
-    // A client that waits for each reply has seen the refusal.
-    boolean isPipeline = commandsSinceIdle > 1;
-    commandsSinceIdle = isIdle ? 0 : commandsSinceIdle;
-    if (vetoes.isEmpty()) {
-      return;
-    }
-    for (Veto veto : closing) {
-      veto.isOpen = false;
-      veto.end = arrived;
-      stoppedUpTo = arrived;
-    }
-    closing.clear();
-    if (isIdle && !awaitsExec) {
-      for (Map.Entry<Long, Veto> each : vetoes.entries()) {
-        // SAFETY redis-vetoes-outlast-a-pause: the rest of the pipeline would remove the key unread
-        if (isPipeline && each.getValue().isOpen && each.getValue().outlastsPause) {
-          paused.add(each.getKey(), each.getValue());
-        }
-      }
-      vetoes.clear();
-    }
+    return Optional.empty();
   }
 
   /** All commands up to this position have their replies. */
   void forgetUpTo(long position) {
-    while (!vetoes.isEmpty()
-        && vetoes.values().get(0).end <= position
-        && (!vetoes.values().get(0).isOpen || vetoes.size() > Veto.COUNT_MAX)) {
-      Veto oldest = vetoes.values().remove(0);
-      closing.remove(oldest);
-      if (oldest.isOpen && vetoes.get(Veto.EVERY_KEY).stream().noneMatch(veto -> veto.isOpen)) {
-        vetoes.put(
-            Veto.EVERY_KEY,
-            new Veto(oldest.start, oldest.error, Veto.SEVERAL, oldest.outlastsPause));
-      }
+    Iterator<Veto> oldest = vetoes.values().iterator();
+    while (oldest.hasNext() && oldest.next().end <= position) {
+      oldest.remove();
     }
+  }
+
+  private static long fingerprint(ByteString key) {
+    return Hashing.farmHashFingerprint64().hashBytes(key.toByteArray()).asLong();
   }
 }

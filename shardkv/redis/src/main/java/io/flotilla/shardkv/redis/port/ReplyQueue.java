@@ -15,7 +15,6 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -53,16 +52,14 @@ final class ReplyQueue {
     SKIP
   }
 
-  final RefusedReads refusedReads;
+  final RefusedReads refusedReads = new RefusedReads();
 
-  private final UnreadKeys unread;
   private final EventLoop loop;
   private final ByteStream stream;
   private final CallerMemory memory;
   private final Meter meter;
   private final Refusals refusals;
   private final Runnable onReply;
-  private final Consumer<Command> onUnreadRemoval;
   private final ArrayDeque<Place> places = new ArrayDeque<>();
 
   /** The messages for a subscriber that leave before all replies. */
@@ -81,24 +78,14 @@ final class ReplyQueue {
 
   /**
    * @param onReply runs when a command has got its reply, or waits for room
-   * @param onUnreadRemoval takes a command that has run on one of the {@link UnreadKeys}
    */
-  ReplyQueue(
-      EventLoop loop,
-      ByteStream stream,
-      Meter meter,
-      Refusals refusals,
-      Runnable onReply,
-      Consumer<Command> onUnreadRemoval) {
+  ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Refusals refusals, Runnable onReply) {
     this.loop = loop;
-    this.refusedReads = new RefusedReads(loop::nanoTime);
-    this.unread = new UnreadKeys(loop::nanoTime);
     this.stream = stream;
     this.memory = stream.memory();
     this.meter = meter;
     this.refusals = refusals;
     this.onReply = onReply;
-    this.onUnreadRemoval = onUnreadRemoval;
   }
 
   /** The place of one command in the order. */
@@ -108,9 +95,7 @@ final class ReplyQueue {
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
-    private RefusedReads.Reads reads = RefusedReads.Reads.NONE;
-    private Supplier<List<UnreadKeys.Read>> possibleReads = List::of;
-    private Optional<Command> unreadRemoval = Optional.empty();
+    private Supplier<List<ByteString>> readKeys = List::of;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -161,9 +146,6 @@ final class ReplyQueue {
 
     @Override
     public Optional<Reply> vetoOn(Command command, Request request) {
-      if (unread.areEndangeredBy(command, request, position)) {
-        unreadRemoval = Optional.of(command);
-      }
       return refusedReads.vetoOn(command, request, position);
     }
 
@@ -188,26 +170,12 @@ final class ReplyQueue {
       answer(given, protocol);
     }
 
-    /** Names its command, whose keys later commands may take for read. */
-    void begin(Command command, Request request, boolean isQueuing) {
-      reads = refusedReads.begin(command, request, isQueuing);
-      possibleReads = unread.begin(command, request, isQueuing, position);
-    }
-
-    /** The same for a request that was too large to keep, whose keys are unknown. */
-    void beginSkipped(Optional<Command> command) {
-      possibleReads = () -> List.of(UnreadKeys.Read.ANY);
-      // SAFETY redis-skipped-reads-are-guarded: the pipeline would remove the key of a huge HMGET
-      if (command.filter(Removals::alwaysSaves).isPresent()) {
-        reads = RefusedReads.Reads.ANY;
-      }
+    /** Names the keys that its command reads. They are needed only if it fails. */
+    void reads(Supplier<List<ByteString>> keys) {
+      readKeys = keys;
     }
 
     void answer(Reply result, int protocol) {
-      // SAFETY redis-unread-removals-warn: a paused pipeline would lose its data without a trace
-      if (UnreadKeys.mayHaveWritten(result)) {
-        unreadRemoval.ifPresent(onUnreadRemoval);
-      }
       if (isDiscarded) {
         return;
       } else if (result.equals(LEFT)) {
@@ -219,12 +187,10 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
-        refusedReads.note(reads, failure, position);
+        refusedReads.note(readKeys, failure, position);
       }
-      unread.note(possibleReads, result, position);
       // The request no longer counts as memory of the connection.
-      reads = RefusedReads.Reads.NONE;
-      possibleReads = List::of;
+      readKeys = List::of;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();
@@ -335,7 +301,6 @@ final class ReplyQueue {
     for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
       Place first = places.remove();
       refusedReads.forgetUpTo(first.position);
-      unread.forgetUpTo(first.position);
       queuedBytes -= first.reply.size();
       ready = first.isSilent ? ready : ready.concat(first.reply);
       if (confirmation.isPresent() && confirmation.get().equals(first)) {
@@ -371,8 +336,11 @@ final class ReplyQueue {
   }
 
   private void count(Reply.Failure failure) {
-    String code = failure.line().split(" ", 2)[0];
+    String code = failure.code();
     meter.count("flotilla_redis_errors_total", COUNTED_ERRORS.contains(code) ? code : "OTHER", 1);
+    if (RefusedReads.isVeto(failure)) {
+      meter.count("flotilla_redis_unread_removals_total", 1);
+    }
   }
 
   private void report() {

@@ -40,7 +40,7 @@ final class ScriptSources {
   private static final int SOURCE_BYTES_MAX = 64 << 10;
   private static final long CACHE_BYTES_MAX = 4 << 20;
   private static final int ENTRY_BYTES = 256;
-  static final int SHA_CHARS = 40;
+  private static final int SHA_CHARS = 40;
   private static final long ASK_NANOS_MAX = 250_000_000;
 
   /** The first call to a node takes four, because it opens a connection with TLS. */
@@ -57,7 +57,7 @@ final class ScriptSources {
 
   private static final int LOST_MAX = 16_384;
   private static final String EVICTED =
-      "the Redis port has dropped a loaded script, because all of them exceed 4 MiB; pass changing"
+      "the Redis API has dropped a loaded script, because all of them exceed 4 MiB; pass changing"
           + " values as arguments, and not in the text of a script";
 
   private final EventLoop loop;
@@ -144,7 +144,7 @@ final class ScriptSources {
     }
   }
 
-  static boolean isByName(Command command) {
+  private static boolean isByName(Command command) {
     return command.name().startsWith("evalsha");
   }
 

@@ -15,11 +15,7 @@
  *   └ AdvertisedMasters   what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
- * │ ├ UnreadKeys          the keys whose removal causes a warning if no veto stops it
- * │ └ RefusedReads        stops the removal of what a pipeline was refused to read
- * │   ├ Veto              the error for the removals of one key
- * │   ├ PausedVetoes      those of a pipeline that may have ended, or only paused
- * │   └ Removals          which commands save the data of their keys, and which destroy it
+ * │ └ RefusedReads        stops the removal of a key that its pipeline has failed to read
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ PortCommands        the table of commands, with their flags and handlers
  *   ├ Login               who the caller is

@@ -28,6 +28,10 @@ public sealed interface Reply {
     public Failure(String line) {
       this(line, Optional.empty());
     }
+
+    public String code() {
+      return line.split(" ", 2)[0];
+    }
   }
 
   /** A signed integer. */

@@ -95,11 +95,6 @@ public final class RequestReader {
     return found;
   }
 
-  /** Whether no request has arrived in part. */
-  public boolean isBetweenRequests() {
-    return state == State.START;
-  }
-
   /** The memory of the request that is being read. */
   public long heldBytes() {
     return line.length

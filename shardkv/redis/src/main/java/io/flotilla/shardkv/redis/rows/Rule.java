@@ -27,6 +27,11 @@ public record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply
     return new Rule(Command.onKey(name, arity, Command.Kind.WRITE), Needs.VALUE, function);
   }
 
+  /** This rule with a further flag on its command. */
+  public Rule with(Command.Flag flag) {
+    return new Rule(command.with(flag), needs, function);
+  }
+
   public Reply apply(Request request, Rows rows) {
     try {
       return rows.run(this, request);

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.types;
 
+import static io.flotilla.shardkv.redis.Command.Flag.REMOVES;
 import static io.flotilla.shardkv.redis.rows.Rule.read;
 import static io.flotilla.shardkv.redis.rows.Rule.write;
 
@@ -29,10 +30,10 @@ public final class TypeCommands {
 
   private static final List<Rule> HASHES =
       List.of(
-          write("hset", -4, Hashes::hset),
-          write("hmset", -4, Hashes::hmset),
+          write("hset", -4, Hashes::hset).with(REMOVES),
+          write("hmset", -4, Hashes::hmset).with(REMOVES),
           write("hsetnx", 4, Hashes::hsetnx),
-          write("hdel", -3, Hashes::hdel),
+          write("hdel", -3, Hashes::hdel).with(REMOVES),
           write("hincrby", 4, Hashes::hincrby),
           write("hincrbyfloat", 4, Hashes::hincrbyfloat),
           read("hget", 3, Hashes::hget),
@@ -49,7 +50,7 @@ public final class TypeCommands {
   private static final List<Rule> SETS =
       List.of(
           write("sadd", -3, Sets::sadd),
-          write("srem", -3, Sets::srem),
+          write("srem", -3, Sets::srem).with(REMOVES),
           write("spop", -2, Sets::spop),
           rule(new Command("smove", 4, WRITE, 1, 2, 1), Sets::smove),
           read("sismember", 3, Sets::sismember),
@@ -71,10 +72,10 @@ public final class TypeCommands {
           counted("lmpop", -4, WRITE, atOnce(Pops::lmpop)),
           rule(new Command("lmove", 5, WRITE, 1, 2, 1), atOnce(Pops::lmove)),
           rule(new Command("rpoplpush", 3, WRITE, 1, 2, 1), atOnce(Pops::rpoplpush)),
-          write("lset", 4, Lists::lset),
-          write("ltrim", 4, Lists::ltrim),
+          write("lset", 4, Lists::lset).with(REMOVES),
+          write("ltrim", 4, Lists::ltrim).with(REMOVES),
           write("linsert", 5, ListSearches::linsert),
-          write("lrem", 4, ListSearches::lrem),
+          write("lrem", 4, ListSearches::lrem).with(REMOVES),
           read("lpos", -3, ListSearches::lpos),
           read("llen", 2, Lists::llen),
           read("lindex", 3, Lists::lindex),
@@ -82,12 +83,12 @@ public final class TypeCommands {
 
   private static final List<Rule> SORTED_SETS =
       List.of(
-          write("zadd", -4, ZaddCommand::zadd),
+          write("zadd", -4, ZaddCommand::zadd).with(REMOVES),
           write("zincrby", 4, ZaddCommand::zadd),
-          write("zrem", -3, SortedSets::zrem),
-          write("zremrangebyrank", 4, Bounds.RANK::remove),
-          write("zremrangebyscore", 4, Bounds.SCORE::remove),
-          write("zremrangebylex", 4, Bounds.LEX::remove),
+          write("zrem", -3, SortedSets::zrem).with(REMOVES),
+          write("zremrangebyrank", 4, Bounds.RANK::remove).with(REMOVES),
+          write("zremrangebyscore", 4, Bounds.SCORE::remove).with(REMOVES),
+          write("zremrangebylex", 4, Bounds.LEX::remove).with(REMOVES),
           write("zpopmin", -2, with(Pops::zpop, false)),
           write("zpopmax", -2, with(Pops::zpop, true)),
           counted("zmpop", -4, WRITE, atOnce(Pops::zmpop)),
@@ -112,8 +113,8 @@ public final class TypeCommands {
   private static final List<Rule> STREAMS =
       List.of(
           write("xadd", -5, StreamWrites::xadd),
-          write("xtrim", -4, StreamWrites::xtrim),
-          write("xdel", -3, StreamWrites::xdel),
+          write("xtrim", -4, StreamWrites::xtrim).with(REMOVES),
+          write("xdel", -3, StreamWrites::xdel).with(REMOVES),
           read("xlen", 2, StreamReads::xlen),
           read("xrange", -4, with(StreamReads::range, false)),
           read("xrevrange", -4, with(StreamReads::range, true)),

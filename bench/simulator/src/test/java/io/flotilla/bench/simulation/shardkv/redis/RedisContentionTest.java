@@ -129,10 +129,7 @@ class RedisContentionTest {
     assertThat(full.ask(link, "RPUSH list x; HSET hash x y")).matches("OOM [^;]*;.*OOM .*");
     assertThat(full.ask(link, "LPOP list; SPOP small")).isEqualTo(job + "; only");
     assertThat(full.ask(link, "HDEL hash a; LTRIM list -2 -1; LLEN list")).isEqualTo("1; OK; 2");
-    long counted = full.simulation.meter().counted("flotilla_redis_unread_removals_total");
     assertThat(full.ask(full.connect(1), "COPY hash l; DEL hash")).matches("OOM .*; 1");
-    assertThat(full.simulation.meter().counted("flotilla_redis_unread_removals_total"))
-        .isEqualTo(counted + 1);
     full.scene.pass(Sweeper.PAUSE_NANOS);
     ScanRequest pages =
         ScanRequest.newBuilder().setPrefix(PageKey.MARK).setWithPages(true).setLimit(9).build();

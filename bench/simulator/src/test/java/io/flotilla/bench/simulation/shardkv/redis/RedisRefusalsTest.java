@@ -12,11 +12,11 @@ import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
+import io.flotilla.shardkv.redis.script.Programs;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,6 @@ class RedisRefusalsTest {
   private static final String REFUSALS = "flotilla_redis_refusals_total";
   private static final String ENDLESS = "EVAL `while true do end` 0";
   private static final String REFUSED_READ = "HSCAN hash 0 MATCH " + "?".repeat(300);
-  private static final String DELETING_SCRIPT = "EVAL `return redis.call('del', KEYS[1])` 1 hash";
   private static final String HALF = "x".repeat(600_000);
 
   private final RedisScene redis = new RedisScene();
@@ -123,283 +122,6 @@ class RedisRefusalsTest {
   }
 
   @Test
-  void aPipelineRemovesNothingThatItWasRefusedToRead() {
-    String many = repeat(130, "k#").replace(";", "");
-    for (int node : List.of(1, RedisScene.UNORDERED)) {
-      RedisLink user = redis.connect(node);
-      for (String removal : List.of("DEL hash", "GET a; UNLINK b hash", "DEL hash " + many)) {
-        redis.ask(user, "HSET hash f v; SET other v");
-
-        assertThat(
-                redis.ask(
-                    user,
-                    REFUSED_READ + "; " + removal + "; HSETNX hash g v; DEL other; HLEN hash"))
-            .matches("ERR a pattern .* so nothing is removed; 1; 1; 2");
-        assertThat(redis.ask(user, "DEL hash")).isEqualTo("1");
-      }
-    }
-  }
-
-  @Test
-  void aPipelineDestroysItInNoOtherWayEither() {
-    redis.ask(link, "HSET hash f v; SADD set m");
-    for (int node : List.of(1, RedisScene.UNORDERED)) {
-      RedisLink user = redis.connect(node);
-      for (String removal :
-          List.of(
-              "SET hash 0",
-              "MSET a 1 hash 0",
-              "HSET hash f 0",
-              "HDEL hash f",
-              "EXPIRE hash 0",
-              "EXPIREAT hash 1",
-              "SET hash 0; " + repeat(5_000, "EXISTS " + "k".repeat(1_000)) + "; DEL hash",
-              "SUNIONSTORE hash set",
-              "RENAME set hash; DEL set",
-              "FLUSHDB",
-              "MULTI; SET a 1; DEL hash; EXEC",
-              DELETING_SCRIPT,
-              repeat(5_000, "EXISTS " + "k".repeat(1_000)) + "; DEL hash")) {
-        assertThat(redis.ask(user, REFUSED_READ + "; " + removal + "; HGET hash f; SCARD set"))
-            .as("%.40s", removal)
-            .endsWith("so nothing is removed; v; 1");
-      }
-    }
-  }
-
-  @Test
-  void aClientThatWaitsForEachReplyMayRemoveTheKey() {
-    redis.ask(link, "HSET hash f v");
-    assertThat(redis.ask(link, REFUSED_READ)).startsWith("ERR a pattern");
-    assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
-  }
-
-  @Test
-  void afterAPauseOfThePipelineOnlyARepetitionRemovesTheKey() {
-    for (String read : List.of(REFUSED_READ, "COPY hash to DB 1")) {
-      for (String removal :
-          List.of("DEL hash", "HGET hash g; DEL hash", "MULTI; DEL hash; EXEC", DELETING_SCRIPT)) {
-        RedisLink user = redis.connect(1);
-        assertThat(redis.ask(user, "HSET hash f v; " + read + "; EXPIRE hash 600")).endsWith("; 1");
-        redis.scene.pass(50_000 * MILLI);
-        assertThat(redis.ask(user, removal + "; HGET hash f")).endsWith("repeat this command; v");
-        assertThat(redis.ask(user, removal + "; HGET hash f")).endsWith("; nil");
-      }
-    }
-  }
-
-  @Test
-  void aTransactionThatArrivesInPiecesMeetsTheGuard() {
-    List.of("HSET hash f v; " + REFUSED_READ, "MULTI", "DEL hash")
-        .forEach(piece -> redis.ask(link, piece));
-
-    assertThat(redis.ask(link, "EXEC; HLEN hash")).endsWith("repeat this command; 1");
-  }
-
-  @Test
-  void theRepetitionRunsAlthoughTheReadIsRefusedAgain() {
-    String pipeline = "HSET hash f v; " + REFUSED_READ;
-
-    assertThat(redis.ask(link, pipeline)).startsWith("1; ");
-    assertThat(redis.ask(link, pipeline)).contains("repeat this command");
-    assertThat(redis.ask(link, pipeline)).startsWith("0; ");
-  }
-
-  @Test
-  void aNewReadOrAMinuteEndsTheGuard() {
-    redis.ask(link, "HSET hash f v; " + REFUSED_READ);
-    assertThat(redis.ask(link, "HGETALL hash; DEL hash")).isEqualTo("[f v]; 1");
-    redis.ask(link, "HSET hash f v; " + REFUSED_READ);
-    redis.scene.pass(61_000 * MILLI);
-    assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
-  }
-
-  @Test
-  void aNewReadEndsTheGuardOfSeveralCalls() {
-    redis.ask(link, "SET k v; COPY k a DB 1; COPY k b DB 1");
-
-    assertThat(redis.ask(link, "COPY k c; DEL k")).isEqualTo("1; 1");
-  }
-
-  @Test
-  void aRefusedTransactionMayBeRepeatedInSmallerParts() {
-    assertThat(redis.ask(link, "MULTI; GET a; " + repeat(16_385, "SET key# v") + "; EXEC"))
-        .contains("EXECABORT");
-    assertThat(redis.ask(link, "MULTI; SET a 1; SET key1 v; EXEC")).endsWith("[OK OK]");
-  }
-
-  @Test
-  void aCallThatIsTooLargeStopsOtherScriptsButNotItsOwn() {
-    String store = "EVAL `redis.call('hset', KEYS[1], 'f', ARGV[1]) return 'stored'` 1 hash ";
-    String refused = store + HALF + HALF;
-    redis.ask(link, "HSET hash f v");
-    for (int node : List.of(1, RedisScene.UNORDERED)) {
-      for (String form : List.of("#", "MULTI; #; EXEC")) {
-        String pipeline =
-            Stream.of(refused, store + "v", DELETING_SCRIPT)
-                .map(script -> form.replace("#", script))
-                .collect(joining("; "));
-        assertThat(redis.ask(redis.connect(node), pipeline + "; HLEN hash"))
-            .contains("stored")
-            .endsWith("so nothing is removed; 1");
-      }
-    }
-  }
-
-  @Test
-  void aScriptThatHasReadTooMuchStopsItsOwnCallsToo() {
-    String any = "EVAL `return redis.call(unpack(ARGV))` 1 events ";
-    redis.ask(link, repeat(60, "RPUSH events " + HALF));
-
-    assertThat(redis.ask(link, any + "LRANGE events 0 -1; " + any + "DEL events; LLEN events"))
-        .endsWith("so nothing is removed; 60");
-  }
-
-  @Test
-  void soDoesAScriptThatHasMetAnotherLimit() {
-    String any = "EVAL `return redis.call(unpack(ARGV))` 1 hash ";
-    String scan = any + "HSCAN hash 0 MATCH " + "?".repeat(300);
-    redis.ask(link, "HSET hash f v");
-
-    assertThat(redis.ask(link, scan + "; " + any + "DEL hash; HLEN hash"))
-        .endsWith("so nothing is removed; 1");
-  }
-
-  @Test
-  void soDoesAScriptThatHasMetAnOutage() {
-    String any = "EVAL `return redis.call(unpack(ARGV))` 1 hash ";
-    redis.ask(link, "HSET hash f v");
-    redis.scene.nodes(2, 4).forEach(node -> node.crash(false));
-
-    // A command on all keys keeps the two calls from failing as one batch.
-    assertThat(redis.ask(link, any + "HGETALL hash; DBSIZE; " + any + "DEL hash"))
-        .startsWith("CLUSTERDOWN")
-        .endsWith("so nothing is removed");
-  }
-
-  @Test
-  void theGuardCoversKeysThatAScriptDoesNotDeclare() {
-    String any = "EVAL `return redis.call(unpack(ARGV))` ";
-    List<String> forms =
-        List.of("#", any + "0 #", any + "1 other #", "MULTI; " + any + "0 #; EXEC");
-    redis.ask(link, repeat(60, "RPUSH events " + HALF));
-
-    for (String read : forms) {
-      for (String removal : forms) {
-        String pipeline =
-            read.replace("#", "LRANGE events 0 -1") + "; " + removal.replace("#", "DEL events");
-        RedisLink fresh = redis.connect(1);
-        assertThat(redis.ask(fresh, pipeline + "; LLEN events"))
-            .as(pipeline)
-            .endsWith("so nothing is removed; 60");
-        assertThat(redis.ask(fresh, any + "0 SET other v")).isEqualTo("OK");
-      }
-    }
-  }
-
-  @Test
-  void aScriptWhoseArchiveIsTooLargeKeepsItsUndeclaredSource() {
-    String archive =
-        "EVAL `redis.call('rpush','archive',table.concat(redis.call('lrange','q',0,-1)))` 0";
-    redis.ask(link, repeat(2, "RPUSH q " + HALF));
-
-    assertThat(redis.ask(link, archive + "; DEL q; LLEN q")).endsWith("so nothing is removed; 2");
-  }
-
-  @Test
-  void theGuardCoversAnyNumberOfKeys() {
-    String reads = repeat(17_000, "COPY k# to DB 1");
-    String filler = repeat(5_000, "EXISTS " + "k".repeat(1_000));
-    String removals = "DEL k0; DEL k16999; MGET k0 k16999";
-    redis.ask(link, "MSET k0 v k16999 v");
-    for (String refused : List.of(reads, "MULTI; " + reads + "; EXEC")) {
-      String replies = redis.ask(redis.connect(1), refused + "; " + filler + "; " + removals);
-      assertThat(replies.substring(replies.lastIndexOf(';'))).isEqualTo("; [v v]");
-    }
-    redis.ask(link, reads);
-    assertThat(redis.ask(link, removals)).endsWith("[v v]");
-  }
-
-  @Test
-  void aPipelineRemovesNothingThatItWasRefusedToCopy() {
-    RedisScene small = new RedisScene(node -> node.limitRedisWork(new WorkLimit(1 << 20)));
-    small.ask(small.connect(1), repeat(40, "SADD set #" + "x".repeat(40_000)));
-    for (int node : List.of(1, RedisScene.UNORDERED)) {
-      RedisLink user = small.connect(node);
-      for (String copy :
-          List.of(
-              "SUNIONSTORE to set",
-              "COPY set to",
-              "COPY set set2 DB 1",
-              "EVAL `return redis.call('smembers', KEYS[1])` 1 set")) {
-        assertThat(small.ask(user, copy + "; DEL set; SCARD set"))
-            .as(copy)
-            .matches("ERR .* so nothing is removed; 40");
-      }
-    }
-  }
-
-  @Test
-  void aPipelineRemovesNothingThatARefusedExecWouldHaveRead() {
-    redis.ask(link, "HSET hash f v");
-    for (int node : List.of(1, RedisScene.UNORDERED)) {
-      RedisLink user = redis.connect(node);
-      for (String queued :
-          List.of(
-              REFUSED_READ,
-              "HGETALL hash; GET " + "k".repeat(10_000),
-              "GET " + "k".repeat(10_000) + "; HGETALL hash")) {
-        assertThat(redis.ask(user, "MULTI; " + queued + "; EXEC; DEL hash; DEL none; HLEN hash"))
-            .endsWith("so nothing is removed; 0; 1");
-      }
-    }
-  }
-
-  @Test
-  void aCommandThatThePortLacksGuardsItsKeysToo() {
-    for (String read :
-        List.of(
-            "SORT list BY other",
-            "MIGRATE host 1 list 0 10 COPY",
-            "FCALL drain 1 list other",
-            "XREADGROUP GROUP other c COUNT 1 STREAMS list >",
-            "MULTI; SORT list; EXEC",
-            "MULTI; LRANGE list 0 -1; DBSIZE; EXEC",
-            "MULTI; LRANGE list 0 -1; PUBSUB NUMPAT; EXEC",
-            "MULTI; LRANGE list 0 -1; LASTSAVE; EXEC")) {
-      String filled = "SELECT 1; DEL list; RPUSH list 1; ";
-
-      assertThat(redis.ask(redis.connect(1), filled + read + "; DEL list; DEL other; LLEN list"))
-          .as(read)
-          .endsWith("so nothing is removed; 0; 1");
-    }
-  }
-
-  @Test
-  void aReadThatIsTooLargeToKeepGuardsAllKeys() {
-    String words = (" " + HALF).repeat(36);
-    redis.ask(link, "HSET hash f v");
-
-    assertThat(redis.ask(link, "HMGET hash" + words + "; DEL hash; HLEN hash"))
-        .endsWith("so nothing is removed; 1");
-    assertThat(redis.ask(link, "RPUSH list" + words + "; DEL hash")).endsWith("; 1");
-  }
-
-  @Test
-  void aProbeForAFeatureHoldsNoScriptBack() {
-    assertThat(
-            redis.ask(link, "MODULE LIST; PFCOUNT h; SORTED hash; SORT; FCALL; " + DELETING_SCRIPT))
-        .endsWith("; 0");
-  }
-
-  @Test
-  void anExecThatRedisWouldAbortTooHoldsNoRemovalBack() {
-    redis.ask(link, "SET a 1; GET " + "k".repeat(10_000));
-
-    assertThat(redis.ask(link, "MULTI; GET a; GET; EXEC; DEL a")).endsWith("previous errors.; 1");
-  }
-
-  @Test
   void aRefusedCommandUndoesTheOnesBeforeIt() {
     String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
     redis.ask(link, "HSET profile name old");
@@ -414,6 +136,19 @@ class RedisRefusalsTest {
 
     assertThat(redis.ask(link, "SET a 1; MULTI; " + script + "; DEL a; EXEC; GET a"))
         .matches("OK; OK; ERR a script has at most .*; QUEUED; EXECABORT .*; 1");
+  }
+
+  @Test
+  void aScriptThatOnlyThisNodeLacksDiscardsItsTransaction() {
+    String text = "--" + "x".repeat(65_000);
+    redis.ask(link, repeat(65, "SCRIPT LOAD " + text + "#"));
+    redis.ask(link, "SCRIPT LOAD " + text + text);
+
+    for (String lost : List.of(text + 0, text + text)) {
+      String calls = "EVALSHA " + Programs.sha(RedisScene.bytes(lost)) + " 1 k; DEL k";
+      assertThat(redis.ask(link, "SET k v; MULTI; " + calls + "; EXEC; GET k")).endsWith("; v");
+      assertThat(redis.ask(link, calls)).endsWith("; 1");
+    }
   }
 
   @Test
