@@ -89,11 +89,12 @@ public final class JavaClients {
     count("jedis-cluster", many::incr);
   }
 
-  private static void lettuce(int single, int cluster) {
+  private static void lettuce(int single, int cluster) throws InterruptedException {
     var one = RedisClient.create("redis://" + HOST + ":" + single).connect().sync();
     expect("OK", one.set("lettuce/a", "1", SetArgs.Builder.ex(600)));
     expect("OK", one.rename("lettuce/a", "lettuce/b"));
     expect(true, one.ttl("lettuce/b") > 0);
+    new SharedConnection(one).run();
     count("lettuce", one::incr);
 
     RedisClusterClient client = RedisClusterClient.create("redis://" + HOST + ":" + cluster);

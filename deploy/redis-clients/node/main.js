@@ -5,6 +5,7 @@ const Redis = require("ioredis");
 const { forLocks, forLimiters } = require("./contests");
 const { count } = require("./count");
 const libraries = require("./libraries");
+const { shareConnections } = require("./shared");
 const sockets = require("./sockets");
 
 const [single, second, cluster, signals] = process.argv.slice(2);
@@ -20,6 +21,7 @@ async function main() {
 
   const urls = [single, second].map((port) => `redis://127.0.0.1:${port}`);
   await libraries.tryAll(urls[0]);
+  await shareConnections(urls[0]);
   await libraries.useRedlock(one, ["redlock/sender", "redlock/recipient"]);
   await libraries.useRedlock(many, ["{redlock}/sender", "{redlock}/recipient"]);
   const sites = await Promise.all(urls.map(libraries.expressLimiter));
