@@ -9,6 +9,7 @@ import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Cost;
 import io.flotilla.shardkv.redis.rows.Deadline;
 import io.flotilla.shardkv.redis.rows.OpenCollection;
 import io.flotilla.shardkv.redis.rows.Rows;
@@ -27,13 +28,13 @@ final class Dumps {
     ByteString key = request.word(1);
     Optional<Kind> kind = rows.kind(key);
     if (kind.isEmpty()) {
-      rows.charge(rows.length(key));
+      rows.charge(Cost.FORMATTING, rows.length(key));
       return Reply.orNil(rows.value(key).map(DumpFormat::encode));
     } else if (kind.get() == Kind.STREAM) {
       throw CommandError.of(Refusal.OTHER, "DUMP does not take a stream; read it with XRANGE");
     }
     OpenCollection collection = rows.open(key, kind.get());
-    rows.charge(BYTE_WORK * collection.map().bytes());
+    rows.charge(Cost.FORMATTING, BYTE_WORK * collection.map().bytes());
     return Reply.of(DumpFormat.encode(kind.get(), Contents.read(collection, kind.get())));
   }
 
@@ -73,7 +74,7 @@ final class Dumps {
 
   /** The usual refusal would speak of a transaction, which the user of MIGRATE has not made. */
   private static void charge(Rows rows, long units) {
-    if (!rows.allows(rows.work() + units)) {
+    if (!rows.allows(Cost.WORK, units)) {
       throw CommandError.of(
           Refusal.WORK,
           "the value holds too much for one RESTORE; copy it in parts, as 'flotilla import --from' does");

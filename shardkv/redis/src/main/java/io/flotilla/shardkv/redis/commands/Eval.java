@@ -227,10 +227,13 @@ final class Eval {
   }
 
   private Reply apply(Rule rule, Request call) {
-    for (ByteString key : rule.command().keys(call)) {
-      if (!Keys.isValid(key)) {
-        throw new CommandError(Keys.INVALID);
-      } else if (rows.lacksRows() || rows.lacksPages()) {
+    List<ByteString> named = rule.command().keys(call);
+    List<ByteString> valid = Keys.valid(named);
+    if (valid.size() < named.size() && Keys.mustBeValidFor(rule.command())) {
+      throw new CommandError(Keys.INVALID);
+    }
+    for (ByteString key : valid) {
+      if (rows.lacksRows() || rows.lacksPages()) {
         // A false answer can lead the script to keys that it would never use.
         attempt.guess(
             new ScriptAttempt.Use(key, rule.command().role(call, key)), rows.isStored(key));
@@ -268,7 +271,8 @@ final class Eval {
     if (tick < 0) {
       tick = attempt.nextTick();
     }
-    long millis = keys.isEmpty() ? rows.nodeMillis() : rows.time(keys.get(0)).getAsLong();
+    List<ByteString> valid = Keys.valid(keys);
+    long millis = valid.isEmpty() ? rows.nodeMillis() : rows.time(valid.get(0)).getAsLong();
     return Reply.time(millis * 1_000 + tick);
   }
 

@@ -2,8 +2,8 @@ package io.flotilla.shardkv.redis.commands;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.redis.Arguments;
+import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
 import io.flotilla.shardkv.redis.pages.Kind;
@@ -11,6 +11,7 @@ import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Rows;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** The commands that find, remove, move and copy whole keys. Pure. */
@@ -22,7 +23,26 @@ public final class Keys {
   private Keys() {}
 
   public static boolean isValid(ByteString key) {
-    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX && !PageKey.is(key);
+    return Rows.canExist(key);
+  }
+
+  /** Those of the keys that can exist, and so have a row to read. */
+  public static List<ByteString> valid(List<ByteString> keys) {
+    for (ByteString key : keys) {
+      if (!isValid(key)) {
+        return keys.stream().filter(Keys::isValid).toList();
+      }
+    }
+    return keys;
+  }
+
+  /**
+   * Whether the command is refused for a key that cannot exist. A read answers as for a missing
+   * key, and a script is checked command by command.
+   */
+  public static boolean mustBeValidFor(Command command) {
+    return command.has(Command.Flag.WATCHES)
+        || (command.kind() == Command.Kind.WRITE && !command.has(Command.Flag.SCRIPT));
   }
 
   static Reply del(Request request, Rows rows) {

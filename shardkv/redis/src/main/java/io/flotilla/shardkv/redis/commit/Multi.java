@@ -7,10 +7,12 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.commands.Keys;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Cost;
 import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.store.WatchedKeys;
@@ -76,7 +78,7 @@ public final class Multi {
   }
 
   public Reply add(Rule rule, Request request) {
-    Reply reply = admit(request, rule.command().keys(request));
+    Reply reply = admit(request, Keys.valid(rule.command().keys(request)));
     if (!isSpoiled) {
       steps.add(new Step(rule, request));
     }
@@ -184,7 +186,8 @@ public final class Multi {
     List<Reply> replies = new ArrayList<>(steps.size());
     for (Step step : steps) {
       Reply reply = step.rule().applyAsStep(step.request(), rows);
-      rows.charge(rows.light(STEP_WORK) + ReplyWriter.bytesMax(reply));
+      rows.charge(rows.light(STEP_WORK));
+      rows.charge(Cost.BYTES_RETURNED, ReplyWriter.bytesMax(reply));
       replies.add(reply);
     }
     return new Reply.Array(replies);

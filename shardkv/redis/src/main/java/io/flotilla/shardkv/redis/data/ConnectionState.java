@@ -61,13 +61,12 @@ final class ConnectionState implements DataConnection {
   @Override
   public void execute(
       Command command, Request request, Access access, ReplyRoom room, Consumer<Reply> done) {
-    List<ByteString> keys = command.keys(request);
-    for (ByteString key : keys) {
-      if (!Keys.isValid(key)) {
-        refused(command);
-        done.accept(Keys.INVALID);
-        return;
-      }
+    List<ByteString> named = command.keys(request);
+    List<ByteString> keys = Keys.valid(named);
+    if (keys.size() < named.size() && Keys.mustBeValidFor(command)) {
+      refused(command);
+      done.accept(Keys.INVALID);
+      return;
     }
     Job.Caller caller = new Job.Caller(room, order, access);
     Optional<Rule> rule = CommandTable.ruleOf(command.name());
@@ -133,7 +132,11 @@ final class ConnectionState implements DataConnection {
 
   private void block(Blocking command, Job job) {
     try {
-      waiter = command.waitOf(job.request()).map(wait -> newWaiter.apply(job, wait));
+      Optional<Blocking.Wait> wait = command.waitOf(job.request());
+      if (wait.isPresent() && !wait.get().keys().stream().allMatch(Keys::isValid)) {
+        throw new CommandError(Keys.INVALID);
+      }
+      waiter = wait.map(keys -> newWaiter.apply(job, keys));
     } catch (CommandError error) {
       job.done().accept(error.reply());
       return;

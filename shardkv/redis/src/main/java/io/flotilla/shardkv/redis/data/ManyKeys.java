@@ -8,6 +8,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.commands.Keys;
 import io.flotilla.shardkv.redis.commit.Commit;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.resp.Refusal;
@@ -94,7 +95,9 @@ final class ManyKeys {
   }
 
   private CompletableFuture<Outcome> call(ByteString key) {
-    if (isDelete()) {
+    if (!Keys.isValid(key)) {
+      return CompletableFuture.completedFuture(Outcome.getDefaultInstance());
+    } else if (isDelete()) {
       return store.call(key, Requests.delete(key));
     }
     return store.call(

@@ -19,6 +19,9 @@ public interface PageSource {
   /** Accounts for work that is about to be done, and throws if that is too much. */
   void charge(long units);
 
+  /** The same for the bytes of the elements that are handed out. */
+  void chargeRead(long bytes);
+
   /** The same for work that hands no element out, of which a large command may do more. */
   void chargeLight(long units);
 

@@ -214,13 +214,13 @@ public final class PagedMap {
     source.charge(ELEMENT_WORK * Math.min(end - first, Integer.MAX_VALUE));
     // What the root shows is paid first, so that too large a range is refused before it is read.
     long paid = bytesOfChildrenWithin(first, end);
-    source.charge(paid);
+    source.chargeRead(paid);
     requireRead(first, end);
     List<Element> elements = new ArrayList<>((int) (end - first));
     for (Walk walk = new Walk(root, first, 1); elements.size() < end - first; ) {
       elements.add(walk.advance());
     }
-    source.charge(Math.max(0, elements.stream().mapToLong(Element::bytes).sum() - paid));
+    source.chargeRead(Math.max(0, elements.stream().mapToLong(Element::bytes).sum() - paid));
     return elements;
   }
 
@@ -304,7 +304,7 @@ public final class PagedMap {
       return Optional.empty();
     }
     ByteString value = place.leaf.element(place.index).value();
-    source.charge(value.size());
+    source.chargeRead(value.size());
     return Optional.of(value);
   }
 
@@ -322,7 +322,8 @@ public final class PagedMap {
   }
 
   private Element charged(Element element) {
-    source.charge(ELEMENT_WORK + element.bytes());
+    source.charge(ELEMENT_WORK);
+    source.chargeRead(element.bytes());
     return element;
   }
 

@@ -123,10 +123,19 @@ final class PageUse {
 
     @Override
     public void charge(long units) {
-      if (!rows.allows(rows.work() + units)) {
+      spend(Cost.WORK, units);
+    }
+
+    @Override
+    public void chargeRead(long readBytes) {
+      spend(Cost.BYTES_READ, readBytes);
+    }
+
+    private void spend(Cost cost, long units) {
+      if (!rows.allows(cost, units)) {
         throw tooMuch();
       }
-      rows.charge(units);
+      rows.charge(cost, units);
     }
 
     @Override

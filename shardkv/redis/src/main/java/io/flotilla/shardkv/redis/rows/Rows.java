@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.rows;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Head;
@@ -87,6 +88,9 @@ public final class Rows {
   private final Optional<ScriptAttempt> attempt;
   private boolean lacksRows;
   private boolean needsSlowLane;
+  private final long[] spent = new long[Cost.values().length];
+
+  /** The sum of all kinds, which decides on the lane and on the sharing of a commit. */
   private long work;
 
   /**
@@ -130,6 +134,11 @@ public final class Rows {
   /** The time of this node, which costs no read, but differs from that of other nodes. */
   public long nodeMillis() {
     return guessedMillis;
+  }
+
+  /** Redis also has empty and longer keys, and keys that begin like those of our pages. */
+  public static boolean canExist(ByteString key) {
+    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX && !PageKey.is(key);
   }
 
   /** Refuses a string that no row could hold. */
@@ -256,7 +265,9 @@ public final class Rows {
   /** The row as it was read, which is compared from now on. */
   public GetResponse read(ByteString key) {
     GetResponse row = stored.get(key);
-    if (row == null) {
+    if (row == null && !canExist(key)) {
+      return GetResponse.getDefaultInstance();
+    } else if (row == null) {
       lacksRows = true;
       return attempt.isPresent() ? mostAlike(key) : GetResponse.getDefaultInstance();
     }
@@ -316,8 +327,13 @@ public final class Rows {
 
   /** Accounts for work that a command is about to do. */
   public void charge(long units) {
+    charge(Cost.WORK, units);
+  }
+
+  public void charge(Cost cost, long units) {
+    spent[cost.ordinal()] += units;
     work += units;
-    if (!allows(work)) {
+    if (!allows(cost, 0)) {
       throw CommandError.of(Refusal.WORK, "the transaction computes or returns too much; split it");
     }
   }
@@ -336,12 +352,13 @@ public final class Rows {
     return Math.max(work, pages.bytes()) >= known.workLimit.large();
   }
 
-  /** Whether the run may reach so many units of work. */
-  public boolean allows(long total) {
-    return allows(total, known.workLimit.most());
+  /** Whether the run may do so much more work. */
+  public boolean allows(Cost cost, long units) {
+    return spent[cost.ordinal()] + units <= cost.multiple * known.workLimit.most()
+        && allows(work + units, Long.MAX_VALUE);
   }
 
-  /** The same for work or bytes of pages, with their limit in the slow lane. */
+  /** The same for a total of work or bytes of pages, with its limit in the slow lane. */
   boolean allows(long total, long most) {
     WorkLimit limit = known.workLimit;
     if (total > limit.onLoop()

@@ -7,7 +7,7 @@ import io.flotilla.base.FeatureLevel;
  * How much one command, EXEC or script may do. A unit of work takes a few nanoseconds, and a byte
  * that is handed out counts as one.
  *
- * @param most the work in the slow lane, beyond which the command is refused
+ * @param most the work of one {@link Cost} in the slow lane, beyond which the command is refused
  * @param pageBytes the most pages that it may hold in memory
  * @param copiedBytes the most that RENAME and COPY may write again
  * @param large with more work or bytes of pages than this, the command is <i>large</i>

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.internal.v1.ForwardedJob;
 import io.flotilla.internal.v1.ForwardedRun;
+import io.flotilla.shardkv.redis.commands.Keys;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.forward.Hosts;
@@ -61,9 +62,15 @@ final class OutboundJobs implements OutboundBatch.Jobs {
     return true;
   }
 
+  /** A node of an older release would try for ever to read a key that cannot exist. */
   private static boolean mayLeave(Job job) {
+    if (job.rule().function() instanceof Multi.Exec exec) {
+      return job.inbound().isEmpty()
+          && !exec.watched().isSpoiled()
+          && exec.commands().readKeys().stream().allMatch(Keys::isValid);
+    }
     return job.inbound().isEmpty()
-        && !(job.rule().function() instanceof Multi.Exec exec && exec.watched().isSpoiled());
+        && job.rule().command().readKeys(job.request()).stream().allMatch(Keys::isValid);
   }
 
   private static ForwardedJob encode(Job job) {

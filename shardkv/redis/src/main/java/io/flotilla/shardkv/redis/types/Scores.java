@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.lua.runtime.Numbers;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.rows.Cost;
 import io.flotilla.shardkv.redis.rows.Rows;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ public final class Scores {
   }
 
   static String text(double score, Rows rows) {
-    rows.charge(STEP_WORK * Numbers.stepsToPrint(score));
+    rows.charge(Cost.FORMATTING, STEP_WORK * Numbers.stepsToPrint(score));
     return Numbers.text(score, DIGITS);
   }
 

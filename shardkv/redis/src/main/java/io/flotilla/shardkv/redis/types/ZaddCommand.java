@@ -5,6 +5,7 @@ import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.shardkv.redis.rows.Cost;
 import io.flotilla.shardkv.redis.rows.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ final class ZaddCommand {
   static Reply zadd(Request request, Rows rows) {
     // A request can hold more numerals than a command has time to read.
     long work = (long) Scores.PARSE_WORK * (request.size() / 2);
-    if (!rows.allows(rows.work() + work)) {
+    if (!rows.allows(Cost.WORK, work)) {
       // The refusal names the collection that is open.
       rows.open(request.word(1), Kind.ZSET);
     }

@@ -187,7 +187,7 @@ class RedisCommandsTest {
   @Test
   void limitsAreNamedAndChangeNothing() {
     assertThat(ask("SET  v")).startsWith("ERR a key has 1 to 4096 bytes");
-    assertThat(ask("GET " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
+    assertThat(ask("INCR " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
     assertThat(ask("SETRANGE k 10485760 x")).contains("maximum allowed size (10485760 bytes)");
     assertThat(ask("SETBIT k 83886080 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k SET u8 0 1 SET u8 83886073 1")).contains("maximum allowed size");

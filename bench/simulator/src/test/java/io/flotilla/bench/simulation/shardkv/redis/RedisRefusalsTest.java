@@ -122,6 +122,27 @@ class RedisRefusalsTest {
   }
 
   @Test
+  void aKeyThatCannotExistIsReadAsAMissingOne() {
+    String many = " a" + repeat(200, " k#").replace("; ", "");
+    String reads =
+        "GET #; MGET a # a; EXISTS # a; TTL #; TYPE #; LRANGE # 0 -1; SUNION # set; EXISTS #"
+            + many
+            + "; XREAD STREAMS # 0; MULTI; GET #; SET b 1; EXEC; "
+            + "EVAL `return {redis.call('exists', KEYS[1]), redis.call('time') and 1}` 1 # x";
+    redis.ask(link, "SET a v; SADD set m");
+    String ofMissing = redis.ask(link, reads.replace(" #;", " none;").replace(" # ", " none "));
+
+    for (int node : List.of(1, RedisScene.UNORDERED)) {
+      for (String key : List.of("k".repeat(4_097), "k".repeat(100_000))) {
+        String commands = reads.replace(" #;", " " + key + ";").replace(" # ", " " + key + " ");
+        assertThat(redis.ask(redis.connect(node), commands)).isEqualTo(ofMissing);
+      }
+    }
+    assertThat(redis.ask(link, "GET ; MGET  a")).isEqualTo("nil; [nil v]");
+    assertThat(counted(REFUSALS)).isZero();
+  }
+
+  @Test
   void aRefusedCommandUndoesTheOnesBeforeIt() {
     String replace = "DEL profile; HSET profile name new photo " + "p".repeat(1_000_000);
     redis.ask(link, "HSET profile name old");
