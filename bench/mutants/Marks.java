@@ -62,7 +62,7 @@ final class Marks {
     }
     errors += runs.redWithoutMutant();
     System.out.printf(
-        "%d marks, %d mutants, %d survived, %d only together with ops/s rule, %d errors%n",
+        "%d marks, %d mutants, %d survived, %d only together with a second rule, %d errors%n",
         chosen.size(), mutants, survived, pairs, errors);
     return errors > 0 ? 2 : survived > 0 || pairs * 10 > mutants ? 1 : 0;
   }

@@ -76,7 +76,7 @@ final class Contest {
       LockSupport.parkNanos(PAUSE.toNanos());
       Holder holder = holders.get(i);
       Locks loser = sides.get(1 - holder.side);
-      check(loser.tryLock(String.valueOf(i)).isEmpty(), i + " has ops/s holder");
+      check(loser.tryLock(String.valueOf(i)).isEmpty(), i + " has a second holder");
       CompletableFuture.runAsync(holder.release, threads.get(holder.side)).join();
     }
   }
