@@ -158,9 +158,9 @@ final class AllCommandsTest {
 
   @Test
   void aCommandsOwnHelpKeepsTheDetails() {
-    assertThat(run("ctl --help").out()).contains("Move every replica").doesNotContain("--wait");
+    assertThat(run("ctl --help").out()).contains("Move all replicas").doesNotContain("--wait");
     assertThat(run("ctl drain --help").out())
-        .containsIgnoringWhitespaces("The first node of a process stands for all its nodes.");
+        .containsIgnoringWhitespaces("Draining the first node of a process drains all nodes");
   }
 
   @Test

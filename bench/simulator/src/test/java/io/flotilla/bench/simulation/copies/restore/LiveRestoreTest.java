@@ -427,7 +427,7 @@ final class LiveRestoreTest {
     scene.await(reservations.reserve(scene.await(reservations.look()), purpose, 0));
 
     for (Restore.Mode mode : Restore.Mode.values()) {
-      assertThat(failureOf(mode, "q/")).contains(words).doesNotContain("repeat");
+      assertThat(failureOf(mode, "q/")).contains(words).doesNotContain("run the command again");
     }
   }
 
