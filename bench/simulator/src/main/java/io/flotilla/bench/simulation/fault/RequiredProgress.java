@@ -51,7 +51,7 @@ public final class RequiredProgress {
    */
   private static final int LINK_DOWN_TIMEOUTS = 7;
 
-  /** allowances.md: "It finds a detour within two seconds of a call without an answer". */
+  /** allowances.md: "It finds a detour within two seconds of a request without a response". */
   private static final long DETOUR_NANOS = 2 * SECOND;
 
   /**

@@ -25,15 +25,17 @@ public final class SlowNode {
   private static final long SECOND = 1_000 * MILLI;
 
   /**
-   * allowances.md: a node is slow "after 10 s", and tries to hand its groups over "every 10 s". The
-   * rest is for the first write or ping, and for the transfers.
+   * allowances.md: a node is slow "after 10 s", and retries handing over its groups "within 10 s".
+   * The rest is for the first write or ping, and for the transfers.
    */
   private static final long LEAVE_NANOS = 25 * SECOND;
 
   /** Longer than both the shortest probation and the wait before a group returns home. */
   private static final long PHASE_NANOS = 40 * SECOND;
 
-  /** allowances.md: it is well "when it has looked well for 30 s", twice that after a relapse. */
+  /**
+   * allowances.md: it is healthy "when it has looked healthy for 30 s", twice that after a relapse.
+   */
   private static final long WELL_NANOS = 80 * SECOND;
 
   private static final long STEP_NANOS = 400 * MILLI;

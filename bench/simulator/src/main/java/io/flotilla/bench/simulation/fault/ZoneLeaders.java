@@ -17,12 +17,12 @@ public final class ZoneLeaders {
   private static final long SECOND = 1_000_000_000L;
   private static final long STEP_NANOS = SECOND / 4;
 
-  /** allowances.md: a slow node is well after 30 s, and twice that after a relapse. */
+  /** allowances.md: a slow node is healthy after 30 s, and twice that after a relapse. */
   private static final long WELL_NANOS = 80 * SECOND;
 
   /**
-   * allowances.md: a group waits "10 s", and "twice as long after each try". The faults of a run
-   * last too briefly for more than one try.
+   * allowances.md: a group waits "10 s", and "twice as long after each attempt". The faults of a
+   * run last too briefly for more than one try.
    */
   private static final long ARRIVE_NANOS = 30 * SECOND;
 

@@ -47,9 +47,9 @@ final class NodeHistory {
     private boolean isDropped;
 
     /**
-     * docs/use/watch.md and allowances.md: "A node keeps the changes of all its replicas until one
-     * of the two bounds is reached", and "a change also has to be old by the node's monotonic
-     * clock".
+     * docs/use/watch.md and allowances.md: "A node keeps the changes of all its replicas until it
+     * reaches either the size limit or the age limit", and "a change also has to be old by the
+     * node's monotonic clock".
      */
     boolean isKept() {
       long elapsed = uptimeNanos() - appliedNanos + ROUNDING_NANOS;
@@ -84,7 +84,7 @@ final class NodeHistory {
 
   /**
    * A drop for size or space deletes the oldest file, and excuses only that file's changes. If
-   * "disks were short of space or failed" or "copies of the change are damaged"
+   * "disks ran low on space or failed" or "every copy of the change is damaged"
    * (docs/use/watch.md), any earlier change of this node may be lost.
    */
   private void compareFiles() {

@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 /** The parts of a random run that its {@link Activity activities} use. */
 public final class Run {
   /**
-   * docs/use/clients.md: "A call is retried until its deadline". This only ends a run that hangs,
-   * so it is longer than every deadline of the features.
+   * docs/use/clients.md: "The client retries a request until its timeout". This only ends a run
+   * that hangs, so it is longer than every deadline of the features.
    */
   public static final long WAIT_NANOS_MAX = 60_000_000_000L;
 

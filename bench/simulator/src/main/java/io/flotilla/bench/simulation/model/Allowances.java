@@ -65,8 +65,8 @@ public final class Allowances {
   }
 
   /**
-   * An outage of the group of these shards ends. "A lease ... does not end before the group has
-   * served again for as long as the outage lasted, or for the lease's TTL if that is shorter."
+   * An outage of the group of these shards ends. "Leases get a grace period when the group
+   * recovers. The grace period is as long as the outage, but no longer than the lease's TTL."
    */
   public void outageEnds(IntPredicate shards, long millis) {
     outages.add(new OutageEnd(shards, millis));
@@ -91,7 +91,7 @@ public final class Allowances {
 
   /**
    * A replica is elected that was created at {@code sinceMillis}. "A replica that was added after
-   * an outage does not know of it."
+   * an outage has no record of it."
    */
   public void leaderKnowsOutagesSince(long sinceMillis, long millis) {
     elections.add(new Election(millis, sinceMillis));
@@ -164,7 +164,7 @@ public final class Allowances {
   }
 
   /**
-   * "A jump of the leader's monotonic clock shortens the extra time", and so does a wrong clock
+   * "A jump of the leader's monotonic clock shortens the grace period", and so does a wrong clock
    * that dates the outages of a moving shard.
    */
   private long shortening(int shard, long fromMillis, long toMillis) {
@@ -180,7 +180,7 @@ public final class Allowances {
 
   /**
    * How long after its deadline a call between these times may see a key. "A read that waits while
-   * the leader's monotonic clock jumps can show a key that is due by up to the jump."
+   * the leader's monotonic clock jumps can show a key that has expired by up to the jump."
    */
   long lateness(long fromMillis, long toMillis) {
     return clocks.whole(fromMillis, toMillis) + clocks.jumps(fromMillis, toMillis);
@@ -193,8 +193,8 @@ public final class Allowances {
 
   /**
    * Whether another transaction than {@code call} had locked such a key between these times. "A key
-   * that a transaction has locked stays until the lock is released, and so does its lease with all
-   * its keys."
+   * that is locked by a transaction remains until the lock is released. If the key has a lease, the
+   * lease and all its other keys remain too."
    */
   boolean isHeld(Predicate<ByteString> keys, Exchange call, long fromMillis, long toMillis) {
     // A transaction looks at a key when it locks it, which may be long before it takes effect.

@@ -106,8 +106,8 @@ public final class ClockDoubts {
 
   /**
    * Whether {@code label} may be the time of a cut that was taken between {@code fromMillis} and
-   * {@code toMillis}, of a state that began at {@code sinceMillis}. "A cut gets the latest time
-   * that the clocks allow."
+   * {@code toMillis}, of a state that began at {@code sinceMillis}. "A consistent cut gets the
+   * latest time that the clocks allow."
    */
   public boolean mayBeTimeOf(long label, long fromMillis, long sinceMillis, long toMillis) {
     return Math.max(fromMillis, sinceMillis) - ROUNDING_MILLIS <= label
@@ -157,7 +157,9 @@ public final class ClockDoubts {
     return disputed(fromMillis, toMillis, absence -> !absence.isProvisional);
   }
 
-  /** "One is wrong, and another replica is unreachable: late by up to the error." */
+  /**
+   * If "one is wrong, and another replica is unreachable", keys expire "late by up to the error".
+   */
   private long disputed(long fromMillis, long toMillis, Predicate<Absence> counts) {
     long most = 0;
     for (Span error : errors) {

@@ -88,8 +88,9 @@ public final class SeedRun {
   private static final long BOOTSTRAP_NANOS_MAX = 10 * SECOND;
 
   /**
-   * docs/use/clients.md: "A call is retried until its deadline, which is 10 s by default". This
-   * covers six such calls in a row, because the load goes on until it has made enough.
+   * docs/use/clients.md: "The client retries a request until its timeout, which is 10 s by
+   * default". This covers six such calls in a row, because the load goes on until it has made
+   * enough.
    */
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
 
@@ -100,8 +101,8 @@ public final class SeedRun {
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
   /**
-   * docs/use/expiry.md: "The leader removes due keys in the background", by clocks that it reads
-   * "once a second" (bench/simulator/allowances.md).
+   * docs/use/expiry.md: "The leader removes expired keys in the background", by clocks that it
+   * reads "once a second" (bench/simulator/allowances.md).
    */
   private static final long REAPED_NANOS = 2 * SECOND;
 

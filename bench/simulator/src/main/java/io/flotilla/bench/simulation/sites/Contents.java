@@ -72,7 +72,8 @@ final class Contents {
   }
 
   /**
-   * docs/use/watch.md: "Renewing a lease is no change", so the copy of a leased key may end first.
+   * docs/use/watch.md: "Lease renewals are not reported", so the copy of a leased key may end
+   * first.
    */
   private boolean mayLack(ByteString key, Row row, long nowMillis) {
     Row ended = expired.get(key);

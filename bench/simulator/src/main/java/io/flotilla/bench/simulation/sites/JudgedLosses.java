@@ -82,8 +82,9 @@ final class JudgedLosses {
   }
 
   /**
-   * docs/run/standby.md: a key "conflicts if it has neither its expected nor its lost state". So a
-   * replay must restore each key that the successor has left alone, and none that it has changed.
+   * docs/run/standby.md: "For each key, the file records the lost value and the value that the key
+   * had before. If the key now has neither, ... the key conflicts." So a replay must restore each
+   * key that the successor has left alone, and none that it has changed.
    *
    * @param early the successor's own changes before the first list began
    * @param all those until now

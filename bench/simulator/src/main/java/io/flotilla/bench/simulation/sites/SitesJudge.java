@@ -180,8 +180,8 @@ final class SitesJudge implements Site.Listener {
   }
 
   /**
-   * docs/run/standby.md: the "views, exports and backups" of a standby "are one moment of the
-   * primary". Its cut has the time of that moment.
+   * docs/run/standby.md: the views, exports and backups of a standby "are consistent: each shows
+   * the primary as it was at one moment". Its cut has the time of that moment.
    */
   void requireMoment(Cut ofStandby) {
     Contents copy = new Contents(standby.upTo(ofStandby.token()));

@@ -16,7 +16,10 @@ import java.util.function.Function;
 
 /** The responses of one streaming call. Those that were not asked for yet fill its window. */
 final class PlainResponses<T> implements RpcStream.Listener {
-  /** docs/use/languages.md: "15 s of silence mean that the node is frozen or unreachable". */
+  /**
+   * docs/use/languages.md: "If you receive nothing for 15 s, assume that the node is frozen or
+   * unreachable".
+   */
   private static final long SILENCE_NANOS = 15_000_000_000L;
 
   private record Frame(ByteString bytes, Runnable taken) {}

@@ -42,7 +42,10 @@ public final class TransactionWorkload {
 
   private static final int CALM_ROUNDS = 4;
 
-  /** docs/use/clients.md: "A call is retried until its deadline", which is at most 20 s here. */
+  /**
+   * docs/use/clients.md: "The client retries a request until its timeout", which is at most 20 s
+   * here.
+   */
   private static final long CALM_NANOS_MAX = 30_000 * MILLI;
 
   private final SimCluster cluster;

@@ -6,7 +6,7 @@ import io.flotilla.client.FlotillaException.Code;
 
 /**
  * The only failure of a view on a cluster without faults. docs/use/transactions.md: it ends if a
- * node "loses that replica", and placement goes on moving replicas after the repair.
+ * node "loses the replica", and placement goes on moving replicas after the repair.
  */
 public final class ViewLoss {
   private final SimCluster cluster;

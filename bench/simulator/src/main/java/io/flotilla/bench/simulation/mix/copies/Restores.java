@@ -304,7 +304,8 @@ final class Restores {
     if (isFirst) {
       copy.requireEqual("restore", originals);
     } else {
-      // docs/run/backups.md: "Other keys, the keys of locks and the users do not change".
+      // docs/run/backups.md: "It leaves users, the keys of locks, and all keys outside the
+      // prefix unchanged."
       originals.keySet().removeIf(Ledger::isOfLock);
       new CopiedRows(
               copy.rows().stream().filter(row -> !Ledger.isOfLock(row.getKey())).toList(),

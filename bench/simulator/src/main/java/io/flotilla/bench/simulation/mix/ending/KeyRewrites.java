@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * An ending in which the server rewrites keys at the worst moment for those who compare versions.
- * docs/guarantees.md: "A rewrite is no write." Each scene has a cluster of its own.
+ * docs/guarantees.md: "A rewrite does not count as a write." Each scene has a cluster of its own.
  */
 public enum KeyRewrites {
   RANGE_DELETE_DURING_A_CORRECTION,

@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
 /**
  * A client floods one shard with bursts of large pages and gets, beside the faults and the other
  * features. On the repaired cluster, a modest client must then pass such a burst.
- * docs/run/resources.md: "So a small call passes the large ones of another connection."
+ * docs/run/resources.md: "A small request therefore does not wait behind the large requests of
+ * another connection."
  */
 final class Flood implements Activity {
   private static final long MILLI = 1_000_000;

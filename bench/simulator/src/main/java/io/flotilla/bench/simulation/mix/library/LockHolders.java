@@ -55,7 +55,7 @@ public final class LockHolders implements Activity {
 
   /**
    * Whether a call on a range may have {@code key} or leave it out. Below level 5, "scans, counts,
-   * watches and ranges in transactions see the keys of locks" (allowances.md).
+   * watches and ranges in transactions see lock keys" (allowances.md).
    */
   public static boolean isOptionalInRanges(ByteString key) {
     return key.toStringUtf8().startsWith(JOB_AT_OLD_LEVEL + "/");
@@ -89,7 +89,7 @@ public final class LockHolders implements Activity {
     }
   }
 
-  /** docs/use/expiry.md: "Waiters get the lock in the order in which they came." */
+  /** docs/use/expiry.md: "Waiters acquire the lock in the order in which they arrived." */
   private void requireFirst(Run run, HeldLock lock) {
     ByteString name = ByteString.copyFromUtf8(job);
     long first =

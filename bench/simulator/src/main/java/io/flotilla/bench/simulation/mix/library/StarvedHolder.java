@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /**
  * A process holds a lock while its renewals get slow and then fail, or while it is paused. It must
  * not believe in the lock when the lease could have ended. docs/use/expiry.md: it must "consider
- * its lease lost when the TTL has passed since it sent its last successful keep-alive".
+ * the lease lost once the TTL has passed since it sent its last successful keep-alive".
  */
 public final class StarvedHolder implements Activity {
   private static final long MILLI = 1_000_000;
@@ -94,7 +94,7 @@ public final class StarvedHolder implements Activity {
         });
   }
 
-  /** docs/use/expiry.md: "Deleting it takes the lock away." */
+  /** docs/use/expiry.md: "Deleting that key takes the lock away." */
   @Override
   public void finish(Run run) {
     run.await("the starved holder has lost its lock", () -> !isBusy);

@@ -154,8 +154,8 @@ final class JudgedFeed {
   private void failed(Throwable failure) {
     Code code = WorkloadClient.codeOf(failure);
     if (code != Code.TOO_OLD) {
-      // docs/use/watch.md: "The start of a feed fails with UNAVAILABLE while a group is down."
-      // A plain feed does not say when it has started.
+      // docs/use/watch.md: "A feed cannot start while any group is down, and fails with
+      // UNAVAILABLE in that case." A plain feed does not say when it has started.
       boolean mayBeStarting = open.isEmpty() || route != WatchRoute.LIBRARY;
       Check.that(
           mayBeStarting && List.of(Code.UNAVAILABLE, Code.UNSUPPORTED, Code.BUSY).contains(code),

@@ -25,8 +25,8 @@ enum WatchRoute {
   private static final Pattern GAP = Pattern.compile("shard (\\d+) after version (\\d+)");
 
   /**
-   * Judges a {@code TOO_OLD}. docs/use/watch.md, "Failures", allows it only if "No node that
-   * answers within the deadline has the next change."
+   * Judges a {@code TOO_OLD}. docs/use/watch.md, "Failures", allows it only "when its next change
+   * is not available from any node that responds within the timeout."
    *
    * @return false if a node has the change, but may have been out of reach. The consumer must then
    *     ask again, and get the change before the run ends.
@@ -53,7 +53,7 @@ enum WatchRoute {
     return holders.isEmpty();
   }
 
-  /** docs/use/languages.md: "call another node with the last token". */
+  /** docs/use/languages.md: "connect to another node and resume from the last token". */
   boolean mustCallAgain(Throwable failure) {
     Code code = WorkloadClient.codeOf(failure);
     return this != LIBRARY && (code == Code.UNAVAILABLE || code == Code.BUSY);

@@ -70,8 +70,8 @@ final class RedisDeadline {
     }
     long millis = ((Reply.Int) present.get(0)).value();
     Check.that(absences == 0, "redis: %s has returned after its expiry", names);
-    // allowances.md: the leader starts a provisional TTL "again that would otherwise start in
-    // the future", which makes it end sooner. "A fixed deadline never changes."
+    // allowances.md: the leader restarts each provisional "TTL that would otherwise start in
+    // the future", which makes it end sooner. "A fixed expiry time never changes."
     long before = given.orElse(deadline.orElse(millis));
     boolean isKept = millis == before || (millis < before && wasProvisional(before, history));
     Check.that(

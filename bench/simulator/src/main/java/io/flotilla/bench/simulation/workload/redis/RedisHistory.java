@@ -36,8 +36,8 @@ final class RedisHistory {
 
   /**
    * Records a pipeline that has just got its last reply. A step with an unknown outcome has no
-   * place in its order: "A write that is answered with UNKNOWN may still take effect after later
-   * commands" (redis-commands.md, Pipelines).
+   * place in its order: "The exception to this order is a write that fails with UNKNOWN, which may
+   * still take effect after later commands" (redis-commands.md, Pipelines).
    *
    * @param isOrdered whether its node promises the order of commands on different keys
    */
