@@ -35,7 +35,7 @@ public final class Budgets {
                         limit(
                             FAILED,
                             failed > max,
-                            Plural.of(failed, "call", "requests")
+                            Plural.of(failed, "request", "requests")
                                 + " failed, and the limit is "
                                 + max)),
             budget.maxP99().map(max -> time(P99, "p99", p99Millis, max)))

@@ -49,8 +49,8 @@ public final class TimeDoubts implements Judge {
   private static final long UNREACHABLE_MILLIS = 4_995;
 
   /**
-   * The leader "reads all clocks again ... if it has not run for 200 ms". Stalls of this length and
-   * the 50 ms between its looks can void one reading after the other.
+   * The leader reads all clocks again if it has not run for 200 ms. Stalls of this length and the
+   * 50 ms between its looks can void one reading after the other.
    */
   private static final long STALL_NANOS_MIN = 150 * MILLI;
 

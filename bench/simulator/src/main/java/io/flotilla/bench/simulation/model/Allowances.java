@@ -65,8 +65,8 @@ public final class Allowances {
   }
 
   /**
-   * An outage of the group of these shards ends. "Leases get a grace period when the group
-   * recovers. The grace period is as long as the outage, but no longer than the lease's TTL."
+   * An outage of the group of these shards ends. "No lease expires until the group has been serving
+   * again for as long as the outage lasted, or for the lease's TTL if that is shorter."
    */
   public void outageEnds(IntPredicate shards, long millis) {
     outages.add(new OutageEnd(shards, millis));
