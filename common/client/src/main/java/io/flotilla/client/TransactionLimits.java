@@ -65,8 +65,17 @@ public final class TransactionLimits {
   /** The longest time for which an undecided transaction of up to 1 MiB may keep a lock. */
   public static final int HOLD_MILLIS_MAX = 8_000;
 
-  /** The longest time for which a caller that keeps losing may keep other writers waiting. */
+  /** How long the priority of a caller that keeps losing lasts after the caller's last request. */
   public static final int PRIORITY_MILLIS_MAX = 1_000;
+
+  /** The longest time for which one run of {@code atomically} may keep other writers waiting. */
+  public static final int PRIORITY_TOTAL_MILLIS_MAX = 4_000;
+
+  /**
+   * As the time of a priority, this takes none, but extends all that the caller has on the node, up
+   * to {@link #PRIORITY_TOTAL_MILLIS_MAX}.
+   */
+  @Internal public static final int PRIORITY_EXTENSION = Integer.MAX_VALUE - 1;
 
   /**
    * As the time of a priority, this asks for the longest one again if the caller has it already.

@@ -211,10 +211,10 @@ public final class FakeFlotilla implements KeyValueStore {
       return runner().asAnswer();
     }
     Supplier<Outcome> execute =
-        () -> {
-          priority.before(operation);
-          return new FakeOperations(rows, expiry).execute(key, operation.build());
-        };
+        () ->
+            priority
+                .before(operation)
+                .orElseGet(() -> new FakeOperations(rows, expiry).execute(key, operation.build()));
     // A renewal runs in the background, so it would take a loss that is meant for the test's write.
     boolean isWrite = !operation.hasGet() && !operation.getLease().hasKeepAlive();
     return run(

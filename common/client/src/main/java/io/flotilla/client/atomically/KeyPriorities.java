@@ -1,5 +1,6 @@
 package io.flotilla.client.atomically;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,6 +37,9 @@ import java.util.stream.Stream;
  * <p>The keys of one group share a request. A request may wait for a key only while all that the
  * run has come before it in the order of locks, so priorities and locks never wait for each other
  * in a cycle. If the groups alternate in that order, all are first asked at once, without waiting.
+ *
+ * <p>A priority lasts a second at most, so that it ends soon after a client's death. A longer run
+ * calls {@link #extend} meanwhile.
  *
  * <p>Any thread. Not for applications.
  */
@@ -52,14 +58,12 @@ public final class KeyPriorities {
 
   /** The keys that a run has used, and the prefixes that it has scanned. */
   record Used(List<ByteString> keys, List<ByteString> prefixes) {
-    /**
-     * Leaves out what a shorter prefix covers, and the last keys if one request cannot take all.
-     */
+    /** Leaves out what a shorter prefix covers, and the keys that no transaction has room for. */
     private List<PriorityKey> inOrder() {
       return Stream.concat(prefixes.stream(), keys.stream())
           .filter(key -> prefixes.stream().noneMatch(by -> key.startsWith(by) && !key.equals(by)))
           .distinct()
-          .limit(TransactionLimits.KEYS_MAX)
+          .limit(TransactionLimits.TOTAL_KEYS_MAX)
           .sorted(ORDER)
           .map(
               key ->
@@ -74,6 +78,15 @@ public final class KeyPriorities {
   private final Set<ByteString> held = new ConcurrentSkipListSet<>(ORDER);
 
   /**
+   * One key of each group whose leader has offered extensions. An older node would answer an
+   * extension by taking that key again, even after the commit.
+   */
+  private final Map<Integer, PriorityKey> extensible = new ConcurrentSkipListMap<>();
+
+  private volatile boolean isSlow;
+  private volatile boolean hasEnded;
+
+  /**
    * @param groups gives the group of a key
    * @param id 0 for a run without priorities
    */
@@ -84,15 +97,17 @@ public final class KeyPriorities {
   }
 
   /**
-   * Completes when the run has priority on each key, or a request has failed.
+   * Completes when the run has priority on each key, or a request has failed. It takes only the
+   * first {@link TransactionLimits#KEYS_MAX} keys, because {@link #renew} sends them all again.
    *
    * @param runNanos how long a run and its commit take
    */
   public CompletableFuture<?> take(List<ByteString> keys, long runNanos, BooleanSupplier isOver) {
-    return take(new Used(keys, List.of()), runNanos, isOver);
+    List<ByteString> first = keys.stream().distinct().limit(TransactionLimits.KEYS_MAX).toList();
+    return take(new Used(first, List.of()), runNanos, isOver);
   }
 
-  /** The same for keys and prefixes. */
+  /** The same for all keys and prefixes of a transaction. */
   CompletableFuture<?> take(Used used, long runNanos, BooleanSupplier isOver) {
     if (id == 0) {
       return CompletableFuture.completedFuture(null);
@@ -102,6 +117,7 @@ public final class KeyPriorities {
     long needed = 2L * (stretches.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
     int millis =
         (int) Math.min(TransactionLimits.PRIORITY_MILLIS_MAX, Math.max(MILLIS_MIN, needed));
+    isSlow = needed > millis;
     Collection<List<PriorityKey>> byGroup = byGroup(keys);
     CompletableFuture<Boolean> hasAll =
         stretches.size() > byGroup.size()
@@ -174,15 +190,46 @@ public final class KeyPriorities {
       stretches.get(stretches.size() - 1).add(key);
       previous = group;
     }
-    return stretches;
+    return inRequests(stretches);
   }
 
   private Collection<List<PriorityKey>> byGroup(List<PriorityKey> keys) {
-    return keys.stream()
-        .collect(
-            Collectors.groupingBy(
-                key -> groups.applyAsInt(key.getKey()), TreeMap::new, Collectors.toList()))
-        .values();
+    return inRequests(
+        keys.stream()
+            .collect(
+                Collectors.groupingBy(
+                    key -> groups.applyAsInt(key.getKey()), TreeMap::new, Collectors.toList()))
+            .values());
+  }
+
+  private static List<List<PriorityKey>> inRequests(Collection<List<PriorityKey>> lists) {
+    return lists.stream()
+        .flatMap(keys -> Lists.partition(keys, TransactionLimits.KEYS_MAX).stream())
+        .toList();
+  }
+
+  /** Whether the run may outlast its priorities unless it calls {@link #extend}. */
+  boolean needsExtensions() {
+    return isSlow && !hasEnded;
+  }
+
+  /** Lets the priorities last for another second. It takes one small request for each group. */
+  void extend() {
+    extensible.forEach(
+        (group, key) -> {
+          var unused =
+              send(List.of(key), TransactionLimits.PRIORITY_EXTENSION, true)
+                  .thenAccept(answer -> noteOffer(key, answer));
+        });
+  }
+
+  private void noteOffer(PriorityKey key, GetResponse answer) {
+    int group = groups.applyAsInt(key.getKey());
+    if (answer.getHasPriority() && answer.getTtlMs() > 0) {
+      extensible.put(group, key);
+    } else {
+      extensible.remove(group);
+    }
   }
 
   /** Asks to keep the priorities for the longest time again. Returns false if they have ended. */
@@ -204,6 +251,7 @@ public final class KeyPriorities {
 
   /** Ends the remaining priorities. One that this misses ends by its time. */
   public void end() {
+    hasEnded = true;
     var unused = release();
   }
 
@@ -218,9 +266,20 @@ public final class KeyPriorities {
    * @param millis 0 ends the priorities
    */
   private CompletableFuture<GetResponse> ask(List<PriorityKey> keys, int millis, boolean isAtOnce) {
-    if (millis > 0) {
-      keys.forEach(key -> held.add(key.getKey()));
+    if (millis == 0) {
+      return send(keys, millis, isAtOnce);
     }
+    keys.forEach(key -> held.add(key.getKey()));
+    return send(keys, millis, isAtOnce)
+        .thenApply(
+            answer -> {
+              noteOffer(keys.get(0), answer);
+              return answer;
+            });
+  }
+
+  private CompletableFuture<GetResponse> send(
+      List<PriorityKey> keys, int millis, boolean isAtOnce) {
     PriorityKey first = keys.get(0);
     Supplier<Operation.Builder> request =
         () ->

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,12 @@ import java.util.function.ToIntFunction;
 public final class OptimisticTransaction<T> {
   /** Further runs take {@link KeyPriorities}, which costs rounds but ends the losing. */
   public static final int CONFLICTS_BEFORE_PRIORITIES = 2;
+
+  private static final long PRIORITY_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_MILLIS_MAX);
+
+  private static final long PRIORITY_TOTAL_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX);
 
   /** The refusals of a commit that a run with other writes, or with none, might not have met. */
   private static final Set<Code> REFUSALS_OF_WRITES =
@@ -95,6 +102,9 @@ public final class OptimisticTransaction<T> {
   private volatile boolean asksUnconfirmed;
   private volatile long shortestRunNanos = Long.MAX_VALUE;
 
+  /** The same without the commit, which may have waited for the priorities of others. */
+  private volatile long shortestFunctionNanos = Long.MAX_VALUE;
+
   /** The key or prefix of the last conflict whose answer has named one. */
   private volatile Optional<ByteString> contended = Optional.empty();
 
@@ -133,9 +143,8 @@ public final class OptimisticTransaction<T> {
   }
 
   private String whyLost(int conflicts) {
-    int millis = TransactionLimits.PRIORITY_MILLIS_MAX;
-    boolean isSlow = conflicts > 1 && TimeUnit.NANOSECONDS.toMillis(shortestRunNanos) > millis;
-    return (isSlow
+    int millis = TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX;
+    return (conflicts > 1 && isTooSlow()
             ? "each run took over " + millis + " ms, which is too long to keep priority: "
             : "")
         + "other writers changed the keys that the transaction read, "
@@ -143,27 +152,77 @@ public final class OptimisticTransaction<T> {
         + contended.map(key -> ", at last " + KeyText.quoted(key)).orElse("");
   }
 
+  private boolean isTooSlow() {
+    return shortestFunctionNanos > PRIORITY_TOTAL_NANOS;
+  }
+
   private void takePriorities(int conflicts, KeyPriorities.Used keys, long id) {
     KeyPriorities priorities = new KeyPriorities(store, setting.client().groups(), id);
+    // A run that has lost despite its priorities may have taken longer than the runs before it.
+    long runNanos =
+        conflicts > CONFLICTS_BEFORE_PRIORITIES
+            ? Math.max(shortestRunNanos, PRIORITY_NANOS)
+            : shortestRunNanos;
+    CompletableFuture<?> taken = priorities.take(keys, runNanos, result::isDone);
+    Extensions extensions = new Extensions(priorities);
+    extensions.next();
     var unused =
-        priorities
-            .take(keys, shortestRunNanos, result::isDone)
-            .thenRun(
-                () ->
-                    Futures.execute(setting.runs(), () -> new Run(conflicts, priorities).start()));
+        taken.thenRun(
+            () ->
+                Futures.execute(
+                    setting.runs(), () -> new Run(conflicts, priorities, extensions).start()));
+  }
+
+  /** Keeps the priorities of a slow run, also while it waits for the rest of them. */
+  private final class Extensions {
+    private final KeyPriorities priorities;
+    private volatile OptionalLong endNanos = OptionalLong.empty();
+
+    Extensions(KeyPriorities priorities) {
+      this.priorities = priorities;
+    }
+
+    void endAt(long nanos) {
+      endNanos = OptionalLong.of(nanos);
+    }
+
+    void next() {
+      if (areNeeded()) {
+        // The store may be an application's wrapper, so its calls are continuations.
+        setting
+            .loop()
+            .schedule(PRIORITY_NANOS / 4, () -> setting.loop().runContinuation(this::extend));
+      }
+    }
+
+    private void extend() {
+      if (areNeeded()) {
+        priorities.extend();
+        next();
+      }
+    }
+
+    private boolean areNeeded() {
+      return priorities.needsExtensions()
+          && !isTooSlow()
+          && !result.isDone()
+          && endNanos.stream().allMatch(end -> setting.loop().nanoTime() - end < 0);
+    }
   }
 
   /** One run of the function, and its commit. */
   private final class Run {
     private final int conflicts;
     private final KeyPriorities priorities;
+    private final Extensions extensions;
     private final long startNanos = setting.loop().nanoTime();
     private final StoredReads reads;
     private final RunKeys keys;
 
-    Run(int conflicts, KeyPriorities priorities) {
+    Run(int conflicts, KeyPriorities priorities, Extensions extensions) {
       this.conflicts = conflicts;
       this.priorities = priorities;
+      this.extensions = extensions;
       // A replaced leader would give each further run the same outdated rows.
       this.reads = new StoredReads(store, asksUnconfirmed);
       asksUnconfirmed = false;
@@ -176,6 +235,7 @@ public final class OptimisticTransaction<T> {
         return;
       }
       setting.trace().ifPresent(trace -> trace.runs.incrementAndGet());
+      extensions.endAt(startNanos + PRIORITY_TOTAL_NANOS);
       keys.run(function, this::succeeded, this::failed);
     }
 
@@ -265,8 +325,14 @@ public final class OptimisticTransaction<T> {
         priorities.end();
         return;
       }
-      CompletableFuture<TransactionResult> commit =
-          send(priorities.pass(Transaction.when(reads.compares()).then(writes)));
+      long now = setting.loop().nanoTime();
+      shortestFunctionNanos = Math.min(shortestFunctionNanos, now - startNanos);
+      Transaction transaction = Transaction.when(reads.compares()).then(writes);
+      // A small commit is only slow if it waits for another run, which may be waiting for this one.
+      if (priorities.needsExtensions() && isSmall(transaction)) {
+        extensions.endAt(now);
+      }
+      CompletableFuture<TransactionResult> commit = send(priorities.pass(transaction));
       Futures.onCancel(result, () -> commit.cancel(false));
       var unused =
           commit.whenComplete(
@@ -304,6 +370,11 @@ public final class OptimisticTransaction<T> {
       contended.ifPresent(lost::add);
       next(conflicts + 1, reads.usedWith(keys.writes(), lost));
     }
+  }
+
+  private static boolean isSmall(Transaction commit) {
+    return !TransactionLimits.isOfNode(commit.request())
+        && !TransactionLimits.isLarge(commit.request());
   }
 
   private CompletableFuture<TransactionResult> send(Transaction commit) {

@@ -81,7 +81,9 @@ final class Attempt extends DueHeap.Entry {
 
   /** Whether the node or its link is merely busy, and is expected to reach this attempt. */
   boolean isProgressing(long nowNanos) {
-    if (stream.isCarrying() || (call.isScan() && nowNanos - heldUntilNanos < 0)) {
+    // A second request for priority would get its turn after the commit, and delay all writers.
+    boolean keepsItsPlace = call.isScan() || call.request.getPriorityMillis() > 0;
+    if (stream.isCarrying() || (keepsItsPlace && nowNanos - heldUntilNanos < 0)) {
       return true;
     }
     if (isNear && !call.isScan()) {

@@ -21,6 +21,7 @@ import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.service.queue.WaitQueue;
+import io.flotilla.shardkv.service.queue.WaitingCall;
 import io.flotilla.shardkv.service.replica.GroupShard;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Holds writes that a lock would refuse, in one queue for each shard. When the shard's locks
@@ -41,6 +43,11 @@ import java.util.function.LongSupplier;
  * <p>This only orders proposals. The rules check the locks again. Owned by the loop.
  */
 public final class LockQueues {
+  /**
+   * A write that has waited so long goes before the calls that ask for priority. In the order of
+   * arrival, it would wait for each slow function ahead of it.
+   */
+  private static final long LONG_WAIT_NANOS = 100_000_000;
 
   private final EventLoop loop;
   private final WaitQueue waits;
@@ -130,16 +137,15 @@ public final class LockQueues {
 
   /** Whether a decide has to abort, because it would have to wait for the priority of another. */
   public boolean mustYield(PendingOperation operation, Part part) {
-    long own = operation.request().getPriority();
     return !priorities.isEmpty()
         && !operation.mayWaitForLock()
         && part.claims().stream()
-            .anyMatch(claim -> priorities.delays(claim, own) || priorities.isKept(claim));
+            .anyMatch(claim -> priorities.delays(claim, operation) || priorities.isKept(claim));
   }
 
   /**
-   * Takes or ends the priorities of a get. Returns true if the get may be read. Otherwise it was
-   * answered, or is admitted again later.
+   * Takes, extends or ends the priorities of a get. Returns true if the get may be read. Otherwise
+   * it was answered, or is admitted again later.
    *
    * @param isList whether its list of keys counts. Such a get reads nothing
    */
@@ -148,6 +154,8 @@ public final class LockQueues {
     List<Part.Claim> claims = AwaitedKeys.ofPriority(group, request, isList);
     if (request.getPriorityMillis() == 0) {
       claims.forEach(claim -> priorities.end(claim.key().bytes(), request.getPriority()));
+    } else if (request.getPriorityMillis() == TransactionLimits.PRIORITY_EXTENSION) {
+      priorities.extend(request.getPriority());
     } else if (!operation.hasHadPriority()) {
       takePriorities(group, operation, claims, isList && request.getPriorityAtOnce());
       return false;
@@ -229,12 +237,14 @@ public final class LockQueues {
   private Optional<Part.Claim> awaited(
       OpenGroup group, PendingOperation operation, List<Part.Claim> claims) {
     // The calls ahead of one with priority may be waiting for that priority.
-    boolean yields = operation.request().hasPrepare() && operation.request().getPriority() == 0;
+    boolean yields =
+        operation.request().hasPrepare()
+            && operation.request().getPriority() == 0
+            && !priorities.isOverdue(operation);
     LockIndex locks = group.machine().transactions().index();
     for (Part.Claim claim : claims) {
       boolean isBehind =
-          priorities.delays(claim, operation.request().getPriority())
-              || (yields && isAwaited(group, operation, claim));
+          priorities.delays(claim, operation) || (yields && isAwaited(group, operation, claim));
       if (isBehind || priorities.isKept(claim) || isLocked(locks, claim)) {
         return Optional.of(claim);
       }
@@ -283,7 +293,12 @@ public final class LockQueues {
   private boolean isAwaited(OpenGroup group, PendingOperation operation, Part.Claim claim) {
     int shard = claim.key().shard();
     LockWaiters lines = queued.get(place(group, shard));
-    return lines != null && lines.isAwaited(claim, operation.turnAt(shard));
+    return lines != null && lines.isAwaited(claim, operation.turnAt(shard), !goesFirst(operation));
+  }
+
+  private boolean goesFirst(PendingOperation operation) {
+    return !operation.request().hasGet()
+        && loop.nanoTime() - operation.arrivedNanos() >= LONG_WAIT_NANOS;
   }
 
   private void enqueue(
@@ -292,7 +307,14 @@ public final class LockQueues {
       Part.Claim awaited,
       List<Part.Claim> claims,
       Optional<Lock.Id> lock) {
-    Optional<WaitQueue.Wait> entry = waits.hold(operation, () -> admission.admit(operation, false));
+    // A write with a short timeout may become overdue before the first of its line does.
+    boolean wasOverdue = priorities.isOverdue(operation);
+    Optional<WaitQueue.Wait> entry =
+        waits.hold(
+            WaitQueue.ANYWHERE,
+            WaitingCall.of(operation),
+            () -> !wasOverdue && priorities.isOverdue(operation),
+            () -> admission.admit(operation, false));
     if (entry.isEmpty()) {
       return;
     }
@@ -316,12 +338,21 @@ public final class LockQueues {
             });
   }
 
-  /** A call that must still wait is the first of its line again, which ends that line's release. */
   private void release(GroupShard place) {
+    if (Optional.ofNullable(queued.get(place)).filter(LockWaiters::hasGets).isPresent()) {
+      release(place, this::goesFirst);
+    }
+    release(place, any -> true);
+  }
+
+  /** A call that must still wait is the first of its line again, which ends that line's release. */
+  private void release(GroupShard place, Predicate<PendingOperation> isDue) {
     for (Optional<Waiter> next = firstAfter(place, 0);
         next.isPresent();
         next = firstAfter(place, next.get().turn())) {
-      next.get().entry().wake();
+      if (isDue.test(next.get().operation())) {
+        next.get().entry().wake();
+      }
     }
   }
 

@@ -53,7 +53,10 @@ final class LockWaiters {
   /** A lock has several prepares if its client has repeated the call. */
   private final TreeMap<Lock.Id, List<Waiter>> prepares = new TreeMap<>();
 
-  private final KeyUses uses = new KeyUses();
+  private final KeyUses ofWrites = new KeyUses();
+
+  /** The uses of the gets that ask for priority. */
+  private final KeyUses ofGets = new KeyUses();
 
   boolean isEmpty() {
     return lines.isEmpty();
@@ -68,7 +71,7 @@ final class LockWaiters {
     firsts.put(line.firstKey(), line.firstEntry().getValue());
     waiter.lock.ifPresent(
         id -> prepares.computeIfAbsent(id, any -> new ArrayList<>(1)).add(waiter));
-    uses.add(waiter.claims, waiter.turn);
+    usesOf(waiter).add(waiter.claims, waiter.turn);
   }
 
   void remove(Waiter waiter) {
@@ -87,7 +90,16 @@ final class LockWaiters {
         prepares.remove(waiter.lock.get());
       }
     }
-    uses.remove(waiter.claims, waiter.turn);
+    usesOf(waiter).remove(waiter.claims, waiter.turn);
+  }
+
+  private KeyUses usesOf(Waiter waiter) {
+    return waiter.operation.request().hasGet() ? ofGets : ofWrites;
+  }
+
+  /** Whether a call here waits to get priority. */
+  boolean hasGets() {
+    return !ofGets.isEmpty();
   }
 
   /** The earliest call after {@code turn} that is the first of its line. */
@@ -101,7 +113,7 @@ final class LockWaiters {
   }
 
   /** Whether a call before {@code turn} has a use that conflicts with {@code claim}. */
-  boolean isAwaited(Part.Claim claim, long turn) {
-    return uses.conflicts(claim, turn);
+  boolean isAwaited(Part.Claim claim, long turn, boolean countsGets) {
+    return ofWrites.conflicts(claim, turn) || (countsGets && ofGets.conflicts(claim, turn));
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -87,9 +88,14 @@ public final class Answers {
     return Outcome.newBuilder().setGet(response).build();
   }
 
-  /** The answer to a get with a list of keys for priority. */
+  /** The answer to a get with a list of keys for priority. Its TTL offers extensions. */
   public static Outcome priority(boolean isTaken) {
-    return Outcome.newBuilder().setGet(GetResponse.newBuilder().setHasPriority(isTaken)).build();
+    return Outcome.newBuilder()
+        .setGet(
+            GetResponse.newBuilder()
+                .setHasPriority(isTaken)
+                .setTtlMs(isTaken ? TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX : 0))
+        .build();
   }
 
   public static Outcome withoutValue(Outcome got) {

@@ -160,11 +160,11 @@ final class ContendedCostTest {
 
     CompletableFuture<Void> call =
         observed
-            .withDeadline(Duration.ofSeconds(2))
+            .withDeadline(Duration.ofSeconds(6))
             .atomically(
                 tx ->
                     tx.getAll(List.of(A, B, hot, C, D))
-                        .thenCompose(any -> after(1_100 * MILLI))
+                        .thenCompose(any -> after(4_100 * MILLI))
                         .thenRun(() -> tx.put(B, A)));
     scene.until("the call has ended", call::isDone);
 
@@ -175,7 +175,7 @@ final class ContendedCostTest {
     assertThat(failure)
         .hasMessageEndingWith(
             "in all 2 runs, at last '" + keyIn(shard).toStringUtf8() + "<U+000A>'");
-    assertThat(failure).hasMessageStartingWith("each run took over 1000 ms");
+    assertThat(failure).hasMessageStartingWith("each run took over 4000 ms");
     assertThat(failure.key()).contains(hot);
     assertThat(reports)
         .singleElement()
