@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The settings of a client.
  *
  * @param endpoints client addresses, {@code host:port}, of any nodes of the cluster. One string may
- *     list several, separated by commas
+ *     list several, separated by commas. A name with several addresses stands for all of them
  * @param deadline the total time a call may take, including retries: above 0, at most 1 h
  * @param maxPending the maximum number of calls in flight; further calls fail immediately with BUSY
  * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}

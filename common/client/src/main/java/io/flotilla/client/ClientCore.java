@@ -47,6 +47,7 @@ final class ClientCore {
   final Uplink uplink;
   final Tasks coordination;
   final MapWatch watch;
+  final EndpointNames names;
   final Zone zone;
   final CallerIds callerIds;
   final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
@@ -68,6 +69,7 @@ final class ClientCore {
   /** The endpoints of the cluster in use. The parts that forward calls share this list. */
   private final List<String> entrances;
 
+  private final List<String> configured;
   private final List<Endpoints> rotations;
   private final AtomicInteger clustersLeft = new AtomicInteger();
 
@@ -81,15 +83,29 @@ final class ClientCore {
    * @param stopLoop empty if the loop is the caller's, so that nobody here may wait for it
    */
   ClientCore(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
+    this(seams, config, config.endpoints(), stopLoop);
+  }
+
+  /**
+   * @param configured takes the place of the endpoints in {@code config}, and may have addresses
+   *     from {@link EndpointNames}
+   */
+  ClientCore(
+      ClientSeams seams,
+      ClientConfig config,
+      List<String> configured,
+      Optional<Runnable> stopLoop) {
     this.seams = seams;
+    this.configured = configured;
+    this.names = new EndpointNames(seams, this::replaceEndpoints);
     this.stopLoop = stopLoop;
-    this.entrances = new ArrayList<>(config.endpoints().stream().distinct().toList());
+    this.entrances = new ArrayList<>(configured.stream().distinct().toList());
     long deadlineNanos = config.deadline().toNanos();
     this.admission = new CallAdmission(seams.loop(), config.maxPending());
     this.runs = new PendingWork(seams.loop());
     this.maintenance = new PendingWork(seams.loop());
     this.conflicts = new ConflictBackoff(seams);
-    Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
+    Endpoints endpoints = new Endpoints(configured, seams.random());
     ShardRouter router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
     Endpoints issuers = new Endpoints(endpoints);
@@ -98,7 +114,7 @@ final class ClientCore {
     this.calls = new Calls(seams, router, sessions, watch, entrances, zone);
     this.callerSessions = new Sessions(seams, issuers, watch);
     this.callerIds = new CallerIds(seams.loop(), router, callerSessions);
-    Endpoints controllers = new Endpoints(config.endpoints(), seams.random());
+    Endpoints controllers = new Endpoints(configured, seams.random());
     this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
     this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
     this.uplink = new Uplink(seams.loop(), maintenance);
@@ -107,7 +123,7 @@ final class ClientCore {
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
     issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
     this.watchers = new Watchers(seams, entrances, watch);
-    Endpoints cutters = new Endpoints(config.endpoints(), seams.random());
+    Endpoints cutters = new Endpoints(configured, seams.random());
     this.rotations = List.of(endpoints, issuers, controllers, cutters);
     this.cuts = new Cuts(seams, cutters, watch, runs);
     this.views = new Views(seams, entrances, cuts);
@@ -133,7 +149,8 @@ final class ClientCore {
         config.onSuccessor() == OnSuccessor.FOLLOW
             ? Optional.of(follow(config, endpoints, controllers, cutters))
             : Optional.empty();
-    seams.loop().execute(watch::start);
+    rotations.forEach(rotation -> rotation.onFailed(names::refresh));
+    seams.loop().execute(() -> names.start(configured, watch::start));
   }
 
   private ClusterChooser follow(
@@ -160,6 +177,14 @@ final class ClientCore {
     watchers.mapChanged(map);
     cuts.mapChanged(map);
     transactions.mapChanged(map);
+  }
+
+  /** A client that has chosen its cluster first asks the new addresses which one they belong to. */
+  private void replaceEndpoints(List<String> before, List<String> now) {
+    chooser.ifPresent(guide -> guide.replaceEndpoints(before, now));
+    if (chooser.filter(ClusterChooser::isSettled).isEmpty()) {
+      useEndpoints(names.addressesOf(configured));
+    }
   }
 
   /** Leaves out the endpoints of other clusters. On the loop. */

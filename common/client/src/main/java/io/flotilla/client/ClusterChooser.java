@@ -165,7 +165,7 @@ final class ClusterChooser implements MapWatch.Guide {
   /** The cluster has refused a call, because it has a successor. */
   void refused(Lineage lineage) {
     home.learn(lineage);
-    discovery.add(lineage.getSuccessorEndpointsList());
+    discovery.add(core.names.addressesOf(lineage.getSuccessorEndpointsList()));
     if (state instanceof Serving) {
       state = new Waiting(scope.nanoTime());
       pauseFor(lineage.getSuccessor());
@@ -186,7 +186,17 @@ final class ClusterChooser implements MapWatch.Guide {
                 + " is not promoted or cannot be reached"));
   }
 
+  /** A name among the endpoints has other addresses now. */
+  void replaceEndpoints(List<String> before, List<String> now) {
+    before.stream().filter(address -> !now.contains(address)).forEach(discovery::remove);
+    discovery.add(now);
+    if (!nodes().isEmpty()) {
+      alarm.ringWithin(0);
+    }
+  }
+
   private void look() {
+    core.names.refresh();
     discovery.identify();
     discovery.readRoles();
     decide();
@@ -241,7 +251,7 @@ final class ClusterChooser implements MapWatch.Guide {
       home.learn(role.getLineage());
     }
     if (home.isRelated(cluster, role.getLineage())) {
-      discovery.add(role.getLineage().getSuccessorEndpointsList());
+      discovery.add(core.names.addressesOf(role.getLineage().getSuccessorEndpointsList()));
     }
   }
 

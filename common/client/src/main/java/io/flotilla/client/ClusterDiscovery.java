@@ -52,6 +52,12 @@ final class ClusterDiscovery {
     }
   }
 
+  void remove(String address) {
+    clusterAt.remove(address);
+    rejections.remove(address);
+    unheard.remove(address);
+  }
+
   /** Notes that {@code address} belongs to {@code cluster}, if it is one of the endpoints. */
   void found(String address, String cluster) {
     clusterAt.replace(address, cluster);

@@ -28,10 +28,13 @@ final class RoleReader {
   private boolean hasReported;
 
   RoleReader(ClientSeams seams, String cluster, List<String> addresses) {
-    ClientConfig config = ClientConfig.of(addresses).withDeadline(DEADLINE).withoutFollowing();
+    ClientConfig config =
+        ClientConfig.of(addresses.stream().map(EndpointNames::endpointOf).toList())
+            .withDeadline(DEADLINE)
+            .withoutFollowing();
     this.cluster = cluster;
     this.addresses = addresses;
-    this.core = new ClientCore(seams, config, Optional.empty());
+    this.core = new ClientCore(seams, config, addresses, Optional.empty());
     this.options = CallOptions.of(config);
   }
 

@@ -24,6 +24,7 @@ public final class Endpoints {
   private List<String> configured;
   private List<String> all;
   private Consumer<RpcFailure> onDenied = denial -> {};
+  private Runnable onFailed = () -> {};
   private Map<Integer, GroupMembers> groups = Collections.emptyMap();
   private Supplier<Optional<String>> objection = Optional::empty;
   private int current;
@@ -84,6 +85,11 @@ public final class Endpoints {
     onDenied = listener;
   }
 
+  /** Sets the listener for all failed requests. */
+  public void onFailed(Runnable listener) {
+    onFailed = listener;
+  }
+
   /** Makes a {@link Retry} ask no node while {@code reason} is present. */
   public void barWhile(Supplier<Optional<String>> reason) {
     objection = reason;
@@ -95,6 +101,7 @@ public final class Endpoints {
 
   /** Notes why a request failed. */
   public void failed(RpcFailure reason) {
+    onFailed.run();
     if (reason.isDenial()) {
       onDenied.accept(reason);
     }

@@ -1,7 +1,6 @@
 package io.flotilla.base.grpc;
 
 import io.flotilla.base.rpc.ByteStream;
-import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.HandshakeFailure;
 import io.flotilla.base.tls.Tls;
@@ -207,7 +206,7 @@ final class Connections {
         return Optional.empty();
       }
       try {
-        lookup = lookup.or(() -> Optional.of(new NameLookup(HostPort.parse(address))));
+        lookup = lookup.or(() -> Optional.of(NameLookup.of(address)));
       } catch (IllegalArgumentException e) {
         failure = String.valueOf(e.getMessage());
       }

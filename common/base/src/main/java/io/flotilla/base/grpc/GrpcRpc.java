@@ -13,6 +13,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -139,6 +140,11 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             (status, trailers) -> failure(address, connection.get(), status, trailers, tracer));
     stream.start(headers());
     return stream;
+  }
+
+  @Override
+  public boolean lookUp(String address, Consumer<List<String>> then) {
+    return NameLookup.lookUpNodes(address, then);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.flotilla.base.grpc;
 
+import com.google.common.net.InetAddresses;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.Rpc;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;
@@ -39,10 +41,58 @@ final class NameLookup extends NameResolver.Factory {
           new DefaultThreadFactory("flotilla-lookup", true));
 
   private final HostPort address;
+
+  /** The one IP address of the name to connect to; empty for all of them. */
+  private final Optional<String> chosen;
+
   private final AtomicBoolean isUnresolved = new AtomicBoolean();
 
-  NameLookup(HostPort address) {
+  private NameLookup(HostPort address, Optional<String> chosen) {
     this.address = address;
+    this.chosen = chosen;
+  }
+
+  /**
+   * Reads {@code host:port}, or an address that {@link #lookUpNodes} has given.
+   *
+   * @throws IllegalArgumentException if it is neither
+   */
+  static NameLookup of(String text) {
+    int slash = text.indexOf('/');
+    return slash >= 0 && InetAddresses.isInetAddress(text.substring(slash + 1))
+        ? new NameLookup(
+            HostPort.parse(text.substring(0, slash)), Optional.of(text.substring(slash + 1)))
+        : new NameLookup(HostPort.parse(text), Optional.empty());
+  }
+
+  /**
+   * See {@link Rpc#lookUp}. A failure is not logged, because the connection to the name does so.
+   */
+  static boolean lookUpNodes(String text, Consumer<List<String>> then) {
+    NameLookup name;
+    try {
+      name = of(text);
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    }
+    if (name.chosen.isPresent() || name.address.isNumeric()) {
+      return false;
+    }
+    THREADS.execute(() -> then.accept(name.nodes(text)));
+    return true;
+  }
+
+  /** Blocks. One IPv4 and one IPv6 address count as one node, as those of localhost are. */
+  private List<String> nodes(String text) {
+    try {
+      List<InetAddress> found =
+          Stream.of(InetAddress.getAllByName(address.host())).distinct().toList();
+      return found.size() == found.stream().map(InetAddress::getClass).distinct().count()
+          ? List.of(text)
+          : found.stream().map(each -> address + "/" + each.getHostAddress()).toList();
+    } catch (IOException unknown) {
+      return List.of();
+    }
   }
 
   HostPort address() {
@@ -72,13 +122,13 @@ final class NameLookup extends NameResolver.Factory {
   /** Blocks. Empty if the name does not resolve. */
   private List<SocketAddress> addresses() {
     try {
+      String host = chosen.orElse(address.host());
       SocketAddress relayed =
-          RelayProxy.CONFIGURED.proxyFor(
-              InetSocketAddress.createUnresolved(address.host(), address.port()));
+          RelayProxy.CONFIGURED.proxyFor(InetSocketAddress.createUnresolved(host, address.port()));
       if (relayed != null) {
         return List.of(relayed);
       }
-      InetAddress[] found = InetAddress.getAllByName(address.host());
+      InetAddress[] found = InetAddress.getAllByName(host);
       isUnresolved.set(false);
       return Stream.of(found)
           .<SocketAddress>map(each -> new InetSocketAddress(each, address.port()))

@@ -1,10 +1,17 @@
 package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** An {@link Rpc} that changes only how streams are opened. Unary calls go to {@link #inner}. */
 public interface ForwardingRpc extends Rpc {
   Rpc inner();
+
+  @Override
+  default boolean lookUp(String address, Consumer<List<String>> then) {
+    return inner().lookUp(address, then);
+  }
 
   @Override
   default boolean isCarrying(String address) {

@@ -61,6 +61,11 @@ public record HostPort(String host, int port) {
     return literal().map(InetAddress::isAnyLocalAddress).orElse(false);
   }
 
+  /** Whether the host is an IP address, and not a name. */
+  public boolean isNumeric() {
+    return host.startsWith("[") || NUMBERS.matcher(host).matches();
+  }
+
   @Override
   public String toString() {
     return host + ":" + port;
@@ -75,10 +80,6 @@ public record HostPort(String host, int port) {
       return ": an IPv6 address stands in brackets, as in [::1]:7101";
     }
     return text.contains(":") ? "" : ": the port is missing";
-  }
-
-  private boolean isNumeric() {
-    return host.startsWith("[") || NUMBERS.matcher(host).matches();
   }
 
   /** The host as an IP literal; empty for a name. */

@@ -2,6 +2,8 @@ package io.flotilla.base.rpc;
 
 import com.google.errorprone.annotations.RestrictedApi;
 import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Calls to other processes: unary, or a bidirectional stream of frames.
@@ -34,6 +36,18 @@ public interface Rpc {
 
   /** Opens a stream of frames; it lives until either side closes it or the link breaks. */
   RpcStream open(String address, String method, RpcStream.Listener listener);
+
+  /**
+   * Looks up the nodes behind {@code address}. If its name has several, {@code then} gets an
+   * address for each, such as {@code db:7101/10.0.0.5}. That connects to the IP address, and
+   * verifies TLS against the name. Otherwise it gets the address itself, or none if the name does
+   * not resolve.
+   *
+   * @return false if there is nothing to look up, so that {@code then} is not called
+   */
+  default boolean lookUp(String address, Consumer<List<String>> then) {
+    return false;
+  }
 
   /**
    * Whether a message to or from {@code address} is arriving slowly, or has just done so. Silence

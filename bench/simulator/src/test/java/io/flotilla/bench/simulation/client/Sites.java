@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Clusters of one node each, whose roles a test changes step by step. */
@@ -45,6 +46,9 @@ final class Sites {
 
   /** Where an address leads for the clients' new requests and streams, if not to its own node. */
   final Map<String, String> redirects = new TreeMap<>();
+
+  /** The addresses that a lookup finds for an endpoint. */
+  final Map<String, List<String>> names = new TreeMap<>();
 
   /** The nodes that the clients have asked for a session, in order. */
   final List<String> issuers = new ArrayList<>();
@@ -186,6 +190,14 @@ final class Sites {
         issuers.add(node);
       }
       rpc.ask(node, method, request, timeoutNanos, reply);
+    }
+
+    @Override
+    public boolean lookUp(String address, Consumer<List<String>> then) {
+      if (names.containsKey(address)) {
+        simulation.at(MILLI, "lookup", () -> then.accept(names.get(address)));
+      }
+      return names.containsKey(address);
     }
 
     @Override
