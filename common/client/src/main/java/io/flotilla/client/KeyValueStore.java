@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
@@ -87,6 +88,24 @@ public interface KeyValueStore extends AutoCloseable {
   default <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     return FunctionRunner.runThrough(this, function);
+  }
+
+  /**
+   * Like {@link #atomically(Function)}, but of all calls with this key only one commits. The others
+   * return its result, which {@code results} stores. If the function fails, the key stays unused.
+   */
+  default <T> CompletableFuture<T> atomically(
+      IdempotencyKey key,
+      Codec<T> results,
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return atomically(tx -> key.runOnce(tx, results, function));
+  }
+
+  /** The same without a result. It gives true if this call did the work, and false if another. */
+  default CompletableFuture<Boolean> runAtomically(
+      IdempotencyKey key, Function<TransactionScope, ? extends CompletionStage<?>> function) {
+    return atomically(
+        key, IdempotencyKey.DID_THE_WORK, tx -> function.apply(tx).thenApply(any -> true));
   }
 
   /** Like {@link #atomically}, but it commits by itself also in the function of another one. */

@@ -1,5 +1,6 @@
 package io.flotilla.recipes;
 
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.blocking.BlockingStore;
@@ -18,26 +19,23 @@ record Accounts(KeyValueStore store) {
 
   /**
    * Returns false if {@code from} has too little. After {@code UNKNOWN_OUTCOME} or a crash, call it
-   * again with the same {@code id}: the receipt prevents a second transfer.
+   * again with the same {@code id}: it then returns the first result, and moves nothing twice.
    */
   boolean transfer(String id, String from, String to, long amount) {
     if (amount <= 0 || from.equals(to)) {
       throw new IllegalArgumentException("a transfer needs two accounts and a positive amount");
     }
-    String receipt = "receipt/" + id;
-    return numbers()
-        .atomically(tx -> tx.get(receipt).isPresent() || move(tx, receipt, from, to, amount));
+    IdempotencyKey once = IdempotencyKey.of("transfer/" + id);
+    return numbers().atomically(once, Codec.BOOLEAN, tx -> move(tx, from, to, amount));
   }
 
-  private static boolean move(
-      Tx<String, Long> tx, String receipt, String from, String to, long amount) {
+  private static boolean move(Tx<String, Long> tx, String from, String to, long amount) {
     long available = tx.get(key(from)).orElse(0L);
     if (available < amount) {
       return false;
     }
     tx.put(key(from), available - amount, PutOptions.keepLifetime());
     tx.increment(key(to), amount);
-    tx.put(receipt, amount);
     return true;
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
@@ -26,6 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +46,50 @@ final class FakeFaultsTest {
   void close() {
     fake.close();
     other.close();
+  }
+
+  @Test
+  void aRetryWithAnIdempotencyKeyMakesUpForALostWriteOnly() {
+    fake.loseNextAnswer();
+    fake.loseNextWrite();
+
+    for (String id : List.of("lost answer", "lost write")) {
+      IdempotencyKey key = IdempotencyKey.of(id);
+      assertFails(
+          fake.runAtomically(key, tx -> tx.get("any").thenRun(() -> tx.increment(id, 1))),
+          UNKNOWN_OUTCOME);
+      assertThat(other.blocking().runAtomically(key, tx -> tx.increment(id, 1)))
+          .isEqualTo(id.equals("lost write"));
+      assertThat(other.get(id).join()).contains("1");
+    }
+  }
+
+  /** The fake keeps priorities by the real clock, because its writers are real threads. */
+  @Test
+  @Tag("slow")
+  void aSlowFunctionCommitsBesideAWriter() {
+    CompletableFuture<Integer> slow =
+        CompletableFuture.supplyAsync(
+            () -> {
+              AtomicInteger runs = new AtomicInteger();
+              return fake.blocking()
+                  .atomically(
+                      tx -> {
+                        tx.put("copy", tx.get("hot").orElse(""));
+                        new CompletableFuture<>()
+                            .completeOnTimeout(true, 1_300, TimeUnit.MILLISECONDS)
+                            .join();
+                        return runs.incrementAndGet();
+                      });
+            },
+            task -> new Thread(task).start());
+
+    while (!slow.isDone()) {
+      other.increment("hot", 1).join();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+
+    assertThat(slow.join()).isGreaterThan(2);
   }
 
   @Test

@@ -39,6 +39,7 @@ abstract class StoreContract
         ViewContract,
         WatchContract,
         AtomicallyContract,
+        IdempotencyContract,
         KeptLifetimeContract,
         NestingContract,
         JoiningContract,

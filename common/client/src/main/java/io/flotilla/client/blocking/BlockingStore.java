@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FunctionRunner;
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.Nesting;
@@ -284,6 +285,15 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     return run(function, store::atomically);
   }
 
+  /**
+   * Like {@link #atomically(Function)}, but of all calls with this key only one commits. The others
+   * return its result, which {@code results} stores. If the function throws, the key stays unused.
+   * The prefix of this store does not apply to the key.
+   */
+  public <T> T atomically(IdempotencyKey key, Codec<T> results, Function<Tx<K, V>, T> function) {
+    return run(function, each -> store.atomically(key, results, each));
+  }
+
   /** Like {@link #atomically}, but it commits by itself also in the function of another one. */
   public <T> T independently(Function<Tx<K, V>, T> function) {
     return run(function, store::independently);
@@ -298,6 +308,20 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   @Override
   public void runAtomically(Consumer<Tx<K, V>> function) {
     Keyspace.super.runAtomically(function);
+  }
+
+  /**
+   * Like {@link #atomically(IdempotencyKey, Codec, Function)}, for a function without a result.
+   *
+   * @return true if this call did the work, and false if another call with the key had done it
+   */
+  public boolean runAtomically(IdempotencyKey key, Consumer<Tx<K, V>> function) {
+    return run(
+        tx -> {
+          function.accept(tx);
+          return true;
+        },
+        each -> store.runAtomically(key, each));
   }
 
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */

@@ -23,6 +23,10 @@ public interface Codec<T> {
           number -> ByteString.copyFromUtf8(number.toString()),
           bytes -> Long.valueOf(bytes.toStringUtf8()));
 
+  /** The text {@code true} or {@code false}. */
+  Codec<Boolean> BOOLEAN =
+      new PairCodec<>(truth -> ByteString.copyFromUtf8(truth.toString()), PairCodec::truth);
+
   /** Arrays, which are copied. */
   Codec<byte[]> BYTES = new PairCodec<>(ByteString::copyFrom, ByteString::toByteArray);
 

@@ -21,4 +21,12 @@ record PairCodec<T>(Conversion<T, ByteString> encoder, Conversion<ByteString, T>
     }
     return bytes.toStringUtf8();
   }
+
+  static Boolean truth(ByteString bytes) {
+    return switch (bytes.toStringUtf8()) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw new IllegalArgumentException("it is neither true nor false");
+    };
+  }
 }

@@ -45,6 +45,7 @@ public final class Functions implements Activity {
 
   private final RandomGenerator random;
   private final List<Call> calls = new ArrayList<>();
+  private final KeyedFunctions keyed;
   private Optional<FunctionBodies> bodies = Optional.empty();
   private long endNanos;
   private int calmCalls;
@@ -86,6 +87,7 @@ public final class Functions implements Activity {
 
   public Functions(RandomGenerator random) {
     this.random = random;
+    this.keyed = new KeyedFunctions(random);
   }
 
   /** Two callers share a client, and must not join each other. */
@@ -98,6 +100,7 @@ public final class Functions implements Activity {
             .map(name -> run.cluster.client(name, Duration.ofSeconds(3)))
             .toList();
     IntStream.range(0, CALLERS).forEach(caller -> think(run, clients.get(caller % clients.size())));
+    keyed.start(run, nanos);
   }
 
   private void think(Run run, KeyValueStore store) {
@@ -171,6 +174,7 @@ public final class Functions implements Activity {
     FlotillaClient client = run.cluster.client("last functions", Duration.ofSeconds(20));
     IntStream.range(0, CALLERS).forEach(caller -> think(run, client));
     run.await("the functions have ended", () -> busy == 0);
+    keyed.finish(run);
   }
 
   @Override
@@ -185,6 +189,7 @@ public final class Functions implements Activity {
       }
     }
     bodies.orElseThrow().keys().forEach(key -> requireHistory(run, key, states.values()));
+    keyed.judge(run);
     count(run, "function that has run again", call -> call.runs > 1);
     count(run, "function with priority", call -> call.runs > 2);
     count(run, "function with a scan", call -> has(call, FunctionStep.Scan.class));
