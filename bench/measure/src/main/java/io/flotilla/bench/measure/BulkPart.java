@@ -13,8 +13,6 @@ final class BulkPart {
   private static final int GID = 1;
 
   private final int keys;
-  private final Table times =
-      new Table("store", "count", "`ctl backup`", "a group joins", "`ctl restore`");
 
   private BulkPart(int keys) {
     this.keys = keys;
@@ -22,17 +20,20 @@ final class BulkPart {
 
   static void measure(Testbed testbed, Section section) throws Exception {
     BulkPart part = new BulkPart(testbed.keys());
-    part.addRow(testbed.scope(), () -> testbed.start(Setup.PLAIN));
+    Table times = part.times(testbed.scope(), () -> testbed.start(Setup.PLAIN));
+    section.add("The cluster holds {} keys.", part.keys);
+    section.add(times);
     if (testbed.options.previous.isPresent()) {
       testbed.driver.attempt(
           "Measuring the previous release",
-          () -> part.addRow(testbed.scope(), () -> testbed.startPrevious(Setup.PLAIN)));
+          () ->
+              section.print(
+                  "The previous release:\n\n{}",
+                  part.times(testbed.scope(), () -> testbed.startPrevious(Setup.PLAIN))));
     }
-    section.add("With {} keys, the work takes so many seconds:", part.keys);
-    section.add(part.times);
   }
 
-  private void addRow(ProcessScope scope, Callable<Servers> newCluster) throws Exception {
+  private Table times(ProcessScope scope, Callable<Servers> newCluster) throws Exception {
     Servers full = newCluster.call();
     new LargeKeySet(keys, LoadConfig.VALUE_BYTES_DEFAULT).into(full.store());
     double count = Driver.secondsOf(() -> requireAll(full));
@@ -43,8 +44,13 @@ final class BulkPart {
     Servers empty = newCluster.call();
     double restore = empty.ctl("restore", directory, "--timeout=60s");
     requireAll(empty);
-    times.row(empty.store().name(), count, backup, move, restore);
     scope.clear();
+    Table times = new Table("operation", "duration, s");
+    times.row("count all keys", count);
+    times.row("`ctl backup`", backup);
+    times.row("add a group", move);
+    times.row("`ctl restore`", restore);
+    return times;
   }
 
   private static void join(Servers cluster) throws Exception {

@@ -141,7 +141,8 @@ final class Comparison {
     List<Account> taken = accounts.computeIfAbsent(side, first -> new ArrayList<>());
     int before = taken.size();
     while (taken.size() == before && failures.count(side) < FAILURES_MAX) {
-      if (!attempt.test("A turn of " + side.name(), () -> turn(side).ifPresent(taken::add))) {
+      if (!attempt.test(
+          "A benchmark round of " + side.name(), () -> turn(side).ifPresent(taken::add))) {
         failures.add(side);
       }
       rest(REST_TURNS_MAX);

@@ -84,7 +84,7 @@ final class Driver {
             schedule.turn() * scale,
             schedule.limit() * scale * patience);
     double shareMax = scale < 1 ? Double.POSITIVE_INFINITY : Work.BUSY_SHARE;
-    Text.say("The turns take up to about %.0f s", scaled.limit());
+    Text.say("The benchmark rounds take up to about %.0f s", scaled.limit());
     List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
       List<String> rates = all.get(i).all().stream().map(Driver::describe).toList();

@@ -12,9 +12,9 @@ final class EventsPart {
     Servers cluster = testbed.startWarm(Setup.PLAIN);
     int count = cluster.ids().size();
     Map<String, Driver.Event> events = new LinkedHashMap<>();
-    events.put("Nothing happens.", testbed.pause(10));
+    events.put("no event", testbed.pause(10));
     events.put(
-        "A node is stopped and started again.",
+        "graceful restart of a node",
         () -> {
           cluster.stop(count);
           cluster.launch(count);
@@ -22,7 +22,7 @@ final class EventsPart {
           cluster.awaitBalance();
         });
     events.put(
-        "Three nodes are added.",
+        "three nodes added",
         () -> {
           for (int node = count + 1; node <= 2 * count; node++) {
             cluster.launch(node);
@@ -30,7 +30,7 @@ final class EventsPart {
           cluster.awaitBalance();
         });
     events.put(
-        "A node is killed with `kill -9`.",
+        "`kill -9` of a node",
         () -> {
           cluster.kill(1);
           testbed.pause(4).run();
@@ -40,7 +40,7 @@ final class EventsPart {
     Table table =
         new Table(
             "event",
-            "watched for, s",
+            "observed for, s",
             "p99, ms",
             "worst p99, ms",
             "slowest put, ms",
@@ -57,7 +57,8 @@ final class EventsPart {
           turns.highest(Turn::longestMillis),
           turns.failed());
     }
-    section.add("A client starts {} puts a second, answered or not:", Load.PUT_PACED.rate());
+    section.add(
+        "The client sends {} puts/s, without waiting for responses.", Load.PUT_PACED.rate());
     section.add(table);
   }
 }

@@ -14,10 +14,9 @@ final class FleetPart {
 
   static void measure(Testbed testbed, Section section) throws IOException {
     int nodes = testbed.options.isSmoke ? SMOKE_NODES : testbed.options.nodes;
-    Table leader = new Table("event", "lasts, s", "calls", "MB", "CPU, s", "longest task, ms");
+    Table leader = new Table("event", "duration, s", "RPCs", "MB", "CPU, s", "longest task, ms");
     Table others =
-        new Table(
-            "event", "node's calls", "node's kB", "node's frames", "client's calls", "client's kB");
+        new Table("event", "node RPCs", "node kB", "node Raft frames", "client RPCs", "client kB");
     FleetReport report = new FleetReport(nodes, testbed.options.isSmoke ? 256 : KeySlot.SLOTS);
     FleetReport.Cuts cuts = report.takeCuts(CUTS);
     for (FleetEvent event : FleetEvent.values()) {
@@ -43,14 +42,13 @@ final class FleetPart {
           cost.client().bytes() / 1e3);
     }
     section.add(
-        "In a fleet of {} nodes, each event costs the controller's leader this much in total:",
-        nodes);
+        "Total cost of each event for the controller leader, in a cluster of {} nodes:", nodes);
     section.add(leader);
-    section.add("It costs another node and a busy client this much:");
+    section.add("Cost of the same events for one other node and for one busy client:");
     section.add(others);
-    section.add("The whole map has {} kB.", report.mapBytes() / 1e3);
+    section.add("The full shard map is {} kB.", report.mapBytes() / 1e3);
     section.add(
-        "Of {} attempts at a cut, {} succeeded. The median pause was {} ms, and the longest {} ms.",
+        "Of {} attempts to take a consistent cut, {} succeeded. The median write pause was {} ms, and the longest was {} ms.",
         cuts.attempts(),
         cuts.successes(),
         cuts.medianPauseMillis(),
@@ -59,14 +57,14 @@ final class FleetPart {
 
   private static String nameOf(FleetEvent event) {
     return switch (event) {
-      case STEADY -> "Only the clients work.";
-      case STATUS -> "An operator asks for the status.";
-      case MOVES -> "About 1,000 shards move at once.";
-      case RESTARTS -> "Five nodes restart, one a second.";
-      case LEADER_RESTART -> "The controller's leader restarts.";
-      case FULL_RESTART -> "All nodes are killed and start again.";
-      case ZONE -> "One of five zones loses power.";
-      case REPAIR -> "The replicas of that zone are rebuilt.";
+      case STEADY -> "steady state";
+      case STATUS -> "one status request";
+      case MOVES -> "about 1,000 shard moves at once";
+      case RESTARTS -> "five node restarts, one per second";
+      case LEADER_RESTART -> "controller leader restart";
+      case FULL_RESTART -> "crash and restart of all nodes";
+      case ZONE -> "power loss in one of five zones";
+      case REPAIR -> "rebuild of that zone's replicas";
     };
   }
 }

@@ -60,31 +60,34 @@ final class HotTagsPart {
     ShardMap map = servers.map();
     Store spread =
         tagged(
-            testbed, servers, "spread keys", IntStream.range(0, map.shardCount()).boxed().toList());
+            testbed,
+            servers,
+            "uniform keys",
+            IntStream.range(0, map.shardCount()).boxed().toList());
     testbed.driver.warm(allLoads(testbed, servers, spread), WARM_SECONDS_MAX);
     List<Integer> shards = shardsLedBy(NODES, servers);
-    Store hot = tagged(testbed, servers, "twelve tags", shards);
+    Store hot = tagged(testbed, servers, "hot tags", shards);
     ScaleOutPart.limit(testbed, hot, CORES_A_NODE);
 
     Table table =
         new Table(
             "when",
-            "nodes that lead the tags",
-            "tags, a second",
-            "spread keys, a second",
-            "tags, times spread keys");
+            "nodes leading the tags",
+            "hot tags, ops/s",
+            "uniform keys, ops/s",
+            "hot tags / uniform keys");
     List<Double> rates = new ArrayList<>();
     List<Double> spreadRates = new ArrayList<>();
     for (int seconds : List.of(0, BUSY_SECONDS * testbed.options.longer)) {
       for (int passed = REPORT_SECONDS; passed <= seconds; passed += REPORT_SECONDS) {
         double rate = testbed.driver.run(hot, LOAD, testbed.seconds(REPORT_SECONDS)).rate();
-        Text.say("after %d s: %.0f a second, led by %s", passed, rate, leaders(servers, shards));
+        Text.say("after %d s: %.0f ops/s, led by %s", passed, rate, leaders(servers, shards));
       }
       List<Turns> all = testbed.driver.compare(List.of(spread, hot), LOAD, TURNS);
       rates.add(all.get(1).rate());
       spreadRates.add(all.get(0).rate());
       table.row(
-          seconds == 0 ? "at first" : "after " + seconds + " s",
+          seconds == 0 ? "at the start" : "after " + seconds + " s",
           Set.copyOf(leaders(servers, shards)).size(),
           all.get(1).rate(),
           all.get(0).rate(),
@@ -92,7 +95,7 @@ final class HotTagsPart {
     }
     section.add(table);
     section.add(
-        "The tags reached {} times their first rate, and spread keys {} times theirs.",
+        "Throughput changed by a factor of {} for the hot tags, and {} for uniform keys.",
         rates.get(1) / rates.get(0),
         spreadRates.get(1) / spreadRates.get(0));
   }
@@ -104,7 +107,7 @@ final class HotTagsPart {
             .map(node -> tagged(testbed, servers, "tags of " + node, shardsLedBy(node, servers)))
             .toList();
     return new Side(
-        "tags and spread keys",
+        "hot tags and uniform keys",
         spread.pids(),
         seconds -> {
           for (Store store : busy) {

@@ -32,7 +32,7 @@ record JmhJar(Path file) {
   record Score(double rate, double error, boolean isWarm) {
     @Override
     public String toString() {
-      return Text.of(rate) + " a second" + (isWarm ? "" : ", while the compilers were busy");
+      return Text.of(rate) + " ops/s" + (isWarm ? "" : ", not fully warmed up");
     }
   }
 

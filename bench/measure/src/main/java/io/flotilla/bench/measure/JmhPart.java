@@ -46,8 +46,8 @@ final class JmhPart {
           new Row(
               "MachineBenchmark.encodeAndApplyPuts", "-p outstanding=1", "encode and apply a put"),
           new Row("StoreBenchmark.getFromMemory", "", "read a row from memory"),
-          new Row("StoreBenchmark.getFromFile", "", "read a row from five layers of files"),
-          new Row("StoreBenchmark.scanFiles", "", "scan a row in those files"),
+          new Row("StoreBenchmark.getFromFile", "", "read a row from five sorted runs on disk"),
+          new Row("StoreBenchmark.scanFiles", "", "scan a row in those sorted runs"),
           new Row("BuildBenchmark.build", "", "write a row to a sorted file"),
           new Row(
               "QuiescenceBenchmark.tick", "-p groups=1000", "tick a node with 1,000 idle groups"),
@@ -77,7 +77,7 @@ final class JmhPart {
     }
     if (chosen(testbed.options).stream().anyMatch(row -> row.effort().equals(CLUSTER))) {
       section.add(
-          "`ClusterBenchmark` has the parameters `{}`.",
+          "`ClusterBenchmark` ran with `{}`.",
           jar.parameters(testbed.scope()).getOrDefault(ROWS.get(0).benchmark(), ""));
     }
   }
@@ -91,7 +91,7 @@ final class JmhPart {
   }
 
   private static void tabulate(Testbed testbed, JmhJar jar, Section section) throws Exception {
-    Table table = new Table("benchmark", "one operation", "operations a second", "error (±)");
+    Table table = new Table("benchmark", "one operation", "ops/s", "error (±)");
     List<String> cold = new ArrayList<>();
     for (Row row : chosen(testbed.options)) {
       double scale = testbed.seconds(testbed.options.longer);
@@ -109,7 +109,7 @@ final class JmhPart {
     }
     section.add(table);
     if (!cold.isEmpty()) {
-      section.add("The compilers were still busy in {}.", String.join(", ", cold));
+      section.print("Not fully warmed up, so try --longer: {}.", String.join(", ", cold));
     }
     if (testbed.options.benchmarks.isEmpty()) {
       JsonNode bytes =

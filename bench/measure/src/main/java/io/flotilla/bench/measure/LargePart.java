@@ -42,13 +42,13 @@ final class LargePart {
     Table table =
         new Table(
             "documents, GB",
-            "puts a second",
-            "on disk at rest, GB",
-            "written, GB",
-            "log at the crash, MB",
-            "read by the cold start, MB",
+            "puts/s",
+            "disk usage, GB",
+            "disk writes, GB",
+            "log at crash, MB",
+            "cold start reads, MB",
             "cold start, s",
-            "random gets a second");
+            "random gets/s");
     LargePart part = new LargePart(testbed);
     part.growTo(all / 10, table);
     part.growTo(all, table);
@@ -109,8 +109,8 @@ final class LargePart {
     Turn turn = gets.run(testbed.seconds(LIMITED_SECONDS));
     section.add(
         """
-        With {} MB of memory for the server and its page cache, and files of {} times that size, it did
-        {} random gets a second with {} outstanding. Their p99 was {} ms.
+        With memory limited to {} MB including page cache, and data files {} times that size, the node served
+        {} random gets/s with {} requests in flight. The p99 latency was {} ms.
         """,
         bytes / MB,
         (double) diskBytes / bytes,

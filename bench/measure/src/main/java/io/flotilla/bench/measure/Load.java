@@ -36,6 +36,6 @@ record Load(Workload workload, int outstanding, int keys, int valueBytes, double
 
   @Override
   public String toString() {
-    return Text.line("%s, %,d outstanding", workload.word(), outstanding);
+    return Text.line("%s, %,d in flight", workload.word(), outstanding);
   }
 }

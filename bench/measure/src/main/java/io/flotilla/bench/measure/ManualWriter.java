@@ -23,6 +23,9 @@ record ManualWriter(Path root, Path out) {
         Text.say("No page has the marker %s", marker(block.getKey()).strip());
       }
     }
+    for (Map.Entry<String, String> file : section.files().entrySet()) {
+      save(file.getKey(), file.getValue());
+    }
   }
 
   private boolean replace(String marker, String block) throws IOException {

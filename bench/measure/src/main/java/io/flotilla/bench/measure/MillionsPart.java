@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.bench.stats.Ratio;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,17 +55,21 @@ final class MillionsPart {
   private final Map<Store, Long> readBytes = new HashMap<>();
   private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
   private final List<String> uncached = new ArrayList<>();
-  private final Table ratios =
-      new Table("call", "Flotilla, a second", "times RheaKV", "times etcd");
+  private final Table ratios = speedUps();
+
+  /** For the README. It compares only clients that batch alike, and includes our weak spots. */
+  private final Table headline = speedUps();
+
   private final Table rates =
+      new Table("operation", "store", "ops/s", "p50, ms", "p99, ms", "server CPU, µs/op");
+  private final Table sincePrevious =
       new Table(
-          "call",
-          "store",
-          "a second",
-          "p50, ms",
-          "p99, ms",
-          "server CPU, µs",
-          "Flotilla, times that rate");
+          "operation", "ops/s", "p50, ms", "p99, ms", "server CPU, µs/op", "speed-up since then");
+  private final Table held = footprintTable();
+  private final Table heldByPrevious = footprintTable();
+
+  /** The name of the store that runs the previous release, or empty. */
+  private String previousName = "";
 
   /** A client that never puts a key twice. Its keys lie among those that are there. */
   private record NewKeys(Target client, AtomicLong puts) implements Target {
@@ -88,6 +93,20 @@ final class MillionsPart {
     this.keys = testbed.keys();
   }
 
+  private static Table speedUps() {
+    return new Table("operation", "Flotilla, ops/s", "speed-up over RheaKV", "speed-up over etcd");
+  }
+
+  private static Table footprintTable() {
+    return new Table(
+        "store",
+        "live heap",
+        "process memory",
+        "data files",
+        "data files in page cache",
+        "disk reads during gets");
+  }
+
   static void measure(Testbed testbed, Section section) throws Exception {
     new MillionsPart(testbed).measure(section);
   }
@@ -103,18 +122,18 @@ final class MillionsPart {
       throw new IOException("Flotilla has not taken its keys");
     }
     Store unary = servers.unary();
-    compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 5, 280));
+    Ratio batchedPuts = compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 5, 280));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 2, 80));
+    Ratio batchedGets = compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 2, 80));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     compareScans();
     TurnSchedule single = new TurnSchedule(30, 1, 35);
-    compare("get, one at a time", stores(), overAll(Load.GET_ONE), single);
-    compare("put, one at a time", stores(), overAll(Load.PUT_ONE), single);
-    Table held = footprints();
+    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), single);
+    compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), single);
+    measureFootprints();
     // The last two loads change the rows that the others read.
     prepareReads();
     List<Store> transactional =
@@ -129,7 +148,7 @@ final class MillionsPart {
         stores().stream().map(NewKeys::of).toList(),
         overAll(Load.PUT_MANY),
         new TurnSchedule(30, 5, 170));
-    write(section, memory, held);
+    write(section, memory, batchedPuts, batchedGets);
   }
 
   /** Those that have started and taken their keys. This release is the first. */
@@ -153,6 +172,7 @@ final class MillionsPart {
           () -> {
             Servers previous = testbed.startPrevious(Setup.PLAIN.withHeap(HEAP_MIB));
             scopes.put(previous.store(), previous.scope);
+            previousName = previous.store().name();
           });
     }
   }
@@ -168,7 +188,7 @@ final class MillionsPart {
           group.add(pid);
         }
       }
-      return "A control group limits each server to " + MEMORY_GIB + " GiB, with its page cache.";
+      return "A cgroup limits each server to " + MEMORY_GIB + " GiB, including page cache.";
     } catch (IOException refused) {
       return "The servers share the machine's memory without limits: " + Text.reason(refused) + ".";
     }
@@ -217,13 +237,19 @@ final class MillionsPart {
         });
   }
 
-  private void compareWithUnary(String call, Store unary, Load load, TurnSchedule schedule)
+  /** Returns the speed-up that batching gives Flotilla. */
+  private Ratio compareWithUnary(String call, Store unary, Load load, TurnSchedule schedule)
       throws Exception {
     List<Store> stores = new ArrayList<>(scopes.keySet());
     stores.add(unary);
     Map<String, Turns> turns = compare(call, stores, overAll(load), schedule);
-    Turns ours = Objects.requireNonNull(turns.get(unary.name()));
-    ratios.row(call + ", one gRPC request each", ours.rate(), "", cell(ours, turns, Peers.ETCD));
+    Turns batched = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
+    Turns unbatched = Objects.requireNonNull(turns.get(unary.name()));
+    headline.row(call + ", batched", batched.rate(), cell(batched, turns, Peers.RHEA_KV), "");
+    for (Table table : List.of(ratios, headline)) {
+      table.row(call + ", unbatched", unbatched.rate(), "", cell(unbatched, turns, Peers.ETCD));
+    }
+    return batched.over(unbatched);
   }
 
   private void compareScans() throws InterruptedException {
@@ -237,11 +263,11 @@ final class MillionsPart {
     }
     for (int digits : List.of(2, 1)) {
       List<Store> readers = stores().stream().map(store -> scanning(store, digits)).toList();
-      compare(
-          "scan of " + IntMath.pow(10, digits) + " rows",
-          readers,
-          scans(),
-          new TurnSchedule(40, 2, 65));
+      String call = "scan of " + IntMath.pow(10, digits) + " rows";
+      Map<String, Turns> turns = compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
+      if (digits == 2) {
+        addSpeedUps(headline, call, turns);
+      }
     }
   }
 
@@ -258,32 +284,32 @@ final class MillionsPart {
       Turns turns = all.get(i);
       String name = stores.get(i).name();
       byName.put(name, turns);
-      rates.row(
-          call,
-          name,
-          turns.rate(),
-          turns.p50Millis(),
-          turns.p99Millis(),
-          turns.serverMicros(),
-          i == 0 ? "" : ours.over(turns));
+      if (name.equals(previousName)) {
+        sincePrevious.row(
+            call,
+            turns.rate(),
+            turns.p50Millis(),
+            turns.p99Millis(),
+            turns.serverMicros(),
+            ours.over(turns));
+      } else {
+        rates.row(
+            call, name, turns.rate(), turns.p50Millis(), turns.p99Millis(), turns.serverMicros());
+      }
       if (i > 0) {
-        Text.say("=> %s: %s times %s", call, ours.over(turns), name);
+        Text.say("=> %s: speed-up of %s over %s", call, ours.over(turns), name);
       }
     }
-    ratios.row(
-        call, ours.rate(), cell(ours, byName, Peers.RHEA_KV), cell(ours, byName, Peers.ETCD));
+    addSpeedUps(ratios, call, byName);
     return byName;
   }
 
-  private Table footprints() {
-    Table held =
-        new Table(
-            "store",
-            "live heap",
-            "whole process",
-            "data files",
-            "of these in the page cache",
-            "read from the disk during the gets");
+  private static void addSpeedUps(Table table, String call, Map<String, Turns> turns) {
+    Turns ours = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
+    table.row(call, ours.rate(), cell(ours, turns, Peers.RHEA_KV), cell(ours, turns, Peers.ETCD));
+  }
+
+  private void measureFootprints() {
     scopes.forEach(
         (store, scope) ->
             testbed.driver.attempt(
@@ -291,38 +317,57 @@ final class MillionsPart {
                 () -> {
                   Footprint its = Footprint.of(scope, store);
                   double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
-                  held.row(
+                  Table table = store.name().equals(previousName) ? heldByPrevious : held;
+                  table.row(
                       store.name(), its.heap(), its.process(), its.files(), its.cached(), read);
                   if (read > UNCACHED_SHARE * its.files()) {
                     uncached.add(store.name());
                   }
                 }));
-    return held;
   }
 
-  private void write(Section section, String memory, Table held) {
+  private void write(Section section, String memory, Ratio batchedPuts, Ratio batchedGets)
+      throws IOException, InterruptedException {
     double megabytes = (double) keys * (LoadConfig.KEY_BYTES_DEFAULT + VALUE_BYTES) / 1e6;
-    for (String block : List.of(Section.HEADLINE, Section.MAIN)) {
-      section.into(block);
-      section.add(
-          "Each store has {} keys with values of {} bytes. These {} MB are {} times what Flotilla's heap keeps of rows.",
-          keys,
-          VALUE_BYTES,
-          megabytes,
-          megabytes * 1e6 / (ROWS_SHARE * (HEAP_MIB << 20)));
-      section.add(ratios);
-      for (String store : uncached) {
-        section.add(
-            "{} had to read a part of its files from the disk during the gets, which slowed it down.",
-            store);
-      }
-    }
+    section.into(Section.HEADLINE);
+    section.add(
+        "Results for {}, with {} keys and {}-byte values:",
+        testbed.releaseName(),
+        keys,
+        VALUE_BYTES);
+    section.add(headline);
+    warnOfDiskReads(section);
+    section.into(Section.MAIN);
+    section.add(
+        "Each store holds {} keys with {}-byte values. The {} MB data set is {} times the size of Flotilla's row cache.",
+        keys,
+        VALUE_BYTES,
+        megabytes,
+        megabytes * 1e6 / (ROWS_SHARE * (HEAP_MIB << 20)));
+    section.add(ratios);
+    warnOfDiskReads(section);
+    section.add(
+        "Batching speeds up Flotilla's puts by a factor of {}, and its gets by {}.",
+        batchedPuts,
+        batchedGets);
+    section.add("The next table shows the throughput, latency and CPU cost of each store:");
     section.add(rates);
     section.add(
-        "The JVMs have heaps of {} MiB. {} After the reads, a server held this much, in MB:",
+        "Each JVM has a {} MiB heap. {} Usage per server after the read tests, in MB:",
         HEAP_MIB,
         memory);
     section.add(held);
+    if (!previousName.isEmpty()) {
+      section.print("Results for {}:\n\n{}\n\n{}", previousName, sincePrevious, heldByPrevious);
+    }
+  }
+
+  private void warnOfDiskReads(Section section) {
+    for (String store : uncached) {
+      section.add(
+          "{} had to read some of its files from disk during the gets, which slowed it down.",
+          store);
+    }
   }
 
   private Load scans() {

@@ -10,7 +10,7 @@ enum RedisCall {
   GET("GET", "value", RedisCall.KEYS),
   LIMITER("limiter", "limiter", RedisCall.KEYS),
   HSET("HSET", "hash", RedisCall.KEYS),
-  JOB("a job", "{jobs}", 1);
+  JOB("job", "{jobs}", 1);
 
   private static final int KEYS = 10_000;
   private static final int VALUE_BYTES = 100;

@@ -32,7 +32,7 @@ final class RedisPart {
     part.loadLimiter();
     Table table =
         new Table(
-            "command", "Redis, a second", "cluster mode, times that", "standalone, times that");
+            "command", "Redis, ops/s", "speed-up in cluster mode", "speed-up in standalone mode");
     List<Long> pids = part.cluster.store().pids();
     for (RedisCall call : RedisCall.values()) {
       List<Side> sides =

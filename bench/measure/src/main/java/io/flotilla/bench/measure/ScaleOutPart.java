@@ -41,26 +41,25 @@ final class ScaleOutPart {
     for (Store store : stores) {
       limit(testbed, store, CORES_A_NODE);
     }
-    Table table = new Table("call", "nodes", "a second", "times 3 nodes", "share used, %");
-
-    Table growth = new Table("calls a second, times those of 3 nodes", "6 nodes", "9 nodes");
+    Table table =
+        new Table("operation", "nodes", "ops/s", "speed-up over 3 nodes", "CPU quota used, %");
+    ScaleOutChart chart = new ScaleOutChart(testbed.releaseName(), CORES_A_NODE);
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Side> sides = stores.stream().map(store -> side(testbed, store, workload)).toList();
       List<Turns> all =
           testbed.driver.compare(
               sides, new TurnSchedule(20, 1.5, workload == Workload.PUT ? 150 : 70));
 
-      growth.row(workload.word(), all.get(1).over(all.get(0)), all.get(2).over(all.get(0)));
       for (int i = 0; i < SIZES.size(); i++) {
         Turns turns = all.get(i);
         int nodes = SIZES.get(i);
         double used = 100 * turns.rate() * turns.serverMicros() / 1e6 / nodes / CORES_A_NODE;
         table.row(workload.word(), nodes, turns.rate(), i == 0 ? "" : turns.over(all.get(0)), used);
+        chart.bar(workload.word(), nodes, turns.rate(), turns.over(all.get(0)));
       }
     }
     section.add(table);
-    section.into(Section.HEADLINE);
-    section.add(growth);
+    section.attach(ScaleOutChart.PATH, chart.svg());
   }
 
   /** A machine that cannot limit the nodes says so before anything starts. */

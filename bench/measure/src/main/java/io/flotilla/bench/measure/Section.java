@@ -22,6 +22,8 @@ final class Section {
 
   private final Map<String, List<String>> paragraphs = new LinkedHashMap<>();
 
+  private final Map<String, String> files = new LinkedHashMap<>();
+
   private String block = MAIN;
 
   Section(String part) {
@@ -42,11 +44,25 @@ final class Section {
     append(filled(text, values));
   }
 
+  /** Prints a result that concerns only this run, and so stays out of the manual. */
+  void print(String text, Object... values) {
+    System.out.println("\n" + filled(text, values));
+  }
+
+  /** Adds a whole file of the manual, such as a chart. The path is relative to the checkout. */
+  void attach(String path, String content) {
+    files.put(path, content);
+  }
+
+  Map<String, String> files() {
+    return files;
+  }
+
   /** Ends the section with its command, its machine and its versions. */
   void sign(String options, Collection<String> versions, List<String> remarks) {
     into(MAIN);
     add(
-        "`bench/run {}` measured this on {}, on {}. It used {} and JDK {}.{}",
+        "Measured with `bench/run {}` on {}, on {}. Versions: {}, JDK {}.{}",
         part + options,
         LocalDate.now(ZoneOffset.UTC),
         Linux.machine(),

@@ -94,7 +94,7 @@ final class Servers {
   Store unary() {
     return store()
         .through(
-            setup.name() + ", unary gRPC",
+            setup.name() + ", unbatched",
             scope.own(new Crowd(1, Protocol.UNARY, config)).targets().get(0));
   }
 

@@ -56,15 +56,15 @@ final class StandbyPart {
     List<Double> lags = new ArrayList<>();
     testbed.driver.during(() -> sampleLag(lags), first.store(), LOAD);
     section.add(
-        "Under {} puts a second, the standby was {} s behind in the median, and at most {} s.",
+        "At {} puts/s, the median replication lag was {} s and the maximum was {} s.",
         LOAD.rate(),
         Quantiles.median().compute(lags),
         Collections.max(lags));
 
     Table pauses =
-        new Table("switch-over", "pause, s", "slowest put, s", "failed puts", "command, s");
-    measureSwitch("there", first, second, pauses);
-    measureSwitch("back", second, first, pauses);
+        new Table("switchover", "pause, s", "slowest put, s", "failed puts", "command, s");
+    measureSwitch("to the standby", first, second, pauses);
+    measureSwitch("back to the first cluster", second, first, pauses);
     section.add(pauses);
   }
 

@@ -18,10 +18,14 @@ final class StartPart {
       stores.add(testbed.startPrevious(Setup.PLAIN).store());
     }
     List<Turns> warm = testbed.driver.compare(stores, Load.TRANSFERS, new TurnSchedule(120, 1, 20));
-    for (int i = 0; i < stores.size(); i++) {
-      section.add(
-          "The first {} s reached {} times the warm rate of {}, which was {} a second.",
-          EARLY_STEPS * STEP_SECONDS,
+    section.add(
+        "Throughput in the first {} s was {} times the warm throughput of {} transfers/s.",
+        EARLY_STEPS * STEP_SECONDS,
+        early / warm.get(0).rate(),
+        warm.get(0).rate());
+    for (int i = 1; i < stores.size(); i++) {
+      section.print(
+          "It was {} times the warm throughput of {}, which was {} transfers/s.",
           early / warm.get(i).rate(),
           stores.get(i).name(),
           warm.get(i).rate());
@@ -31,7 +35,7 @@ final class StartPart {
   /** Returns the rate of the early steps. */
   private static double coldSteps(Testbed testbed, Store store, Section section) throws Exception {
     Table table =
-        new Table("seconds of load", "transfers a second", "p99, ms", "cores used by compilers");
+        new Table("seconds of load", "transfers/s", "p99, ms", "cores used by JIT compilers");
     List<Turn> turns = new ArrayList<>();
     for (int from = 0; turns.size() < STEPS; from += STEP_SECONDS) {
       long start = System.nanoTime();

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 final class Table {
   private final List<List<String>> rows = new ArrayList<>();
   private final boolean[] isNumeric;
+  private boolean hasInsignificant;
 
   Table(String... columns) {
     rows.add(List.of(columns));
@@ -21,7 +22,9 @@ final class Table {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
       isNumeric[row.size()] |= cell instanceof Number || cell instanceof Ratio;
-      row.add(Text.of(cell));
+      boolean isInsignificant = cell instanceof Ratio ratio && ratio.holds(1);
+      hasInsignificant |= isInsignificant;
+      row.add(Text.of(cell) + (isInsignificant ? " †" : ""));
     }
     rows.add(row);
   }
@@ -31,6 +34,10 @@ final class Table {
     List<String> lines = new ArrayList<>();
     rows.forEach(row -> lines.add(line(column -> " " + padded(row.get(column), column) + " ")));
     lines.add(1, line(column -> "-".repeat(width(column) + 1) + (isNumeric[column] ? ":" : "-")));
+    if (hasInsignificant) {
+      lines.add(
+          "\n† The difference is not significant, because the confidence interval includes 1.");
+    }
     return String.join("\n", lines);
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.stats.Verdict;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -83,6 +84,11 @@ final class Testbed implements AutoCloseable {
   Servers startPrevious(Setup setup) throws Exception {
     Release other = Release.in(options.previous.orElseThrow());
     return new Servers(own, other, setup.named("release " + other.version(own)));
+  }
+
+  /** This release, for results that are shown without the line of versions. */
+  String releaseName() throws IOException, InterruptedException {
+    return "Flotilla " + release.version(own).replace("-SNAPSHOT", " (pre-release)");
   }
 
   /** Names a program and its version below the part's tables. */

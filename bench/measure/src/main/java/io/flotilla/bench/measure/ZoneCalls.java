@@ -51,12 +51,12 @@ final class ZoneCalls {
 
   Map<String, Call> kinds() {
     Map<String, Call> kinds = new LinkedHashMap<>();
-    kinds.put("a put", ZoneCalls::put);
-    kinds.put("a linearizable get", (client, number) -> client.get(key(number)));
-    kinds.put("a scan of ten rows", (client, number) -> client.scan(ORDERS, PAGE_ROWS));
-    kinds.put("a stale get", (client, number) -> client.getStale(key(number)));
-    kinds.put("a transaction over two groups", this::putTwo);
-    kinds.put("a transfer", (client, number) -> client.transfer(key(number), partner(number)));
+    kinds.put("put", ZoneCalls::put);
+    kinds.put("linearizable get", (client, number) -> client.get(key(number)));
+    kinds.put("scan of 10 rows", (client, number) -> client.scan(ORDERS, PAGE_ROWS));
+    kinds.put("stale get", (client, number) -> client.getStale(key(number)));
+    kinds.put("transaction across two groups", this::putTwo);
+    kinds.put("transfer", (client, number) -> client.transfer(key(number), partner(number)));
     return kinds;
   }
 

@@ -54,15 +54,17 @@ final class ZonesPart {
     Target far = clientIn(OTHER, cluster.config.withZone(OTHER));
     Target unaware = clientIn(OTHER, cluster.config);
     Peers.prepareReads(etcd);
-    section.add("One call at a time, in round trips of {} ms:", ROUND_TRIP.toMillis());
+    section.add(
+        "Latency with one request in flight, in round trips of {} ms:", ROUND_TRIP.toMillis());
     section.add(roundTrips(near, far, unaware, etcdClient(members.get(leader)), etcdFar));
     if (leaderAmong(members) != leader) {
       throw new IOException("the leader of etcd has changed during its calls");
     }
 
-    Table others = new Table("from another zone", "Flotilla", "without the client's zone", "etcd");
+    Table others =
+        new Table("client in another zone", "Flotilla", "Flotilla, zone not set", "etcd");
     others.row(
-        "bytes between zones for gets of 64 KiB, times the values",
+        "cross-zone bytes per byte read, 64 KiB gets",
         calls.shareBetween(zones, far),
         calls.shareBetween(zones, unaware),
         calls.shareBetween(zones, etcdFar));
@@ -70,19 +72,19 @@ final class ZonesPart {
     etcdScope.clear();
     cluster.awaitBalance();
     double pause = calls.pauseAfter(() -> silence(cluster.store().pids().get(0)), far);
-    others.row("pause of writes after the loss of the leaders' zone, s", pause, "", etcdPause);
+    others.row("write pause after losing the leader zone, s", pause, "", etcdPause);
     section.add(others);
   }
 
   private Table roundTrips(Target... clients) throws Exception {
     Table table =
         new Table(
-            "call",
-            "from the leaders' zone",
-            "from another",
-            "without the client's zone",
-            "etcd, from its leader's zone",
-            "etcd, from another");
+            "operation",
+            "leader zone",
+            "other zone",
+            "other zone, zone not set",
+            "etcd, leader zone",
+            "etcd, other zone");
     for (Map.Entry<String, ZoneCalls.Call> kind : calls.kinds().entrySet()) {
       List<Object> row = new ArrayList<>(List.of(kind.getKey()));
       for (Target client : clients) {

@@ -23,6 +23,7 @@
  * ├ PrefixReader                      a client that scans instead of getting
  * └ RedisLoad, RedisCall              connections that speak the Redis protocol; their commands
  * Section, Table, Text                the results of a part as Markdown
+ * ScaleOutChart                       the chart of the part scale-out
  * ManualWriter                        writes them between the markers of the pages
  * </pre>
  */

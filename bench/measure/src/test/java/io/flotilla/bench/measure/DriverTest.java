@@ -45,7 +45,7 @@ final class DriverTest {
     assertThat(turns.get(1).rate()).isPositive();
     assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");
     assertThat(driver.hasGaps()).isTrue();
-    assertThat(driver.takeRemarks()).contains("A turn of a, get, 1 outstanding failed.");
+    assertThat(driver.takeRemarks()).contains("A benchmark round of a, get, 1 in flight failed.");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.flotilla.bench.measure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.bench.stats.Ratio;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class ManualWriterTest {
 
   @Test
   void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
-    List<String> names = new ArrayList<>(List.of("millions headline", "scale-out headline"));
+    List<String> names = new ArrayList<>(List.of("millions headline"));
     Stream.of(Part.values()).forEach(p -> names.add("" + p));
     for (String name : names) {
       new ManualWriter(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
@@ -65,6 +66,35 @@ final class ManualWriterTest {
       pages.append(Files.readString(temp.resolve(page)));
     }
     assertThat(names).allMatch(name -> pages.indexOf("the result of " + name + ".") >= 0);
+  }
+
+  @Test
+  void aChartIsWrittenWithItsPartAndPrintedResultsAreNot() throws IOException {
+    Path root = checkout("<!-- bench/run a -->\n<!-- end -->\n");
+    ScaleOutChart chart = new ScaleOutChart("Flotilla 9.9.9", 0.1);
+    chart.bar("put", 3, 1_000, new Ratio(1, 1, 1));
+    chart.bar("put", 6, 2_000, new Ratio(2, 1.5, 2.5));
+    Section section = section("a", "new");
+    section.attach(ScaleOutChart.PATH, chart.svg());
+    section.print("the previous release");
+
+    new ManualWriter(root, root).write(section);
+
+    assertThat(root.resolve(ScaleOutChart.PATH))
+        .content()
+        .contains("Flotilla 9.9.9", "1,000 ops/s", "2,000 ops/s", "2.00 (1.50 to 2.50)");
+    assertThat(root.resolve(PAGE)).content().contains("new").doesNotContain("previous");
+    assertThat(CHECKOUT.resolve("README.md")).content().contains(ScaleOutChart.PATH);
+  }
+
+  @Test
+  void aRatioWhoseIntervalIncludesOneIsMarkedAsNotSignificant() {
+    Table table = new Table("speed-up");
+    table.row(new Ratio(0.6, 0.5, 0.7));
+    assertThat(table.toString()).doesNotContain("†");
+
+    table.row(new Ratio(0.9, 0.5, 1.5));
+    assertThat(table.toString()).contains("(0.500 to 1.50) †", "not significant");
   }
 
   @Test
