@@ -2,7 +2,6 @@ package io.flotilla.base.text;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -13,7 +12,9 @@ import java.util.Arrays;
  */
 final class PeekedStream extends InputStream {
   private final InputStream in;
-  private final ByteBuffer head = ByteBuffer.allocate(Signature.BYTES).limit(0);
+  private final byte[] head = new byte[Signature.BYTES];
+  private int start;
+  private int end;
 
   /** A terminal reports the end of its input only once. */
   private boolean isAtEnd;
@@ -26,10 +27,10 @@ final class PeekedStream extends InputStream {
   Signature peek() throws IOException {
     Signature signature;
     do {
-      int count = in.read(head.array(), head.limit(), head.capacity() - head.limit());
+      int count = in.read(head, end, head.length - end);
       isAtEnd = count < 0;
-      head.limit(head.limit() + Math.max(0, count));
-      signature = new Signature(Arrays.copyOf(head.array(), head.limit()));
+      end += Math.max(0, count);
+      signature = new Signature(Arrays.copyOf(head, end));
     } while (!isAtEnd && !signature.isConclusive());
     return signature;
   }
@@ -42,11 +43,12 @@ final class PeekedStream extends InputStream {
 
   @Override
   public int read(byte[] target, int offset, int length) throws IOException {
-    if (!head.hasRemaining()) {
+    if (start == end) {
       return isAtEnd ? -1 : in.read(target, offset, length);
     }
-    int count = Math.min(length, head.remaining());
-    head.get(target, offset, count);
+    int count = Math.min(length, end - start);
+    System.arraycopy(head, start, target, offset, count);
+    start += count;
     return count;
   }
 }

@@ -141,7 +141,7 @@ final class LostWritesReplayTest {
     CommandResult refused = run(file);
 
     assertThat(refused.exit()).isOne();
-    assertThat(refused.err()).contains("1 of its keys may be older", "such as x");
+    assertThat(refused.err()).contains("1 of its keys may hold older", "such as x");
     assertThat(rows()).isEqualTo(BEFORE);
     for (String option : List.of("--skip-conflicts", "--overwrite-conflicts")) {
       assertThat(run(file, option, "--dry-run").succeeded().out()).contains("doubtful\tx\n");

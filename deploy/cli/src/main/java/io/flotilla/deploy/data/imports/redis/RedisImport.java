@@ -72,19 +72,17 @@ public final class RedisImport {
     level = target.level();
     List<SourceServer> servers = survey(source, layout);
     if (isDryRun) {
-      boolean isComplete = compare();
+      compare();
       layout.unchecked().forEach(this::warnUnchecked);
-      return isComplete ? Exit.DONE : Exit.NO;
+      return verdictOnKeys();
     }
     try (SignalStop stop = new SignalStop(shell, this::interrupted, Exit.UNKNOWN)) {
       stop.arm();
       pass("copied", keys -> written += target.write(withValues(keys)));
       progress.end("imported", written);
-      boolean isComplete = compare();
+      compare();
       layout.unchecked().forEach(this::warnUnchecked);
-      return isUnchanged(new SourceChanges(source, layout, servers)) && isComplete
-          ? Exit.DONE
-          : Exit.NO;
+      return isUnchanged(new SourceChanges(source, layout, servers)) ? verdictOnKeys() : Exit.NO;
     } catch (FlotillaException failure) {
       throw unfinished(Exit.of(failure.code()), failure);
     } catch (CommandFailure failure) {
@@ -159,8 +157,7 @@ public final class RedisImport {
     }
   }
 
-  /** Returns whether the cluster has all keys, or would have them after the import. */
-  private boolean compare() {
+  private void compare() {
     pass(
         "compared",
         keys -> {
@@ -180,10 +177,14 @@ public final class RedisImport {
       shell.say(
           "conflicting keys keep their values in the cluster; --overwrite-conflicts replaces them");
     }
+  }
+
+  /** Whether the cluster has all keys, or would have them after the import, as an exit code. */
+  private int verdictOnKeys() {
     if (listed.contains("left") || listed.contains("partial")) {
       shell.say("to import without such keys, give --exclude PATTERN");
     }
-    return List.of("create", "replace").containsAll(listed.elementSet());
+    return List.of("create", "replace").containsAll(listed.elementSet()) ? Exit.DONE : Exit.NO;
   }
 
   private boolean isUnchanged(SourceChanges changes) {
