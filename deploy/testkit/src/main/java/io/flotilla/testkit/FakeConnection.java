@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * between it and the keys. Thread-safe.
  */
 final class FakeConnection {
-  static final String NO_ANSWER = "no node answers, because the fake is disconnected";
+  static final String NO_ANSWER = "no node responds, because the fake is disconnected";
 
   /** The direction in which a write's message is lost. */
   enum Loss {
@@ -77,7 +77,7 @@ final class FakeConnection {
     FlotillaException unknown =
         new FlotillaException(
             Code.UNKNOWN_OUTCOME,
-            "deadline exceeded before there was an answer; it may have taken effect");
+            "deadline exceeded before a response arrived; it may have taken effect");
     if (loss == Loss.ANSWER) {
       try {
         var unused = write.get();

@@ -297,7 +297,7 @@ public final class FakeFlotilla implements KeyValueStore {
   public KeyValueStore withDeadline(Duration deadline) {
     Refusals.require(
         deadline.compareTo(Duration.ZERO) > 0 && deadline.compareTo(DEADLINE_MAX) <= 0,
-        "the deadline must be above 0 and at most 1 h");
+        "the timeout must be above 0 and at most 1 h");
     return new FakeFlotilla(this, connection, deadline, executor);
   }
 
