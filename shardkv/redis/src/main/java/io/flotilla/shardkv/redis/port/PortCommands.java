@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * The table of all commands, which says how the {@link Dispatcher} checks and executes each. A
  * command that uses data needs no line here, because it comes from {@code CommandTable}. Immutable.
  */
-final class PortCommands {
+public final class PortCommands {
   /** A command, and what executes it when it has passed all checks. */
   record Entry(Command command, BiConsumer<Dispatcher, Dispatcher.Call> handler) {}
 
@@ -93,7 +93,7 @@ final class PortCommands {
     return BY_NAME.values().stream().map(Entry::command);
   }
 
-  static Optional<Command> command(String name) {
+  public static Optional<Command> command(String name) {
     return Optional.ofNullable(BY_NAME.get(name)).map(Entry::command);
   }
 

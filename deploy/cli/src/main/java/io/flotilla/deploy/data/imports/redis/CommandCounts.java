@@ -4,7 +4,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Command.Kind;
 import io.flotilla.shardkv.redis.RedisCommands;
-import io.flotilla.shardkv.redis.commands.CommandTable;
+import io.flotilla.shardkv.redis.port.PortCommands;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,12 +23,6 @@ import java.util.stream.Stream;
 record CommandCounts(Map<String, Long> calls) {
   private static final Pattern LINE =
       Pattern.compile("(?m)^cmdstat_([\\w.|-]+):calls=(\\d{1,18})(?:.*failed_calls=(\\d{1,18}))?");
-
-  /** The Redis API serves these on the connection, so its table of data commands omits them. */
-  private static final Pattern WITHOUT_DATA =
-      Pattern.compile(
-          "auth|hello|quit|reset|asking|client|cluster|command|config|echo|function|info|ping"
-              + "|readonly|readwrite|role|script|select|time|wait|pubsub|[ps]?(un)?subscribe");
 
   /** Operators, monitoring and replicas send these, so an application seldom depends on them. */
   private static final Pattern ADMINISTRATIVE =
@@ -64,7 +58,7 @@ record CommandCounts(Map<String, Long> calls) {
   private static boolean isSupported(String name) {
     return name.contains("|")
         ? !RedisCommands.isMissingSubcommand(name)
-        : ours(name).isPresent() || WITHOUT_DATA.matcher(name).matches();
+        : PortCommands.command(name).isPresent();
   }
 
   /** Whether a count has fallen or vanished, as after CONFIG RESETSTAT. */
@@ -83,7 +77,9 @@ record CommandCounts(Map<String, Long> calls) {
     return runSince(before)
         .filter(name -> !OF_IMPORTS.contains(name) && !ADMINISTRATIVE.matcher(name).matches())
         .filter(
-            name -> ours(name).isEmpty() && RedisCommands.find(name.split("\\|", -1)[0]).isEmpty())
+            name ->
+                PortCommands.command(name).isEmpty()
+                    && RedisCommands.find(name.split("\\|", -1)[0]).isEmpty())
         .toList();
   }
 
@@ -94,7 +90,7 @@ record CommandCounts(Map<String, Long> calls) {
 
   /** A script is no write by itself, because the commands that it calls are counted. */
   private static boolean isWrite(String name) {
-    Optional<Command> command = ours(name);
+    Optional<Command> command = PortCommands.command(name);
     if (command.isPresent()) {
       return List.of(Kind.WRITE, Kind.ADMIN).contains(command.get().kind())
           && !command.get().has(Flag.SCRIPT)
@@ -104,9 +100,5 @@ record CommandCounts(Map<String, Long> calls) {
         && RedisCommands.find(name)
             .filter(entry -> entry.use() == RedisCommands.Use.WRITING_SCRIPT)
             .isPresent();
-  }
-
-  private static Optional<Command> ours(String name) {
-    return CommandTable.commands().stream().filter(each -> each.name().equals(name)).findFirst();
   }
 }
