@@ -13,5 +13,5 @@
 
   <artifactId>flotilla-lua</artifactId>
   <name>Flotilla Lua interpreter</name>
-  <description>A metered interpreter of Lua 5.1 for the scripts of the Redis port.</description>
+  <description>A metered interpreter of Lua 5.1 for the scripts of the Redis-compatible API.</description>
 </project>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>flotilla-redis</artifactId>
-  <name>Flotilla Redis port</name>
+  <name>Flotilla Redis-compatible API</name>
   <description>The Redis protocol on a data node, served through a client inside that node.</description>
 
   <dependencies>

@@ -83,7 +83,7 @@ final class RedisLoad implements AutoCloseable {
     }
     for (int open = connections.size(); open > 0; ) {
       if (selector.select(SILENCE_MILLIS_MAX) == 0) {
-        throw new IOException("a Redis port does not answer");
+        throw new IOException("the Redis API does not respond");
       }
       boolean goesOn = Driver.secondsSince(start) < seconds;
       for (SelectionKey ready : selector.selectedKeys()) {

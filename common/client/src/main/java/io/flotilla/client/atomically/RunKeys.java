@@ -264,7 +264,7 @@ public final class RunKeys {
     return expiry.hasTtlMs() || expiry.hasLease()
         ? CompletableFuture.failedFuture(
             Requests.invalid(
-                "the transaction has given the key a TTL or lease, so only its commit sets the deadline"))
+                "the transaction has given the key a TTL or lease, so only its commit sets the expiry time"))
         : CompletableFuture.completedFuture(expiry.getAtMs());
   }
 

@@ -19,7 +19,7 @@ final class Subscriptions implements Subscriber.Connection {
       "a Redis client has subscribed to keyspace notifications, which Flotilla never sends;"
           + " follow the keys with a watch instead";
   private static final String PARTIAL_COUNT =
-      "a reply to PUBSUB lacks the subscribers of a node that does not answer;"
+      "a reply to PUBSUB lacks the subscribers of a node that does not respond;"
           + " a lock that counts subscribers can now have two holders";
 
   private final PortContext port;
