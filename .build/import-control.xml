@@ -25,7 +25,7 @@
   <allow class="io.flotilla.shardkv.backup.BackupService"/>
   <disallow pkg="io\.flotilla\.(copies|client\.reserve|shardkv\.backup)" regex="true"/>
   <!-- The typed client and the test kit -->
-  <allow class="io.flotilla.client.blocking.BlockingStore"/>
+  <allow class="io\.flotilla\.client\.blocking\.(BlockingStore|Codec)" regex="true"/>
   <disallow pkg="io\.flotilla\.(client\.blocking|spring|testkit)" regex="true"/>
   <!-- Forced recovery -->
   <allow class="io.flotilla.shardctrler.rebuild.SeatReportService"/>

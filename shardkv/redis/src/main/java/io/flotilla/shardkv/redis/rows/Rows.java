@@ -18,6 +18,7 @@ import io.flotilla.v1.GetResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -88,7 +89,7 @@ public final class Rows {
   private final Optional<ScriptAttempt> attempt;
   private boolean lacksRows;
   private boolean needsSlowLane;
-  private final long[] spent = new long[Cost.values().length];
+  private final Map<Cost, Long> spent = new EnumMap<>(Cost.class);
 
   /** The sum of all kinds, which decides on the lane and on the sharing of a commit. */
   private long work;
@@ -331,7 +332,7 @@ public final class Rows {
   }
 
   public void charge(Cost cost, long units) {
-    spent[cost.ordinal()] += units;
+    spent.merge(cost, units, Long::sum);
     work += units;
     if (!allows(cost, 0)) {
       throw CommandError.of(Refusal.WORK, "the transaction computes or returns too much; split it");
@@ -354,7 +355,7 @@ public final class Rows {
 
   /** Whether the run may do so much more work. */
   public boolean allows(Cost cost, long units) {
-    return spent[cost.ordinal()] + units <= cost.multiple * known.workLimit.most()
+    return spent.getOrDefault(cost, 0L) + units <= cost.multiple * known.workLimit.most()
         && allows(work + units, Long.MAX_VALUE);
   }
 
