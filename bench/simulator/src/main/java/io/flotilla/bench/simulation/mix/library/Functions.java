@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -87,7 +88,7 @@ public final class Functions implements Activity {
 
   public Functions(RandomGenerator random) {
     this.random = random;
-    this.keyed = new KeyedFunctions(random);
+    this.keyed = new KeyedFunctions(new SplittableRandom(random.nextLong()));
   }
 
   /** Two callers share a client, and must not join each other. */
