@@ -54,7 +54,7 @@ public final class LocateCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    List<ByteString> wanted = keys.stream().map(LocateCommand::keyOf).toList();
+    List<ByteString> wanted = keys.stream().map(this::keyOf).toList();
     if (!wanted.stream().allMatch(KeyLimits::isKey)) {
       throw CommandFailure.usage("a key has 1 to %d bytes", KeyLimits.KEY_BYTES_MAX);
     }
@@ -81,14 +81,20 @@ public final class LocateCommand extends ListingCommand {
     return Exit.DONE;
   }
 
-  private static ByteString keyOf(String typed) {
+  private ByteString keyOf(String typed) {
     Matcher tag = TUPLE_TAG.matcher(typed);
+    if (!tag.matches() && typed.startsWith("Tuple.")) {
+      shell()
+          .warn(
+              KeyText.quoted(bytesOf(typed))
+                  + " is taken as a literal key; only Tuple.tag(VALUE) is understood");
+    }
     return tag.matches() ? Tuple.of(Tuple.tag(valueOf(tag.group(1)))).bytes() : bytesOf(typed);
   }
 
   /** Reads what {@code TupleTagText} writes. A shell may have removed the quotes of a text. */
   private static Object valueOf(String typed) {
-    Long number = Longs.tryParse(typed);
+    Long number = Longs.tryParse(typed.replaceFirst("L$", ""));
     if (number != null) {
       return number;
     } else if (typed.matches("0x(\\p{XDigit}{2})*+")) {

@@ -55,6 +55,8 @@ final class LocateCommandTest {
       }
       assertThat(node.run("ctl", "locate", "Tuple.tag(ACME)").out())
           .contains("{0141434d450000}  Tuple.tag(\"ACME\")");
+      assertThat(locate(node, "Tuple.tag(42L)")).isEqualTo(locate(node, "Tuple.tag(42)"));
+      assertThat(node.run("ctl", "locate", "Tuple.plainTag(a)").err()).contains("literal key");
       assertThat(locate(node, "{0141}").has("tuple_tag")).isFalse();
       assertThat(KeyText.quoted(Tuple.of(Tuple.tag("ACME"), "a").bytes()))
           .isEqualTo("'{0141434d450000}\\x01a\\x00\\x00' (Tuple.tag(\"ACME\"))");
