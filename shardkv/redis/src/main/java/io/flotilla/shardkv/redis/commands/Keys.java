@@ -18,7 +18,9 @@ import java.util.function.Predicate;
 public final class Keys {
   public static final Reply INVALID =
       Refusal.OTHER.error(
-          "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, and is not that of a page");
+          "a key has 1 to "
+              + KeyLimits.KEY_BYTES_MAX
+              + " bytes, and must not begin with the prefix that is reserved for collections");
 
   private Keys() {}
 

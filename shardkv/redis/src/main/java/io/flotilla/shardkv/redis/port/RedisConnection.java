@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * One client's connection. It starts commands while there is room for their replies, and stops
- * reading when there is none. Owned by the loop.
+ * reading soon after there is none. Owned by the loop.
  *
  * <p>Many libraries write a whole pipeline before they read. While replies stay unread, it
  * therefore reads on, and keeps the requests instead of their replies if those are larger. If that
@@ -36,6 +36,12 @@ final class RedisConnection implements ByteStream.Listener {
 
   /** The {@link #surplusBytes} may reach this, and a quarter of the backlog more. */
   private static final long SURPLUS_BYTES = 4 << 20;
+
+  /**
+   * It reads so far ahead of the commands that it has started. Input that waited in the socket
+   * would not count as arrived for the {@link RefusedReads}.
+   */
+  private static final long READ_AHEAD_BYTES = 256 << 10;
 
   private static final long BLOCKED_BACKLOG_BYTES_MAX = 1 << 20;
 
@@ -302,9 +308,9 @@ final class RedisConnection implements ByteStream.Listener {
     if (backlog.isEmpty()) {
       return true;
     }
-    boolean watchesClient =
-        dispatcher.blocked().isPresent() && backlogBytes < BLOCKED_BACKLOG_BYTES_MAX;
-    return (watchesClient || !stream.isWritable())
+    long aheadBytes =
+        dispatcher.blocked().isPresent() ? BLOCKED_BACKLOG_BYTES_MAX : READ_AHEAD_BYTES;
+    return (backlogBytes < aheadBytes || !stream.isWritable())
         && !dispatcher.isAnonymous()
         && stream.memory().hasRoom(0);
   }

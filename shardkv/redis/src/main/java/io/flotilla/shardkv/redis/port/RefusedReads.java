@@ -34,7 +34,7 @@ final class RefusedReads {
   private static final int KEYS_MAX = 16_384;
 
   private static final String UNREAD =
-      "an earlier read of the key in this pipeline has failed, so nothing is removed";
+      "an earlier read of the key in this pipeline has failed, so nothing is removed or overwritten";
   private static final Reply AFTER_REFUSAL = Refusal.OTHER.error(UNREAD);
   private static final Reply AFTER_CLUSTERDOWN = Outage.CLUSTERDOWN.error(UNREAD);
   private static final Reply AFTER_OTHER_OUTAGE = Outage.TRYAGAIN.error(UNREAD);

@@ -65,7 +65,7 @@ class RedisPagesTest {
     Request forged =
         new Request(List.of(bytes("SADD"), paged.rowsOf("k").get(0).bytes(), bytes("x")));
     assertThat(redis.execute(forged, 0, Access.FULL, CallerMemory.UNLIMITED))
-        .endsWith("is not that of a page");
+        .endsWith("reserved for collections");
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RedisPipelineGuardTest {
   private static final String REFUSED_READ = "HSCAN hash 0 MATCH " + "?".repeat(300);
-  private static final String STOPPED = "so nothing is removed";
+  private static final String STOPPED = "so nothing is removed or overwritten";
   private static final String SCRIPT = "EVAL `return redis.call(unpack(ARGV))` ";
 
   /** The network may cut a pipeline into pieces. Behind this command, all of them arrive first. */
@@ -38,6 +38,11 @@ class RedisPipelineGuardTest {
           .matches("ERR a command or transaction may read .* " + STOPPED + "; 40000");
     }
     assertThat(stopped()).isEqualTo(links.size());
+
+    // A new connection starts only a few commands at once, so most of these wait as input.
+    String between = "SET other value; ".repeat(4_000);
+    assertThat(redis.ask(redis.connect(1), "LRANGE events 0 -1; " + between + "DEL events"))
+        .endsWith(STOPPED);
   }
 
   @Test
