@@ -104,6 +104,8 @@ final class RedisLargeRepliesTest {
 
   private List<String> writeAndThenRead(long roomBytes) {
     RedisLink link = warm(2);
+    // A late signal for the room that the first requests left would pass for the pipeline's.
+    redis.scene.pass(100 * MILLI);
     memory(2).limit(roomBytes);
     link.pause(true);
     String get = "MGET k#" + (" " + "a".repeat(1_000)).repeat(10);
