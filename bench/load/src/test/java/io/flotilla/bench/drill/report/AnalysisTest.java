@@ -115,7 +115,7 @@ final class AnalysisTest {
     budget = budget(299, 0);
     assertThat(report("").verdict()).isEqualTo("failed");
     assertThat(String.join("\n", report("").failures()))
-        .contains("max-pause is exceeded", "at 0.4 s", "1 call failed", "max-p99 is exceeded");
+        .contains("max-pause is exceeded", "at 0.4 s", "1 request failed", "max-p99 is exceeded");
   }
 
   @Test
