@@ -116,7 +116,7 @@ final class ExamplesTest {
   void placementCommandsSucceedInTheirOrder() {
     Page manual =
         new Page("any page", Checkout.pages().stream().map(Page::text).collect(joining()));
-    for (String heading : List.of("Placing by hand", "Balancing by load")) {
+    for (String heading : List.of("Manual placement", "Balancing by load")) {
       String block = manual.section(heading).blocks().get(0);
       block.lines().forEach(line -> run(ShownCommands.in(line).get(0), "").succeeded());
     }
