@@ -40,7 +40,7 @@ final class RecoverCommandTest {
       cluster.kill(5);
       Path good = Files.writeString(temp.resolve("good.jsonl"), before);
       expect(3, "export", "--timeout", "2s", "--file", good.toString());
-      assertThat(err.toString(StandardCharsets.UTF_8)).contains("no cut", "group");
+      assertThat(err.toString(StandardCharsets.UTF_8)).contains("no consistent cut", "group");
       assertThat(good).hasContent(before);
       String save = temp.resolve("save").toString();
 
