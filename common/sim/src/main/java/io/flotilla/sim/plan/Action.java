@@ -45,8 +45,8 @@ public sealed interface Action {
   /** Plays whole rounds of the steps: so many times, and then until {@code atLeast} has passed. */
   record Repeat(int times, Duration atLeast, List<Step> steps) implements Action {}
 
-  /** Runs the user's shell command, which must exit with 0. */
-  record Run(String command) implements Action {}
+  /** Runs the user's shell commands in order. Each must exit with 0, or the rest do not run. */
+  record Run(List<String> commands) implements Action {}
 
   /** What can be done to processes. */
   enum Verb {

@@ -40,7 +40,9 @@ record Operator(
     } else if (action instanceof Action.Wait wait) {
       Await.pause(wait.time().toMillis());
     } else if (action instanceof Action.Run run) {
-      shell.run(run.command(), List.of(Map.of()));
+      for (String command : run.commands()) {
+        shell.run(command, List.of(Map.of()));
+      }
     }
     state.apply(step);
   }

@@ -4,14 +4,19 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.config.YamlDocument;
 import io.flotilla.deploy.config.YamlSection;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -23,9 +28,11 @@ public final class PlanFile {
   static final int NODES_MAX = 99;
 
   private static final int CLIENTS_MAX = 1_000;
+  private static final int RATE_MAX = 1_000_000;
+  private static final int VALUE_BYTES_MAX = 1 << 20;
   private static final String NEEDED = "a plan needs 'steps:' with a list such as '- wait: 3s'";
   private static final List<String> KEYS =
-      List.of("name", "cluster", "load", "budget", "commands", "steps");
+      List.of("name", "cluster", "load", "budget", "preserve", "commands", "steps", "finally");
 
   /** The name becomes a folder, and a part of each key. */
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
@@ -52,14 +59,12 @@ public final class PlanFile {
       return new Plan(
           name(top, file),
           cluster(top),
-          upTo(
-              CLIENTS_MAX,
-              top.section("load", List.of("clients")),
-              "clients",
-              Plan.DEFAULT_CLIENTS),
+          load(top),
           top.find("budget").isPresent() ? budget(top) : NO_FAILED_CALL,
+          texts(top, "preserve"),
           reader.commands(top),
-          reader.steps(top));
+          reader.steps(top, "steps"),
+          top.find("finally").isPresent() ? reader.steps(top, "finally") : List.of());
     } catch (TextException bad) {
       throw CommandFailure.usage("%s:%d: %s", file, bad.line(), bad.reason());
     }
@@ -89,7 +94,10 @@ public final class PlanFile {
   }
 
   private static Plan.Cluster cluster(YamlSection top) throws TextException {
-    YamlSection cluster = top.section("cluster", List.of("nodes", "replicas", "groups", "shards"));
+    YamlSection cluster =
+        top.section(
+            "cluster",
+            List.of("nodes", "replicas", "groups", "shards", "zones", "settings", "data"));
     Plan.Cluster usual = Plan.Cluster.DEFAULT;
     int nodes = upTo(NODES_MAX, cluster, "nodes", usual.nodes());
     int replicas = cluster.number("replicas", Math.min(nodes, usual.replicas()));
@@ -101,18 +109,55 @@ public final class PlanFile {
       throw cluster.wrong("shards", "must be a power of two up to " + KeySlot.SLOTS);
     }
     int groups = upTo(shards, cluster, "groups", Math.min(shards, usual.groups()));
-    return new Plan.Cluster(nodes, replicas, groups, shards);
+    return new Plan.Cluster(
+        nodes,
+        replicas,
+        groups,
+        shards,
+        texts(cluster, "zones"),
+        cluster.find("settings").isPresent() ? StepReader.settings(cluster, "settings") : Map.of(),
+        cluster.size("data").orElse(0));
+  }
+
+  private static Plan.Load load(YamlSection top) throws TextException {
+    YamlSection load =
+        top.section("load", List.of("clients", "rate", "transactions", "value-bytes"));
+    // The key names the unit, so a bare number is not ambiguous.
+    OptionalLong bytes =
+        load.text("value-bytes").orElse("").matches("[0-9]+")
+            ? OptionalLong.of(fromZero(load, "value-bytes"))
+            : load.size("value-bytes");
+    if (bytes.orElse(1) < 1 || bytes.orElse(1) > VALUE_BYTES_MAX) {
+      throw load.wrong("value-bytes", "must be from 1 to " + Sizes.text(VALUE_BYTES_MAX));
+    }
+    return new Plan.Load(
+        upTo(CLIENTS_MAX, load, "clients", Plan.DEFAULT_CLIENTS),
+        load.find("rate").isPresent()
+            ? OptionalInt.of(upTo(RATE_MAX, load, "rate", 1))
+            : OptionalInt.empty(),
+        load.flag("transactions"),
+        bytes.stream().mapToInt(Math::toIntExact).findFirst());
+  }
+
+  private static List<String> texts(YamlSection section, String key) throws TextException {
+    List<String> texts = new ArrayList<>();
+    for (Node each : section.list(key)) {
+      texts.add(section.text(key, each));
+    }
+    return texts;
   }
 
   private static Budget budget(YamlSection top) throws TextException {
-    YamlSection budget = top.section("budget", List.of("max-pause", "max-failed", "max-p99"));
+    YamlSection budget =
+        top.section("budget", List.of("max-pause", "max-failed", "max-p99", "abort"));
     Budget given =
         new Budget(
             budget.duration("max-pause"),
             budget.find("max-failed").isPresent()
                 ? Optional.of((long) fromZero(budget, "max-failed"))
                 : Optional.empty(),
-            budget.duration("max-p99"));
+            budget.duration("max-p99"),
+            budget.flag("abort"));
     // The percentile counts only calls that succeed, so it would not notice an outage.
     return given.maxP99().isPresent() && given.maxPause().isEmpty()
         ? given.or(NO_FAILED_CALL)

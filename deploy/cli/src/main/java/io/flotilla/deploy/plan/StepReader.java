@@ -57,15 +57,15 @@ record StepReader(String file, YamlDocument document) {
     Map<String, String> commands = new TreeMap<>();
     for (String word : COMMANDS) {
       if (section.find(word).isPresent()) {
-        commands.put(word, command(section, word));
+        commands.put(word, command(section, word, section.need(word)));
       }
     }
     return commands;
   }
 
-  List<Step> steps(YamlSection parent) throws TextException {
-    if (!(parent.need("steps") instanceof SequenceNode list) || list.getValue().isEmpty()) {
-      throw parent.wrong("steps", "must list at least one step, such as '- wait: 3s'");
+  List<Step> steps(YamlSection parent, String key) throws TextException {
+    if (!(parent.need(key) instanceof SequenceNode list) || list.getValue().isEmpty()) {
+      throw parent.wrong(key, "must list at least one step, such as '- wait: 3s'");
     }
     List<Step> steps = new ArrayList<>();
     for (Node each : list.getValue()) {
@@ -138,7 +138,7 @@ record StepReader(String file, YamlDocument document) {
         YamlSection move = step.section(word, List.of("shard", "group"));
         yield new Action.Move(PlanFile.fromZero(move, "shard"), PlanFile.fromZero(move, "group"));
       }
-      case SET -> roll(step);
+      case SET -> new Action.Roll(settings(step, SET));
       case HEAL -> {
         if (!step.text(word).orElse("all").equals("all")) {
           throw step.wrong(word, "ends all partitions; write '- heal'");
@@ -147,7 +147,7 @@ record StepReader(String file, YamlDocument document) {
       }
       case "wait" -> new Action.Wait(step.duration(word).orElseThrow());
       case "repeat" -> repeat(step, word);
-      case "run" -> new Action.Run(command(step, word));
+      case "run" -> run(step, word);
       default -> new Action.Control(Verb.valueOf(word.toUpperCase(Locale.ROOT)), nodes(step, word));
     };
   }
@@ -155,21 +155,33 @@ record StepReader(String file, YamlDocument document) {
   private Action repeat(YamlSection step, String word) throws TextException {
     String value = shown(step.need(word));
     if (value.matches("[0-9]+")) {
-      return new Action.Repeat(step.number(word, 1), Duration.ZERO, steps(step));
+      return new Action.Repeat(step.number(word, 1), Duration.ZERO, steps(step, "steps"));
     }
     Duration time =
         Durations.parse(value)
             .orElseThrow(
                 () -> step.wrong(word, "takes a count or a time, with 'steps:' on the next line"));
-    return new Action.Repeat(1, time, steps(step));
+    return new Action.Repeat(1, time, steps(step, "steps"));
   }
 
-  private static Action roll(YamlSection step) throws TextException {
-    if (!(step.need(SET) instanceof MappingNode given) || given.getValue().isEmpty()) {
-      throw step.wrong(SET, "takes settings such as {raft.election: 1s-2s}");
+  private Action run(YamlSection step, String word) throws TextException {
+    List<String> commands = new ArrayList<>();
+    for (Node each : step.list(word)) {
+      commands.add(command(step, word, each));
+    }
+    if (commands.isEmpty()) {
+      throw step.wrong(word, "needs at least one command");
+    }
+    return new Action.Run(List.copyOf(commands));
+  }
+
+  /** Settings that all nodes share. */
+  static SortedMap<String, String> settings(YamlSection parent, String word) throws TextException {
+    if (!(parent.need(word) instanceof MappingNode given) || given.getValue().isEmpty()) {
+      throw parent.wrong(word, "takes settings such as {raft.election: 1s-2s}");
     }
     List<String> keys = Stream.of(Keys.values()).map(Keys::path).toList();
-    YamlSection section = step.section(SET, keys);
+    YamlSection section = parent.section(word, keys);
     SortedMap<String, String> settings = new TreeMap<>();
     for (NodeTuple entry : given.getValue()) {
       String key = shown(entry.getKeyNode());
@@ -178,7 +190,7 @@ record StepReader(String file, YamlDocument document) {
       }
       settings.put(key, section.text(key).orElseThrow(() -> section.wrong(key, "needs a value")));
     }
-    return new Action.Roll(settings);
+    return settings;
   }
 
   private static List<Integer> nodes(YamlSection section, String key) throws TextException {
@@ -195,8 +207,8 @@ record StepReader(String file, YamlDocument document) {
     return List.copyOf(nodes);
   }
 
-  private String command(YamlSection section, String key) throws TextException {
-    if (!(section.need(key) instanceof ScalarNode text) || text.getValue().isBlank()) {
+  private String command(YamlSection section, String key, Node value) throws TextException {
+    if (!(value instanceof ScalarNode text) || text.getValue().isBlank()) {
       throw section.wrong(key, "must be a shell command; put it in quotes");
     }
     String command = document.text(key, text).strip();

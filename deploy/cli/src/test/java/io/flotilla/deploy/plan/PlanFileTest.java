@@ -48,7 +48,7 @@ final class PlanFileTest {
             new Step(
                 "p.yaml:8",
                 "run: code=0 ...",
-                new Action.Run("code=0\nexit $code"),
+                new Action.Run(List.of("code=0\nexit $code")),
                 Duration.ofSeconds(2)),
             new Step(
                 "p.yaml:13", "drain: 4, 5", new Action.Drain(List.of(4, 5)), Step.DEFAULT_LIMIT));

@@ -7,14 +7,17 @@ import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /** A section of a YAML file with known keys. A key without a value counts as absent. */
@@ -83,6 +86,32 @@ public final class YamlSection {
       throw wrong(key, "must be a time above zero with its unit, such as 500ms, 5s or 2m");
     }
     return span;
+  }
+
+  /** A size such as {@code 4KiB}. */
+  public OptionalLong size(String key) throws TextException {
+    Optional<String> text = text(key);
+    OptionalLong bytes = text.map(Sizes::parse).orElse(OptionalLong.empty());
+    if (text.isPresent() && bytes.isEmpty()) {
+      throw wrong(key, "is not a size; " + Sizes.FORM);
+    }
+    return bytes;
+  }
+
+  /** False if the key is absent. */
+  public boolean flag(String key) throws TextException {
+    return switch (text(key).orElse("false").toLowerCase(Locale.ROOT)) {
+      case "true", "yes", "on" -> true;
+      case "false", "no", "off" -> false;
+      default -> throw wrong(key, "must be true or false");
+    };
+  }
+
+  /** The entries of a list. A single value counts as a list of one. */
+  public List<Node> list(String key) {
+    return find(key)
+        .map(value -> value instanceof SequenceNode list ? list.getValue() : List.of(value))
+        .orElse(List.of());
   }
 
   /** The section below a key. It is empty if the key is absent. */
