@@ -139,7 +139,8 @@ public final class ClusterHealth implements JsonText {
     return groups.stream().anyMatch(group -> group.gid() != 0 && !group.hasMajority());
   }
 
-  List<GroupHealth> groups() {
+  /** The controller and the data groups. */
+  public List<GroupHealth> groups() {
     return groups;
   }
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * <p>A leader's own claim is not enough: a quiescent leader does not notice that its followers are
  * gone. So the voters that work, and that the leader reaches, are counted.
  */
-final class GroupHealth {
+public final class GroupHealth {
   private final Topology.Group group;
   private final Map<Integer, ReplicaStatus> replicas;
   private final Map<Integer, NodeHealth> nodes;
@@ -43,7 +43,7 @@ final class GroupHealth {
             .orElse(ReplicaStatus.getDefaultInstance());
   }
 
-  int gid() {
+  public int gid() {
     return group.getGid();
   }
 
@@ -59,7 +59,7 @@ final class GroupHealth {
     return members().hasQuorum(this::works);
   }
 
-  boolean isAvailable() {
+  public boolean isAvailable() {
     return hasLeader() && hasMajority();
   }
 
@@ -69,8 +69,18 @@ final class GroupHealth {
   }
 
   /** The nodes whose voters do not work. */
-  List<Integer> missing() {
+  public List<Integer> missing() {
     return nodesOf(voter -> !works(voter));
+  }
+
+  /** The nodes whose replicas vote. */
+  public List<Integer> voters() {
+    return nodesOf(voter -> true);
+  }
+
+  /** Whether the voters on these nodes would be a majority, if all of them worked. */
+  public boolean hasMajorityOn(Predicate<Integer> nodes) {
+    return members().hasQuorum(voter -> nodes.test(ReplicaNumber.node(voter)));
   }
 
   long commit() {
@@ -99,7 +109,7 @@ final class GroupHealth {
     return nodesOf(voter -> !isFit(voter, commit));
   }
 
-  List<Integer> diverged() {
+  public List<Integer> diverged() {
     return replicas.values().stream()
         .flatMap(each -> each.getDivergedList().stream())
         .distinct()
