@@ -309,7 +309,7 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
 
   @Override
   public void thaw(int node) throws IOException {
-    servers.signal(node, "CONT");
+    servers.thaw(node);
   }
 
   @Override

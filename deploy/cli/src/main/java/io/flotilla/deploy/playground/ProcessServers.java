@@ -4,7 +4,6 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
@@ -49,6 +49,7 @@ final class ProcessServers implements Servers {
   private final Map<Integer, Process> processes = new TreeMap<>();
   private final Map<Integer, Path> launchers = new TreeMap<>();
   private final Map<String, String> settings = new TreeMap<>();
+  private final Map<Integer, Freeze> frozen = new ConcurrentHashMap<>();
   private boolean isClosed;
 
   ProcessServers(Layout layout, Shell shell) {
@@ -112,6 +113,7 @@ final class ProcessServers implements Servers {
     Process process = process(node);
     process.destroyForcibly();
     await(process, EXIT_SECONDS_MAX);
+    release(node);
   }
 
   /** Stops a server gracefully and waits for its exit. */
@@ -123,35 +125,25 @@ final class ProcessServers implements Servers {
     }
   }
 
-  /** Sends a signal that Java has no API for. */
-  void signal(int node, String name) throws IOException {
-    Process kill =
-        new ProcessBuilder("kill", "-" + name, Long.toString(process(node).pid()))
-            .redirectErrorStream(true)
-            .start();
-    if (!await(kill, EXIT_SECONDS_MAX) || kill.exitValue() != 0) {
-      throw new IOException("node " + node + " cannot be sent SIG" + name);
-    }
-  }
-
-  /**
-   * Returns when the server has stopped. SIGSTOP takes effect only once the thread that receives it
-   * is scheduled. On a busy machine, the other threads can acknowledge writes until then.
-   */
+  /** Suspends a server, and returns when it has stopped. */
   void freeze(int node) throws IOException {
-    signal(node, "STOP");
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
-    while (!isStopped(process(node))) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("node " + node + " does not stop on SIGSTOP");
-      }
+    Freeze freeze = new Freeze(process(node).pid());
+    frozen.put(node, freeze);
+    if (!freeze.takesHold(STOP_SECONDS_MAX)) {
+      throw new IOException("node " + node + " does not stop on SIGSTOP");
     }
   }
 
-  private static boolean isStopped(Process server) throws IOException {
-    Process ps =
-        new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(server.pid())).start();
-    return new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8).contains("T");
+  /** Resumes a server, whoever has suspended it. */
+  void thaw(int node) throws IOException {
+    release(node);
+    if (!Freeze.resume(process(node).pid())) {
+      throw new IOException("node " + node + " cannot be sent SIGCONT");
+    }
+  }
+
+  private void release(int node) {
+    Optional.ofNullable(frozen.remove(node)).ifPresent(Freeze::release);
   }
 
   @Override
@@ -166,6 +158,7 @@ final class ProcessServers implements Servers {
       isClosed = true;
       all = new ArrayList<>(processes.values());
     }
+    frozen.keySet().forEach(this::release);
     for (Process process : all) {
       try {
         process.getOutputStream().close();
