@@ -1,10 +1,13 @@
 package io.flotilla.sim.plan;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +67,34 @@ public record Plan(
     /** The zone of a node, also of one that a step adds. It is empty if there are no zones. */
     public String zoneOf(int node) {
       return zones.isEmpty() ? "" : zones.get((node - 1) % zones.size());
+    }
+
+    /**
+     * The nodes of each group at the start, from group 1 on. A replica goes to the zone that has
+     * the fewest of its group, and there to the node with the fewest replicas.
+     */
+    public List<List<Integer>> firstGroups() {
+      int[] held = new int[nodes + 1];
+      List<List<Integer>> all = new ArrayList<>();
+      while (all.size() < groups) {
+        List<Integer> group = new ArrayList<>();
+        while (group.size() < replicas) {
+          List<String> taken = group.stream().map(this::zoneOf).toList();
+          int next =
+              IntStream.rangeClosed(1, nodes)
+                  .boxed()
+                  .filter(node -> !group.contains(node))
+                  .min(
+                      Comparator.comparingInt(
+                              (Integer node) -> Collections.frequency(taken, zoneOf(node)))
+                          .thenComparingInt(node -> held[node]))
+                  .orElseThrow();
+          held[next]++;
+          group.add(next);
+        }
+        all.add(group);
+      }
+      return all;
     }
   }
 

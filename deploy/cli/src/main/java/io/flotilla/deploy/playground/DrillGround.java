@@ -50,6 +50,7 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   private final Playground playground;
   private final Consumer<String> progress;
   private Layout layout;
+  private long dataBytes;
   private volatile Optional<DrillToolbox> toolbox = Optional.empty();
 
   private DrillGround(Layout layout, boolean withCuts, Consumer<String> progress)
@@ -100,7 +101,8 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
           case FULL_DISK -> layout(dir, basePort, REPLICAS, GROUPS_TO_SHARE, SMALL_DISK);
           case BACKUP, SWITCH_OVER -> layout(dir, basePort, REPLICAS, GROUPS, Layout.FEED_HISTORY);
           case WIPE_NODE, REPLACE_NODE -> layout(dir, basePort, WITH_SPARE, GROUPS, "");
-          case LOSE_ZONE -> layout(dir, basePort, WITH_SPARE, GROUPS, "").withZones();
+          case LOSE_ZONE ->
+              layout(dir, basePort, WITH_SPARE, GROUPS, "").withZones(List.of("a", "b", "c"));
           default -> layout(dir, basePort, REPLICAS, GROUPS, "");
         };
     return new DrillGround(
@@ -119,8 +121,12 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
                     step.action() instanceof Action.Control control
                         && control.verb() == Action.Verb.PARTITION);
     Layout layout =
-        new Layout(shape.nodes(), shape.groups(), shape.replicas(), shape.shards(), dir, basePort);
-    return new DrillGround(layout, withCuts ? nodesMax : 0, progress);
+        new Layout(shape.nodes(), shape.groups(), shape.replicas(), shape.shards(), dir, basePort)
+            .withZones(shape.zones());
+    DrillGround ground = new DrillGround(layout, withCuts ? nodesMax : 0, progress);
+    ground.set(shape.settings());
+    ground.dataBytes = shape.dataBytes();
+    return ground;
   }
 
   /** The same for three nodes with as many groups as a large store has. */
@@ -146,12 +152,15 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
     return new Layout(nodes, groups, REPLICAS, SHARDS, dir, basePort, false, settings);
   }
 
-  /** Returns when every shard is served. */
+  /** Returns when every shard is served, and the data of a plan is written. */
   public void open() throws IOException {
     playground.start(progress);
     // If the servers bypassed the relay, partitions would have no effect.
     if (relay.isPresent() && relay.get().carried() < layout.replicas() * (layout.replicas() - 1)) {
       throw new IOException("the servers do not talk through the relay; no cut would reach them");
+    }
+    if (dataBytes > 0) {
+      StartingData.write(endpoints(), dataBytes, progress);
     }
   }
 

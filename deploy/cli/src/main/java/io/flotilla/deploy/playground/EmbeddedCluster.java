@@ -80,7 +80,7 @@ public final class EmbeddedCluster implements AutoCloseable {
               false,
               settings,
               hasRedis,
-              false);
+              List.of());
       Path dir = Files.createTempDirectory("flotilla-cluster-").toAbsolutePath();
       EmbeddedCluster cluster = new EmbeddedCluster(layout.in(dir));
       try {

@@ -3,11 +3,13 @@ package io.flotilla.deploy.playground;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -26,8 +28,7 @@ import java.util.stream.IntStream;
  * @param settings further YAML sections for every node
  * @param hasRedis whether node i has the two faces of the Redis port, at base + 300 + i and base +
  *     400 + i
- * @param hasZones whether the nodes are in the zones a, b and c in turn, with one replica of each
- *     group in each
+ * @param zones the nodes take these in turn, and each group spreads over them; may be empty
  */
 record Layout(
     int nodes,
@@ -39,14 +40,13 @@ record Layout(
     boolean isSecure,
     String settings,
     boolean hasRedis,
-    boolean hasZones) {
+    List<String> zones) {
   /** Settings that keep changes on disk, so that a feed resumes after restarts. */
   static final String FEED_HISTORY = "feed:\n  history-size: 256MiB\n";
 
   static final String NO_FEED_HISTORY = "feed:\n  history-size: 0B\n";
 
   private static final String HOST = "127.0.0.1:";
-  private static final List<String> ZONES = List.of("a", "b", "c");
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;
   private static final int PEER_OFFSET = 200;
@@ -83,7 +83,7 @@ record Layout(
       int basePort,
       boolean isSecure,
       String settings) {
-    this(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, false, false);
+    this(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, false, List.of());
   }
 
   /** A playground with the default settings. */
@@ -100,25 +100,25 @@ record Layout(
   /** The same in another directory. */
   Layout in(Path home) {
     return new Layout(
-        nodes, groups, replicas, shards, home, basePort, isSecure, settings, hasRedis, hasZones);
+        nodes, groups, replicas, shards, home, basePort, isSecure, settings, hasRedis, zones);
   }
 
   /** The same with one more node. */
   Layout grown() {
     return new Layout(
-        nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, hasZones);
+        nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, zones);
   }
 
   /** The same with the Redis port. */
   Layout withRedis() {
     return new Layout(
-        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, true, hasZones);
+        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, true, zones);
   }
 
-  /** The same in three zones. */
-  Layout withZones() {
+  /** The same in these zones. */
+  Layout withZones(List<String> names) {
     return new Layout(
-        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, true);
+        nodes, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis, names);
   }
 
   /** Whether the base port leaves room for the Redis port. */
@@ -195,12 +195,8 @@ record Layout(
   /** A group and its nodes. Replicas are assigned round-robin, to balance the nodes. */
   JoinGroup group(int gid) {
     JoinGroup.Builder group = JoinGroup.newBuilder().setGid(gid);
-    if (hasZones) {
-      for (String zone : ZONES) {
-        List<Integer> inZone = nodeIds().stream().filter(id -> zoneOf(id).equals(zone)).toList();
-        group.addNodes(inZone.get((gid - 1) % inZone.size()));
-      }
-      return group.build();
+    if (!zones.isEmpty()) {
+      return group.addAllNodes(zoned(gid).firstGroups().get(gid - 1)).build();
     }
     int dealt = (gid - 1) * replicas;
     IntStream.range(0, replicas).forEach(i -> group.addNodes((dealt + i) % nodes + 1));
@@ -240,7 +236,7 @@ record Layout(
         node,
         escaped(nodeDir(node)),
         controllers().containsKey(node) ? "controller, data" : "data",
-        hasZones ? "  zone: " + zoneOf(node) + "\n" : "",
+        zones.isEmpty() ? "" : "  zone: \"" + escaped(zoned(groups).zoneOf(node)) + "\"\n",
         client(node),
         HOST + peerPort(node),
         HOST + (basePort + ADMIN_OFFSET + node),
@@ -249,8 +245,8 @@ record Layout(
         (isSecure ? tlsSection(node) : "") + settings);
   }
 
-  private static String zoneOf(int node) {
-    return ZONES.get((node - 1) % ZONES.size());
+  private Plan.Cluster zoned(int groupCount) {
+    return new Plan.Cluster(nodes, replicas, groupCount, shards, zones, Map.of(), 0);
   }
 
   private String redisLines(int node) {
@@ -275,8 +271,8 @@ record Layout(
         escaped(files.key()));
   }
 
-  private static String escaped(Path path) {
-    return path.toString().replace("\\", "\\\\").replace("\"", "\\\"");
+  private static String escaped(Object pathOrName) {
+    return pathOrName.toString().replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
   private String client(int node) {

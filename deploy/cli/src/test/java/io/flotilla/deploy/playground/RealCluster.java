@@ -40,7 +40,7 @@ public final class RealCluster implements AutoCloseable {
             isSecure,
             layout.settings(),
             layout.hasRedis(),
-            layout.hasZones()));
+            layout.zones()));
   }
 
   public RealCluster withRedis() {
