@@ -55,13 +55,22 @@ final class DrillRunner {
     this.settings = settings;
   }
 
-  DrillReport onOwnCluster(DrillGround ground, Function<Shell, Commands> commands)
+  /**
+   * @param hasFinalSteps whether a signal must wait for steps, which have time limits of their own
+   */
+  DrillReport onOwnCluster(
+      DrillGround ground, Function<Shell, Commands> commands, boolean hasFinalSteps)
       throws IOException {
     DrillRun run = new DrillRun(drill, ground, settings, this::say);
     Runnable cancel =
         () -> {
           run.cancel();
-          var unused = Uninterruptibles.tryAcquireUninterruptibly(running, REPORT_MAX);
+          if (hasFinalSteps) {
+            say("stopping after the steps of 'finally'");
+            running.acquireUninterruptibly();
+          } else {
+            var unused = Uninterruptibles.tryAcquireUninterruptibly(running, REPORT_MAX);
+          }
           ground.close();
         };
     DrillReport held;
@@ -78,7 +87,7 @@ final class DrillRunner {
     if (held.held()) {
       ground.delete();
     } else {
-      say("logs and data of the servers are kept in " + settings.directory().resolve("cluster"));
+      say("logs and data of the servers are kept in " + DrillLauncher.clusterDirectory(settings));
     }
     return held;
   }
@@ -99,6 +108,15 @@ final class DrillRunner {
       DrillRun run = new DrillRun(drill, site, settings, this::say);
       var unused = cancelled.thenRun(run::cancel);
       return hold(run, site);
+    } catch (UnfitCluster unfit) {
+      throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Reasons.of(unfit));
+    }
+  }
+
+  /** Refuses a running cluster on which no drill would start. */
+  static void requireFit(List<String> endpoints, Tls tls) {
+    try {
+      var unused = given(endpoints, tls);
     } catch (UnfitCluster unfit) {
       throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Reasons.of(unfit));
     }
@@ -127,6 +145,8 @@ final class DrillRunner {
       throw CommandFailure.usage(
           "another drill writes to %s; choose another --report", settings.directory());
     }
+    ReportFolder.setAside(settings.directory())
+        .ifPresent(aside -> say("an earlier run did not pass; its files are now in " + aside));
     DrillRun.clearReports(settings.directory());
   }
 

@@ -1,2 +1,13 @@
-/** The drill command: selects drills and a cluster, and turns verdicts into exit codes. */
+/**
+ * The command {@code flotilla drill}.
+ *
+ * <pre>
+ * DrillCommand, BudgetOptions  the options, and which of them go together
+ * ├ BuiltInDrills              runs the drills that need no file
+ * ├ PlanLauncher               checks, simulates or plays a plan
+ * └ DrillLauncher              what all drills share: the cluster, the budget and the seed
+ *   ├ ReportFolder             where reports go, and what becomes of earlier ones
+ *   └ DrillRunner              one run on its own or a GivenCluster: signals, and the verdict
+ * </pre>
+ */
 package io.flotilla.deploy.drill;
