@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.report.CostMeter;
 import io.flotilla.bench.drill.report.Trend;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -22,7 +24,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The context of a drill's script: the cluster, an admin client, time, a random generator, and the
- * history that records its actions. One thread.
+ * history that records its actions. One thread, but any may add to the report.
  */
 final class DrillContext {
 
@@ -31,11 +33,13 @@ final class DrillContext {
   private final RetryingAdmin operator;
   private final RandomGenerator random;
   private final RecordedLoad load;
+  private final CostMeter meter;
   private final long endNanos;
   private final TreeMap<Long, MoveMessage> moves = new TreeMap<>();
-  private final List<String> problems = new ArrayList<>();
-  private final List<String> notes = new ArrayList<>();
-  private final List<String> doubts = new ArrayList<>();
+  private final List<String> problems = new CopyOnWriteArrayList<>();
+  private final List<String> notes = new CopyOnWriteArrayList<>();
+  private final List<String> doubts = new CopyOnWriteArrayList<>();
+  private final List<String> compared = new CopyOnWriteArrayList<>();
   private final List<Trend> trends = new ArrayList<>();
   private final long firstMove;
   private final long begunNanos = System.nanoTime();
@@ -46,6 +50,7 @@ final class DrillContext {
       AdminClient admin,
       RandomGenerator random,
       RecordedLoad load,
+      CostMeter meter,
       long endNanos,
       Optional<ShardLoan> loan) {
     this.loan = loan;
@@ -54,6 +59,7 @@ final class DrillContext {
     this.operator = new RetryingAdmin(admin);
     this.random = random;
     this.load = load;
+    this.meter = meter;
     this.endNanos = endNanos;
     this.firstMove = operator.lastMove();
   }
@@ -72,6 +78,15 @@ final class DrillContext {
 
   RecordedLoad load() {
     return load;
+  }
+
+  CostMeter meter() {
+    return meter;
+  }
+
+  /** Which limit is exceeded so far, if the budget asks to abort. */
+  Optional<String> exceeded() {
+    return meter.check(load.backlog());
   }
 
   /** The shards that a built-in drill may move on a user's cluster; empty on its own cluster. */
@@ -158,6 +173,15 @@ final class DrillContext {
   /** Adds a result of the script's own to the report. */
   void note(String what) {
     notes.add(what);
+  }
+
+  /** Records which keys were checked besides the drill's own. */
+  void compared(String what) {
+    compared.add(what);
+  }
+
+  List<String> compared() {
+    return compared;
   }
 
   /** Adds measurements to the report, and a problem for each leak in them. */

@@ -1,13 +1,12 @@
 package io.flotilla.bench.drill;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.history.HistoryCheck;
 import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.bench.drill.report.Analysis;
+import io.flotilla.bench.drill.report.CostMeter;
 import io.flotilla.bench.drill.report.DrillReport;
 import io.flotilla.bench.drill.report.JunitXml;
 import io.flotilla.bench.drill.report.ReportJson;
@@ -19,21 +18,16 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -45,13 +39,8 @@ public final class DrillRun {
   /** How many clients a drill has, unless its plan says otherwise. */
   public static final int CLIENTS = 64;
 
-  private static final int KEYS = 4_000;
-  private static final int IN_FLIGHT_MAX = 128;
   private static final long CALM_MILLIS = 2_000;
   private static final long POLL_MILLIS = 100;
-
-  /** The deadline of a call that must succeed even on a very busy machine. */
-  private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
   /** How long a cluster may take to serve again, beyond the pause that the budget allows. */
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(20);
@@ -59,6 +48,9 @@ public final class DrillRun {
   private static final String JSON = "report.json";
   private static final String PAGE = "report.html";
   public static final String JUNIT = "junit.xml";
+
+  private static final String OWN_KEYS_ONLY =
+      "only the drill's own keys were checked; 'preserve' in a plan also compares yours";
 
   private final DrillScript drill;
   private final DrillSite site;
@@ -74,7 +66,16 @@ public final class DrillRun {
    * @param seed determines the script's choices, as far as real timing allows
    * @param directory receives the history and the report; created if missing
    */
-  public record Settings(double seconds, long seed, Path directory, int clients, Budget budget) {}
+  public record Settings(double seconds, long seed, Path directory, Plan.Load load, Budget budget) {
+    /** With so many clients in a closed loop. */
+    public Settings(double seconds, long seed, Path directory, int clients, Budget budget) {
+      this(seconds, seed, directory, Plan.Load.of(clients), budget);
+    }
+
+    public int clients() {
+      return load.clients();
+    }
+  }
 
   public DrillRun(DrillScript drill, DrillSite site, Settings settings, Consumer<String> progress) {
     this.drill = drill;
@@ -122,10 +123,8 @@ public final class DrillRun {
   private DrillReport runClients(
       Origin origin, ClientConfig config, FlotillaClient operator, Optional<Guest> guest)
       throws IOException {
-    String prefix =
-        guest.map(Guest::prefix).orElse("drill-" + Long.toHexString(settings.seed()) + "/");
+    String prefix = guest.map(Guest::prefix).orElse(RunRecord.prefix(settings.seed()));
     int shards = new RetryingAdmin(operator.admin()).map().shardCount();
-    SortedMap<String, String> keys = keys(prefix, shards);
     SplittableRandom random = new SplittableRandom(settings.seed());
     RecordedLoad.Habits habits =
         new RecordedLoad.Habits(
@@ -133,33 +132,42 @@ public final class DrillRun {
     Path history = Files.createDirectories(settings.directory()).resolve("history.jsonl");
     drill.preparation().accept(site, progress);
     try (FlotillaClient users = FlotillaClient.connect(config);
-        RecordedLoad load = new RecordedLoad(users, keys, habits, history)) {
-      // The same client loads the keys, so that its time to connect and log in is no pause.
-      load(users.withDeadline(LOAD_MAX), keys);
+        CostMeter meter = new CostMeter(settings.budget(), shards, settings.directory());
+        DrillLoad load = new DrillLoad(users, settings.load(), habits, shards, meter, history)) {
+      load.storeKeys();
       long end = System.nanoTime() + (long) (settings.seconds() * 1e9);
       DrillContext context =
-          new DrillContext(site, operator.admin(), random, load, end, guest.flatMap(Guest::loan));
-      load.start(settings.clients());
-      boolean isWhole = play(context, operator, prefix);
+          new DrillContext(
+              site,
+              operator.admin(),
+              random,
+              load.recorded(),
+              meter,
+              end,
+              guest.flatMap(Guest::loan));
+      load.start(context);
+      boolean isWhole = attempt(context, () -> play(context, operator, load));
+      context.load().abandon();
+      load.reportRate(context);
+      if (!isCancelled) {
+        drill.comparison().ifPresent(steps -> attempt(context, () -> steps.play(context)));
+      }
       guest.flatMap(Guest::leave).ifPresent(context::doubt);
-      DrillReport report = judge(origin, context, shards, isWhole);
+      DrillReport report = judge(origin, context, isWhole);
       save(report);
       return report;
     }
   }
 
-  /**
-   * Runs the steps and the last checks, and ends the clients. Returns false if that was cut short.
-   */
-  private boolean play(DrillContext context, FlotillaClient operator, String prefix) {
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  /** Runs work that a signal may interrupt. Returns false if it was cut short. */
+  private boolean attempt(DrillContext context, Work work) {
     try {
       allowInterrupt();
-      context.holdFully(CALM_MILLIS);
-      progress.accept(settings.clients() + " clients run; " + drill.about());
-      drill.steps().play(context);
-      if (recovers(context, operator, prefix)) {
-        checkLast(context, operator, prefix);
-      }
+      work.run();
       return true;
     } catch (IOException | RuntimeException failure) {
       context.doubt(
@@ -169,7 +177,17 @@ public final class DrillRun {
       return false;
     } finally {
       forbidInterrupt();
-      context.load().abandon();
+    }
+  }
+
+  /** Runs the steps and the last checks. */
+  private void play(DrillContext context, FlotillaClient operator, DrillLoad load)
+      throws IOException {
+    context.holdFully(CALM_MILLIS);
+    progress.accept(settings.clients() + " clients run; " + drill.about());
+    drill.steps().play(context);
+    if (recovers(context, operator, load.prefix())) {
+      checkLast(context, operator, load);
     }
   }
 
@@ -195,7 +213,7 @@ public final class DrillRun {
         !context.problems().isEmpty()
             || context.load().outcomes().values().stream()
                 .anyMatch(step -> step.failure().isPresent());
-    if (!hasFailed && settings.budget().equals(Budget.NONE)) {
+    if (!hasFailed && !settings.budget().hasLimits()) {
       return true;
     }
     Duration patience = settings.budget().maxPause().orElse(Duration.ZERO).plus(RECOVERY_MAX);
@@ -214,7 +232,7 @@ public final class DrillRun {
     return false;
   }
 
-  private void checkLast(DrillContext context, FlotillaClient operator, String prefix) {
+  private void checkLast(DrillContext context, FlotillaClient operator, DrillLoad load) {
     context.settle();
     requireOwned(context);
     if (context.loan().isPresent() && context.movesSeen().isEmpty()) {
@@ -222,60 +240,39 @@ public final class DrillRun {
           "warning: no shard has moved; a drill leaves alone what is pinned or placed by hand");
     }
     progress.accept("reading and exporting all keys");
-    context.load().finish();
+    load.finish(context);
     FinalChecks last = new FinalChecks(context, operator);
     long exportNanos = System.nanoTime();
-    context.load().exported(last.export(prefix), exportNanos);
+    context.load().exported(last.export(load.prefix()), exportNanos);
     if (!site.nodes().isEmpty()) {
       progress.accept("comparing replicas");
       last.compareReplicas();
     }
   }
 
-  /** Every shard gets a key, because nobody would see the pause of a shard without one. */
-  private static SortedMap<String, String> keys(String prefix, int shards) {
-    SortedMap<String, String> keys = new TreeMap<>();
-    Set<Integer> reached = new TreeSet<>();
-    for (int i = 0; i < KEYS || reached.size() < shards; i++) {
-      String key = String.format(Locale.ROOT, "%skey-%05d", prefix, i);
-      if (reached.add(KeySlot.shard(ByteString.copyFromUtf8(key), shards)) || i < KEYS) {
-        keys.put(key, "first." + i);
-      }
-    }
-    return keys;
-  }
-
-  private static void load(FlotillaClient client, SortedMap<String, String> keys) {
-    ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-    for (Map.Entry<String, String> each : keys.entrySet()) {
-      while (inFlight.size() >= IN_FLIGHT_MAX) {
-        inFlight.remove().join();
-      }
-      inFlight.add(client.put(each.getKey(), each.getValue()));
-    }
-    inFlight.forEach(CompletableFuture::join);
-  }
-
   /**
    * A script that was cut short may not have recorded all its writes, so its history proves
    * nothing.
    */
-  private DrillReport judge(Origin origin, DrillContext context, int shards, boolean isWhole)
+  private DrillReport judge(Origin origin, DrillContext context, boolean isWhole)
       throws IOException {
     RecordedLoad load = context.load();
     Judgement judgement =
         isWhole
             ? load.judge()
             : new Judgement(Judgement.Kind.UNDECIDED, "an unfinished history is not checked");
-    Analysis.Collector watch = new Analysis.Collector(load.stop(), shards);
+    Analysis.Collector watch = new Analysis.Collector(load.stop());
+    context.meter().read(watch::add);
     WriteAudit.Collector writes = new WriteAudit.Collector();
     HistoryCheck.read(load.history(), isWhole ? watch.andThen(writes) : watch);
     return new DrillReport(
         drill.word(),
         origin,
         settings.budget(),
+        context.meter().excess(),
         settings.seed(),
-        settings.clients(),
+        settings.load(),
+        load.backlog().size(),
         judgement,
         watch.analysis(load.outcomes()),
         writes.audit(),
@@ -283,8 +280,20 @@ public final class DrillRun {
         load.refusals(),
         context.problems(),
         context.doubts(),
-        context.notes(),
+        notes(context),
+        context.compared(),
         context.trends());
+  }
+
+  /** A built-in drill on its own cluster meets no keys but its own. */
+  private List<String> notes(DrillContext context) {
+    List<String> notes = new ArrayList<>(context.notes());
+    notes.addAll(context.compared());
+    if (context.compared().isEmpty()
+        && (site.nodes().isEmpty() || drill.comparison().isPresent())) {
+      notes.add(OWN_KEYS_ONLY);
+    }
+    return notes;
   }
 
   private void save(DrillReport report) throws IOException {

@@ -3,9 +3,11 @@ package io.flotilla.bench.drill;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What a drill does to the cluster while the clients run.
@@ -16,6 +18,7 @@ import java.util.function.Consumer;
  * @param borrowsShards whether it moves shards that must be put back on a user's cluster
  * @param steps run beside the clients
  * @param preparation runs before the clients start, and reports its progress
+ * @param comparison checks keys other than the drill's own after the clients have stopped
  */
 public record DrillScript(
     String word,
@@ -23,7 +26,8 @@ public record DrillScript(
     Pace pace,
     boolean borrowsShards,
     Steps steps,
-    BiConsumer<DrillSite, Consumer<String>> preparation) {
+    BiConsumer<DrillSite, Consumer<String>> preparation,
+    Optional<Steps> comparison) {
   public static final String UPGRADE = "upgrade";
   public static final String MANUAL = "manual";
   public static final String LARGE = "large";
@@ -45,7 +49,7 @@ public record DrillScript(
 
   private DrillScript(
       String word, String about, Steps steps, BiConsumer<DrillSite, Consumer<String>> preparation) {
-    this(word, about, Pace.USUAL, false, steps, preparation);
+    this(word, about, Pace.USUAL, false, steps, preparation, Optional.empty());
   }
 
   /** A drill that repeats its steps until the time is up. */
@@ -56,19 +60,62 @@ public record DrillScript(
         drill.isCrowded() ? Pace.CROWDED : Pace.USUAL,
         !drill.needsProcesses(),
         drill::play,
-        (site, progress) -> {});
+        (site, progress) -> {},
+        Optional.empty());
   }
 
-  /** Where the steps of a plan record themselves, and what they add to the report. */
-  public record PlanLog(RecordedLoad load, Consumer<String> notes, Consumer<String> problems) {}
+  /**
+   * Where the steps of a plan record themselves, and what they add to the report. Any thread.
+   *
+   * @param problems each fails the drill
+   * @param doubts each leaves it undecided, unless it fails
+   * @param compared says which keys were checked besides the drill's own
+   */
+  public record PlanLog(
+      RecordedLoad load,
+      Consumer<String> notes,
+      Consumer<String> problems,
+      Consumer<String> doubts,
+      Consumer<String> compared,
+      Supplier<Optional<String>> excess) {
+    private static PlanLog of(DrillContext context) {
+      return new PlanLog(
+          context.load(),
+          context::note,
+          context::problem,
+          context::doubt,
+          context::compared,
+          context::exceeded);
+    }
+
+    /**
+     * Which limit is exceeded so far, if the budget asks to abort. A pause that still lasts counts.
+     * Once there is an answer it stays, and the drill fails. It makes no call to the cluster.
+     */
+    public Optional<String> exceeded() {
+      return excess.get();
+    }
+  }
 
   /** A drill whose steps come from a plan. */
   public static DrillScript ofPlan(String name, Runnable preparation, Consumer<PlanLog> steps) {
+    return ofPlan(name, preparation, steps, log -> {});
+  }
+
+  /**
+   * @param comparison runs after the clients have stopped, however the steps have ended, unless a
+   *     signal has cancelled the drill
+   */
+  public static DrillScript ofPlan(
+      String name, Runnable preparation, Consumer<PlanLog> steps, Consumer<PlanLog> comparison) {
     return new DrillScript(
         name,
         "the plan begins",
-        context -> steps.accept(new PlanLog(context.load(), context::note, context::problem)),
-        (site, progress) -> preparation.run());
+        Pace.USUAL,
+        false,
+        context -> steps.accept(PlanLog.of(context)),
+        (site, progress) -> preparation.run(),
+        Optional.of(context -> comparison.accept(PlanLog.of(context))));
   }
 
   /** One rolling upgrade of a cluster that runs the previous release. */

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Printable;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -56,7 +57,12 @@ record RunRecord(String id, String title, int gid, SortedMap<Integer, Integer> h
 
   /** The start of all keys of its clients. */
   String prefix() {
-    return "drill-" + id + "/";
+    return prefix(HexFormat.fromHexDigitsToLong(id));
+  }
+
+  /** The same for any drill. */
+  static String prefix(long id) {
+    return "drill-" + HexFormat.of().toHexDigits(id) + "/";
   }
 
   /** The commands that remove what it has left, each in a new line. */

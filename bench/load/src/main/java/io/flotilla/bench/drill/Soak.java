@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -68,7 +69,8 @@ public final class Soak {
         pace,
         false,
         context -> new Soak(context, meter, seconds).play(progress),
-        (site, unused) -> {});
+        (site, unused) -> {},
+        Optional.empty());
   }
 
   private void play(Consumer<String> progress) throws IOException {

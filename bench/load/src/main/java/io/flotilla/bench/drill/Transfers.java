@@ -49,7 +49,7 @@ final class Transfers {
   static Banks during(DrillContext context, Script script) throws IOException {
     Transfers drill = new Transfers(context);
     try {
-      drill.openAccounts();
+      openAccounts(context, drill.client, drill.banks);
       drill.run(script);
       drill.judge();
       return drill.banks;
@@ -59,9 +59,9 @@ final class Transfers {
   }
 
   /** Conditional, because a repeated call may arrive after the first transfers. */
-  private void openAccounts() {
+  static void openAccounts(DrillContext context, FlotillaClient client, Banks banks) {
     ByteString balance = copyFromUtf8(Long.toString(Ledger.OPENING_BALANCE));
-    forEachAccount(account -> client.putIfVersion(account, balance, 0));
+    forEachAccount(context, banks, account -> client.putIfVersion(account, balance, 0));
   }
 
   private void run(Script script) throws IOException {
@@ -128,19 +128,24 @@ final class Transfers {
                     () ->
                         !context.problems().isEmpty()
                             || banks.serves(client, bank, context.random())));
+    checkAccounts(context, client, banks);
+  }
 
+  /** Compares the accounts with the ledger, after the last transfer has returned. */
+  static void checkAccounts(DrillContext context, FlotillaClient client, Banks banks) {
     // A write waits for every lock. Its new version also stops transfers that are still under way.
-    forEachAccount(account -> client.append(account, ByteString.EMPTY));
-    Map<String, String> stored = new FinalChecks(context, client).export(Banks.PREFIX);
+    forEachAccount(context, banks, account -> client.append(account, ByteString.EMPTY));
+    Map<String, String> stored = new FinalChecks(context, client).export(banks.prefix());
     banks.problems(stored).forEach(context::problem);
     context.note(banks.summary(stored));
   }
 
-  private void forEachAccount(Function<ByteString, CompletableFuture<?>> call) {
+  private static void forEachAccount(
+      DrillContext context, Banks banks, Function<ByteString, CompletableFuture<?>> call) {
     context.ask(
         () ->
             CompletableFuture.allOf(
-                Banks.accounts().stream()
+                banks.accounts().stream()
                     .map(ByteString::copyFromUtf8)
                     .map(call)
                     .toArray(CompletableFuture<?>[]::new)));

@@ -5,6 +5,7 @@
  * <pre>
  * DrillRun                                 runs one drill, checks it and reports
  * ├ DrillSite, ServerControl, Toolbox      the cluster; its processes; the operator's tools
+ * ├ DrillLoad                              its keys, transactions and rate
  * ├ RetryingAdmin, StallDetector           admin calls, which wait while moves make progress
  * ├ Guest, UnfitCluster                    its stay on a user's cluster; why it does not begin
  * ├ RunRecord, ShardLoan                   what it may leave there; the moves that it puts back

@@ -54,7 +54,7 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
     Path directory = home.resolve(plan.name());
     DrillRun.Settings settings =
         new DrillRun.Settings(
-            launcher.seconds(), launcher.seed(), directory, plan.clients(), budget());
+            launcher.seconds(), launcher.seed(), directory, plan.load(), budget());
     PlanDrill drill = drill(directory);
     if (!launcher.hasOwnCluster()) {
       return launcher.onGiven(onGiven(drill), settings);

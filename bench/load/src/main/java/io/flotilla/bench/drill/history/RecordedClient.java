@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -46,7 +48,8 @@ final class RecordedClient {
   private final Map<String, Optional<String>> lastSeen = new TreeMap<>();
   private String name;
   private long counter;
-  private Optional<Operation> failed = Optional.empty();
+  private long dueNanos;
+  private Optional<Request> failed = Optional.empty();
 
   /**
    * @param insists whether it stays with a key until that is served. Without such clients, nobody
@@ -83,10 +86,21 @@ final class RecordedClient {
     return IntStream.range(0, HOT_PUT_KEYS).mapToObj(i -> hot + PUT_KEY + i).toList();
   }
 
-  /** Starts the next operation. */
-  void next() {
+  /** Whether the loaded key with this index is written by append. */
+  static boolean isAppended(int index) {
+    return index % APPEND_EVERY == 0;
+  }
+
+  /** Starts the next operation, which should have started at {@code due}. */
+  void next(long due) {
+    dueNanos = due;
     if (retries()) {
       retry(failed.orElseThrow());
+      return;
+    }
+    Optional<Request.Kind> transaction = book.nextTransaction();
+    if (transaction.isPresent()) {
+      transact(transaction.get());
       return;
     }
     boolean isRead = random.nextInt(100) < READ_PERCENT;
@@ -96,7 +110,7 @@ final class RecordedClient {
     }
     if (random.nextInt(100) >= HOT_PERCENT) {
       int index = random.nextInt(book.keys());
-      cold(book.key(index), isRead, index % APPEND_EVERY == 0);
+      cold(book.key(index), isRead, isAppended(index));
       return;
     }
     int kind = random.nextInt(isCasUser ? 3 : 2);
@@ -119,29 +133,34 @@ final class RecordedClient {
     return insists && failed.isPresent();
   }
 
-  /** Writes a new value, because the failed write may still take effect. */
-  private void retry(Operation last) {
+  /**
+   * Keeps to the kind, because no other can end the pause. A write has a new value, because the
+   * failed one may still take effect.
+   */
+  private void retry(Request last) {
     switch (last.kind()) {
       case GET -> get(last.key());
       case APPEND -> append(last.key());
       case CAS -> cas(last.key());
-      case PUT, DELETE -> put(last.key());
+      case PUT -> put(last.key());
+      case DELETE -> delete(last.key());
+      case TRANSACTION, READ_TRANSACTION -> transact(last.kind());
     }
   }
 
-  /** Takes a new name, because the previous operation may still take effect. */
-  void rename() {
-    name = book.newName();
+  /** Reads one key now. */
+  void read(String key) {
+    dueNanos = book.nanoTime();
+    get(key);
   }
 
-  /** Reads one key. */
-  void get(String key) {
+  private void get(String key) {
     Operation asked = Operation.get(name, key, book.nanoTime());
     run(
         asked,
         client.get(bytes(key)),
         (found, now) -> {
-          Optional<String> text = found.map(ByteString::toStringUtf8);
+          Optional<String> text = found.map(book.values()::recorded);
           if (key.startsWith(hot + CAS_KEY)) {
             lastSeen.put(key, text);
           }
@@ -167,11 +186,15 @@ final class RecordedClient {
     } else if (isAppend) {
       append(key);
     } else if (random.nextInt(100) < DELETE_PERCENT) {
-      Operation asked = Operation.delete(name, key, book.nanoTime());
-      run(asked, client.delete(bytes(key)), asked::answered);
+      delete(key);
     } else {
       put(key);
     }
+  }
+
+  private void delete(String key) {
+    Operation asked = Operation.delete(name, key, book.nanoTime());
+    run(asked, client.delete(bytes(key)), asked::answered);
   }
 
   private void append(String key) {
@@ -181,9 +204,9 @@ final class RecordedClient {
   }
 
   private void put(String key) {
-    String value = value();
-    Operation asked = Operation.put(name, key, value, book.nanoTime());
-    run(asked, client.put(bytes(key), bytes(value)), (done, now) -> asked.done(now));
+    ByteString value = book.values().stored(value());
+    Operation asked = Operation.put(name, key, book.values().recorded(value), book.nanoTime());
+    run(asked, client.put(bytes(key), value), (done, now) -> asked.done(now));
   }
 
   private void cas(String key) {
@@ -196,34 +219,60 @@ final class RecordedClient {
         asked::answered);
   }
 
+  /** Transactions have checks of their own, and no line in the history. */
+  private void transact(Request.Kind kind) {
+    Request request = new Request(kind, "", dueNanos, book.nanoTime());
+    follow(request, book.transact(kind, random), (result, now) -> {}, (status, now) -> {});
+  }
+
   private <T> void run(
       Operation asked, CompletableFuture<T> call, BiFunction<T, Long, Operation> answered) {
+    follow(
+        Request.of(asked, dueNanos),
+        call,
+        (result, now) -> book.write(answered.apply(result, now)),
+        (status, now) ->
+            book.write(status == OpStatus.FAIL ? asked.failed(now) : asked.unknown(now)));
+  }
+
+  private <T> void follow(
+      Request request,
+      CompletableFuture<T> call,
+      ObjLongConsumer<T> answered,
+      ObjLongConsumer<OpStatus> unanswered) {
     failed = Optional.empty();
+    book.begun(request);
     var unused =
         call.whenComplete(
             (result, failure) -> {
               long now = book.nanoTime();
               book.onLoop(
-                  () ->
-                      book.ended(
-                          this,
-                          failure == null
-                              ? answered.apply(result, now)
-                              : ended(asked, failure, now)));
+                  () -> {
+                    OpStatus status = failure == null ? OpStatus.OK : fail(request, failure);
+                    if (status == OpStatus.OK) {
+                      answered.accept(result, now);
+                    } else {
+                      unanswered.accept(status, now);
+                    }
+                    book.ended(this, request, status, now);
+                  });
             });
   }
 
-  private Operation ended(Operation asked, Throwable failure, long now) {
-    failed = Optional.of(asked);
+  private OpStatus fail(Request request, Throwable failure) {
+    failed = Optional.of(request);
     Throwable root = Futures.causeOf(failure);
     book.refused(
         root instanceof FlotillaException known
             ? known.code() + ": " + known.getMessage()
             : root.toString());
-    boolean isDefinite =
-        root instanceof FlotillaException known
-            && known.code() != FlotillaException.Code.UNKNOWN_OUTCOME;
-    return isDefinite ? asked.failed(now) : asked.unknown(now);
+    if (root instanceof FlotillaException known
+        && known.code() != FlotillaException.Code.UNKNOWN_OUTCOME) {
+      return OpStatus.FAIL;
+    }
+    // The operation may still take effect, beside the next ones of this client.
+    name = book.newName();
+    return OpStatus.UNKNOWN;
   }
 
   private String value() {

@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill.history;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.history.FaultLine;
@@ -12,9 +13,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -22,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Clients that read and write continuously and record their history in a file as they go.
@@ -47,10 +51,19 @@ public final class RecordedLoad implements AutoCloseable {
 
   private static final int CROWD_OPERATIONS = 1_024;
 
+  /** One in this many requests is a transaction, if the load has any. */
+  private static final int TRANSACTION_EVERY = 10;
+
+  /** One in this many transactions only reads. */
+  private static final int READ_TRANSACTION_EVERY = 4;
+
   private final ThreadEventLoop loop;
   private final FlotillaClient client;
   private final List<String> keys;
   private final Habits habits;
+  private final Extras extras;
+  private final PaddedValues values;
+  private final SortedMap<String, ByteString> initialRows = new TreeMap<>();
   private final Path file;
   private final HistoryFile history;
   private final GrowingKeys growing = new GrowingKeys();
@@ -62,12 +75,14 @@ public final class RecordedLoad implements AutoCloseable {
   private final Book book = new Book();
   private StepMeter meter = new StepMeter(System.nanoTime());
   private Optional<FinalReads> finalReads = Optional.empty();
+  private Optional<OpenLoop<RecordedClient>> openLoop = Optional.empty();
   private boolean isStopping;
   private boolean isAbandoned;
   private long stoppedNanos;
   private int running;
   private int names;
   private long begun;
+  private long chosen;
 
   /**
    * Creates a load without starting it.
@@ -79,6 +94,19 @@ public final class RecordedLoad implements AutoCloseable {
   public RecordedLoad(
       FlotillaClient client, SortedMap<String, String> loaded, Habits habits, Path file)
       throws IOException {
+    this(client, loaded, habits, Extras.NONE, file);
+  }
+
+  /** Creates a load whose caller stores the {@link #initialRows}. */
+  public RecordedLoad(
+      FlotillaClient client,
+      SortedMap<String, String> loaded,
+      Habits habits,
+      Extras extras,
+      Path file)
+      throws IOException {
+    this.extras = extras;
+    this.values = new PaddedValues(extras.valueBytes().orElse(0));
     this.client = client;
     this.keys = List.copyOf(loaded.keySet());
     this.habits = habits;
@@ -86,7 +114,12 @@ public final class RecordedLoad implements AutoCloseable {
     this.file = file;
     this.history = new HistoryFile(file);
     for (Map.Entry<String, String> each : loaded.entrySet()) {
-      history.write(new InitLine(each.getKey(), each.getValue()));
+      ByteString value =
+          RecordedClient.isAppended(initialRows.size())
+              ? ByteString.copyFromUtf8(each.getValue())
+              : values.stored(each.getValue());
+      initialRows.put(each.getKey(), value);
+      history.write(new InitLine(each.getKey(), values.recorded(value)));
     }
     this.loop = new ThreadEventLoop("flotilla-drill", died::completeExceptionally);
   }
@@ -101,6 +134,28 @@ public final class RecordedLoad implements AutoCloseable {
    */
   public record Habits(long pauseNanos, long seed, String hot, boolean isCrowded) {}
 
+  /**
+   * What a drill adds to the plain load.
+   *
+   * @param rate the requests per second of all clients, instead of their pause
+   * @param valueBytes the size of the values that are put
+   */
+  public record Extras(
+      OptionalInt rate,
+      OptionalInt valueBytes,
+      Optional<Transactions> transactions,
+      Request.Watcher watcher) {
+    static final Extras NONE =
+        new Extras(
+            OptionalInt.empty(), OptionalInt.empty(), Optional.empty(), Request.Watcher.NONE);
+  }
+
+  /** Transactions that are checked outside the history. */
+  public interface Transactions {
+    /** Starts one, without blocking. */
+    CompletableFuture<?> start(boolean isRead, RandomGenerator random);
+  }
+
   /** A fault or change that is in progress. */
   public interface Fault {
     /** Records its end. */
@@ -112,16 +167,35 @@ public final class RecordedLoad implements AutoCloseable {
     void over(StepOutcome outcome);
   }
 
+  /** The loaded keys, with values of the load's size. */
+  public SortedMap<String, ByteString> initialRows() {
+    return Collections.unmodifiableSortedMap(initialRows);
+  }
+
   /** Lets {@code clients} run until {@link #finish}. */
   public void start(int clients) {
     onLoop(
         () -> {
           meter = new StepMeter(loop.nanoTime());
+          extras
+              .rate()
+              .ifPresent(rate -> openLoop = Optional.of(new OpenLoop<>(loop, rate, this::begin)));
           for (int i = 0; i < clients; i++) {
             running++;
-            user(i < CAS_USERS_MAX, i % 2 == 0).next();
+            release(user(i < CAS_USERS_MAX, i % 2 == 0), 0);
           }
           return 0;
+        });
+  }
+
+  /** How far a fixed rate is behind now, or was when the load stopped. */
+  public Backlog backlog() {
+    // Every response that has arrived before this time reaches the loop before the question.
+    long asked = loop.nanoTime();
+    return onLoop(
+        () -> {
+          long now = isStopping ? stoppedNanos : asked;
+          return openLoop.map(paced -> paced.backlog(now)).orElse(Backlog.none(now));
         });
   }
 
@@ -187,6 +261,7 @@ public final class RecordedLoad implements AutoCloseable {
           if (!isStopping) {
             isStopping = true;
             stoppedNanos = loop.nanoTime();
+            openLoop.ifPresent(paced -> paced.dismiss().forEach(idle -> retire()));
           }
           return stoppedNanos;
         });
@@ -221,7 +296,9 @@ public final class RecordedLoad implements AutoCloseable {
           long now = loop.nanoTime();
           for (String key : allKeys()) {
             Operation read = Operation.get(book.newName(), key, begunNanos);
-            history.write(read.read(Optional.ofNullable(rows.get(key)), now));
+            Optional<ByteString> value =
+                Optional.ofNullable(rows.get(key)).map(ByteString::copyFromUtf8);
+            history.write(read.read(value.map(values::recorded), now));
           }
           return 0;
         });
@@ -237,9 +314,15 @@ public final class RecordedLoad implements AutoCloseable {
     return onLoop(book::newName);
   }
 
-  /** Adds an operation of such a client to the history. Any thread. */
+  /** Adds an operation of such a client, which has ended, to the history. Any thread. */
   public void record(Operation operation) {
-    loop.execute(() -> history.write(operation));
+    loop.execute(
+        () -> {
+          history.write(operation);
+          Request request = Request.of(operation, operation.call());
+          extras.watcher().begun(request);
+          extras.watcher().ended(request, operation.status(), operation.returned().orElseThrow());
+        });
   }
 
   /** Judges everything that was seen. Call after {@link #finish}. */
@@ -262,23 +345,32 @@ public final class RecordedLoad implements AutoCloseable {
     if (finalReads.isPresent() && !isAbandoned) {
       Optional<String> key = finalReads.get().next(loop.nanoTime());
       if (key.isPresent()) {
-        user.get(key.get());
+        user.read(key.get());
         return;
       }
     } else if (!isStopping) {
       long pause = book.isCrowd() ? 0 : habits.pauseNanos();
-      loop.schedule(user.retries() ? RETRY_NANOS : pause, () -> begin(user));
+      release(user, user.retries() ? RETRY_NANOS : pause);
       return;
     }
     retire();
   }
 
-  private void begin(RecordedClient user) {
+  /** Retries come on top of a fixed rate, because a low one would lose sight of a pause. */
+  private void release(RecordedClient user, long pauseNanos) {
+    if (openLoop.isPresent() && !user.retries()) {
+      openLoop.get().offer(user);
+    } else {
+      loop.schedule(pauseNanos, () -> begin(user, loop.nanoTime()));
+    }
+  }
+
+  private void begin(RecordedClient user, long dueNanos) {
     if (isStopping) {
       retire();
     } else {
       begun++;
-      user.next();
+      user.next(dueNanos);
     }
   }
 
@@ -363,24 +455,51 @@ public final class RecordedLoad implements AutoCloseable {
       loop.execute(task);
     }
 
-    /** An operation has ended without an acknowledgement, for this reason. Any thread. */
-    void refused(String reason) {
-      loop.execute(() -> refusals.merge(reason, 1L, Long::sum));
+    PaddedValues values() {
+      return values;
     }
 
-    /** The operation is over; called on the load's loop. */
-    void ended(RecordedClient user, Operation operation) {
-      history.write(operation);
-      if (operation.status() == OpStatus.OK) {
-        meter.acknowledged(operation.returned().orElseThrow() - operation.call());
-      } else if (operation.status() == OpStatus.FAIL) {
-        meter.failed();
-      } else {
-        meter.unknown();
-        user.rename();
+    /** The kind of the next request, if that is to be a transaction. */
+    Optional<Request.Kind> nextTransaction() {
+      chosen++;
+      if (extras.transactions().isEmpty() || chosen % TRANSACTION_EVERY != 1) {
+        return Optional.empty();
       }
+      boolean isRead = chosen / TRANSACTION_EVERY % READ_TRANSACTION_EVERY == 1;
+      return Optional.of(isRead ? Request.Kind.READ_TRANSACTION : Request.Kind.TRANSACTION);
+    }
+
+    CompletableFuture<?> transact(Request.Kind kind, RandomGenerator choices) {
+      return extras.transactions().orElseThrow().start(kind.isRead(), choices);
+    }
+
+    /** A request has ended without an acknowledgement, for this reason. */
+    void refused(String reason) {
+      refusals.merge(reason, 1L, Long::sum);
+    }
+
+    void write(Operation operation) {
+      history.write(operation);
       finalReads.ifPresent(reads -> reads.ended(operation, loop.nanoTime()));
+    }
+
+    void begun(Request request) {
+      watcher().begun(request);
+    }
+
+    /** The request is over, and its client is free. */
+    void ended(RecordedClient user, Request request, OpStatus status, long nanos) {
+      watcher().ended(request, status, nanos);
+      switch (status) {
+        case OK -> meter.acknowledged(nanos - request.dueNanos());
+        case FAIL -> meter.failed();
+        case UNKNOWN -> meter.unknown();
+      }
       proceed(user);
+    }
+
+    private Request.Watcher watcher() {
+      return finalReads.isEmpty() ? extras.watcher() : Request.Watcher.NONE;
     }
   }
 }

@@ -5,6 +5,9 @@
  * <pre>
  * RecordedLoad                   clients that read and write all the time
  * ├ RecordedClient, GrowingKeys  one of them; the keys for its appends
+ * ├ Request                      the kind and times of one request
+ * ├ OpenLoop, Backlog            a fixed rate; how far it is behind
+ * ├ PaddedValues                 large values with short names
  * ├ StepMeter, StepCost          what a step of the drill costs them
  * ├ StepOutcome                  how a step has ended
  * ├ FinalReads                   reads every key at the end

@@ -3,7 +3,6 @@ package io.flotilla.bench.drill.report;
 import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
-import io.flotilla.sim.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The clients' view of a drill, computed from its history. Pure.
+ * The clients' view of a drill, computed from the timings of their requests. Pure.
  *
  * @param seconds the duration of the load, without the final reads
  * @param all the cost of the whole load
@@ -71,46 +70,50 @@ public record Analysis(
   /** The longest wait of an acknowledged operation on a shard, and its longest pause. */
   public record ShardWait(int shard, double unavailableMillis, double pauseMillis) {}
 
-  /** The shard of the longest pause, its start, and the step that its middle falls to. */
+  /** What the longest pause has hit, its start, and the step that its middle falls to. */
   String placeOfPause() {
     double from = pause.fromNanos() / NANOS_A_SECOND;
     double middle = (from + pause.toNanos() / NANOS_A_SECOND) / 2;
     long step = faults.stream().filter(fault -> fault.atSeconds() <= middle).count();
     return String.format(
         Locale.ROOT,
-        "%sshard %d, at %.1f s",
+        "%s%s, at %.1f s",
         step == 0 ? "" : "step " + step + ", ",
-        pause.shard(),
+        pause.subject(),
         from);
   }
 
-  /** Collects the lines of one history in any order and computes the analysis. One thread. */
+  /**
+   * Collects the requests, and the faults among the lines of the history, in any order. One thread.
+   */
   public static final class Collector implements Consumer<HistoryLine> {
     private final long end;
-    private final int shardCount;
     private final List<OperationTiming> operations = new ArrayList<>();
     private final List<FaultLine> faults = new ArrayList<>();
     private final Map<Integer, Long> longestWaits = new TreeMap<>();
 
     /**
      * @param endNanos when the load ended and the last reading began
-     * @param shardCount of the cluster
      */
-    public Collector(long endNanos, int shardCount) {
+    public Collector(long endNanos) {
       this.end = endNanos;
-      this.shardCount = shardCount;
     }
 
     @Override
     public void accept(HistoryLine line) {
       if (line instanceof FaultLine fault) {
         faults.add(fault);
-      } else if (line instanceof Operation operation && operation.call() < end) {
-        OperationTiming seen = OperationTiming.of(operation, shardCount);
-        operations.add(seen);
-        if (seen.isAcknowledged()) {
-          longestWaits.merge(seen.shard(), seen.returned() - seen.call(), Math::max);
-        }
+      }
+    }
+
+    /** Adds a request. */
+    public void add(OperationTiming request) {
+      if (request.call() >= end) {
+        return;
+      }
+      operations.add(request);
+      if (request.isAcknowledged() && request.kind().hasKey()) {
+        longestWaits.merge(request.shard(), request.returned() - request.call(), Math::max);
       }
     }
 
@@ -125,7 +128,7 @@ public record Analysis(
       return new Analysis(
           seconds,
           Cost.of(operations, start, end),
-          new Pause(longest.shard(), longest.fromNanos() - start, longest.toNanos() - start),
+          longest.between(longest.fromNanos() - start, longest.toNanos() - start),
           operations.stream().filter(each -> each.isRead() && each.isAcknowledged()).count(),
           moments(operations, start, seconds),
           faults(operations, pauses, faults, outcomes, start, end),
@@ -167,7 +170,7 @@ public record Analysis(
       long from = fault.call();
       long to = i + 1 < faults.size() ? faults.get(i + 1).call() : Math.max(from, end);
       List<OperationTiming> open =
-          operations.stream().filter(each -> each.call() < to && each.returned() >= from).toList();
+          operations.stream().filter(each -> each.due() < to && each.returned() >= from).toList();
       // Calls that are under way at the end of the load belong to the last fault.
       long until = i + 1 < faults.size() ? to : Long.MAX_VALUE;
       Pause pause =
@@ -195,7 +198,9 @@ public record Analysis(
 
   private static List<ShardWait> shards(Map<Integer, Long> longestWaits, List<Pause> pauses) {
     Map<Integer, Double> longest = new TreeMap<>();
-    pauses.forEach(pause -> longest.merge(pause.shard(), pause.millis(), Math::max));
+    pauses.stream()
+        .filter(pause -> pause.kind().hasKey())
+        .forEach(pause -> longest.merge(pause.shard(), pause.millis(), Math::max));
     return longest.entrySet().stream()
         .map(
             each ->

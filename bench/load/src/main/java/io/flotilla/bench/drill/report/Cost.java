@@ -10,9 +10,9 @@ import java.util.List;
  * @param acknowledged successful operations
  * @param errors operations that never took effect
  * @param unknown operations that may have taken effect
- * @param p50Millis median latency of successful operations
+ * @param p50Millis median latency of successful operations, from when they were due
  * @param p99Millis their p99 latency
- * @param unavailableMillis their maximum latency
+ * @param unavailableMillis the longest that one of them waited after it was sent
  * @param withoutWriteMillis the longest time without any acknowledged write
  */
 public record Cost(
@@ -25,17 +25,24 @@ public record Cost(
     double withoutWriteMillis) {
   static final double NANOS_A_MILLI = 1e6;
 
+  /** The operations that were not acknowledged. */
+  public long failed() {
+    return errors + unknown;
+  }
+
   static Cost of(List<OperationTiming> operations, long from, long to) {
     long[] latencies = new long[operations.size()];
     long[] writes = new long[operations.size()];
     int acknowledged = 0;
     int written = 0;
+    long longestWait = 0;
     long errors = 0;
     long unknown = 0;
     for (OperationTiming each : operations) {
       if (each.isAcknowledged()) {
         long returned = each.returned();
-        latencies[acknowledged++] = returned - each.call();
+        latencies[acknowledged++] = each.latency();
+        longestWait = Math.max(longestWait, returned - each.call());
         if (!each.isRead() && from <= returned && returned < to) {
           writes[written++] = returned;
         }
@@ -53,7 +60,7 @@ public record Cost(
         unknown,
         percentile(latencies, acknowledged, 50),
         percentile(latencies, acknowledged, 99),
-        percentile(latencies, acknowledged, 100),
+        longestWait / NANOS_A_MILLI,
         longestGap(writes, written, from, to) / NANOS_A_MILLI);
   }
 

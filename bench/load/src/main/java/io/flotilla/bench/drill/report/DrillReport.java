@@ -4,6 +4,7 @@ import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.MoveMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,10 @@ import java.util.SortedMap;
  * @param drill its name
  * @param origin when, where and how it ran
  * @param budget what it was allowed to cost
+ * @param excess the limit at which it has aborted
  * @param seed the seed of its random choices
- * @param clients the number of clients
+ * @param load what the clients were asked to do
+ * @param missed the requests of a fixed rate that were due and never sent
  * @param judgement the verdict on linearizability
  * @param seen the clients' view
  * @param audit lost and duplicated writes
@@ -27,14 +30,17 @@ import java.util.SortedMap;
  * @param problems descriptions of other failed checks
  * @param doubts why it cannot pass even if no check has failed, as after a signal
  * @param notes results that only this drill has
+ * @param compared the notes that say which keys were checked besides the drill's own
  * @param trends what the servers have used, if the drill has measured that
  */
 public record DrillReport(
     String drill,
     Origin origin,
     Budget budget,
+    Optional<TestCase> excess,
     long seed,
-    int clients,
+    Plan.Load load,
+    long missed,
     Judgement judgement,
     Analysis seen,
     WriteAudit audit,
@@ -43,6 +49,7 @@ public record DrillReport(
     List<String> problems,
     List<String> doubts,
     List<String> notes,
+    List<String> compared,
     List<Trend> trends) {
   public DrillReport {
     moves = List.copyOf(moves);
@@ -50,6 +57,7 @@ public record DrillReport(
     doubts = List.copyOf(doubts);
     trends = List.copyOf(trends);
     notes = List.copyOf(notes);
+    compared = List.copyOf(compared);
   }
 
   /** Whether all steps and checks have passed. */
@@ -90,14 +98,18 @@ public record DrillReport(
     return cases;
   }
 
+  /** The requests after an abort can lower the p99 again, but the plan has not been run. */
   List<TestCase> budgets() {
     Cost all = seen.all();
     return Budgets.check(
-        budget,
-        seen.pause().millis(),
-        seen.placeOfPause(),
-        all.errors() + all.unknown(),
-        all.p99Millis());
+            budget, seen.pause().millis(), seen.placeOfPause(), all.failed(), all.p99Millis())
+        .stream()
+        .map(
+            limit ->
+                excess
+                    .filter(early -> early.name().equals(limit.name()) && !limit.hasFailed())
+                    .orElse(limit))
+        .toList();
   }
 
   /** The number keeps the names apart, because GitLab shows only one case of each name. */

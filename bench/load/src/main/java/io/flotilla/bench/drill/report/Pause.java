@@ -1,25 +1,18 @@
 package io.flotilla.bench.drill.report;
 
+import io.flotilla.bench.drill.history.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A time in which clients waited for a shard. Pure.
- *
- * <p>A pause begins with a call, and ends with its acknowledgement. If the call fails, the pause
- * goes on until the shard acknowledges another call. Reads and writes count apart, because a shard
- * may serve the one and refuse the other.
+ * A time in which clients waited for one kind of request on one shard. {@link PauseTracker} has the
+ * rule. Pure.
  */
-public record Pause(int shard, long fromNanos, long toNanos) {
-  /**
-   * If nobody asks for longer, nothing shows that the shard still pauses, so the pause has ended.
-   */
-  private static final long UNASKED_NANOS_MAX = 1_000_000_000L;
+public record Pause(Request.Kind kind, int shard, long fromNanos, long toNanos) {
+  static final Pause NONE = new Pause(Request.Kind.GET, 0, 0, 0);
 
   /** The longest pause that these calls show. Without calls, it has no length. */
   public static Pause longest(List<OperationTiming> calls) {
@@ -27,34 +20,39 @@ public record Pause(int shard, long fromNanos, long toNanos) {
   }
 
   static Pause longest(Stream<Pause> pauses) {
-    return pauses.max(Comparator.comparingDouble(Pause::millis)).orElse(new Pause(0, 0, 0));
+    return pauses.max(Comparator.comparingDouble(Pause::millis)).orElse(NONE);
   }
 
   /** For each call, the pause up to its end. The calls may be in any order. */
   public static List<Pause> all(List<OperationTiming> calls) {
-    Map<Integer, Pause> ofReads = new TreeMap<>();
-    Map<Integer, Pause> ofWrites = new TreeMap<>();
+    ArrayDeque<OperationTiming> unsent =
+        new ArrayDeque<>(
+            calls.stream().sorted(Comparator.comparingLong(OperationTiming::call)).toList());
+    PauseTracker tracker = new PauseTracker();
     List<Pause> pauses = new ArrayList<>();
     for (OperationTiming call :
         calls.stream().sorted(Comparator.comparingLong(OperationTiming::last)).toList()) {
-      Map<Integer, Pause> lasting = call.isRead() ? ofReads : ofWrites;
-      long from =
-          Optional.ofNullable(lasting.remove(call.shard()))
-              .filter(before -> call.call() - before.toNanos <= UNASKED_NANOS_MAX)
-              .map(before -> Math.min(before.fromNanos, call.call()))
-              .orElse(call.call());
-      Pause pause = new Pause(call.shard(), from, call.last());
-      pauses.add(pause);
-      if (!call.isAcknowledged()) {
-        lasting.put(call.shard(), pause);
+      while (!unsent.isEmpty() && unsent.element().call() <= call.last()) {
+        tracker.begin(unsent.remove());
       }
+      pauses.add(tracker.end(call));
     }
     return pauses;
   }
 
+  /** What has waited, such as "puts on shard 3". */
+  public String subject() {
+    return kind.hasKey() ? kind.plural() + " on shard " + shard : kind.plural();
+  }
+
+  /** The same requests, between other times. */
+  Pause between(long from, long to) {
+    return new Pause(kind, shard, from, to);
+  }
+
   /** The part of it between these times. */
   Pause within(long from, long to) {
-    return new Pause(shard, Math.max(from, fromNanos), Math.min(to, toNanos));
+    return between(Math.max(from, fromNanos), Math.min(to, toNanos));
   }
 
   public double millis() {

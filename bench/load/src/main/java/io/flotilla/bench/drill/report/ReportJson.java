@@ -3,6 +3,7 @@ package io.flotilla.bench.drill.report;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.bench.drill.history.StepOutcome;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.io.Writer;
@@ -39,7 +40,7 @@ public final class ReportJson {
       json.writeStringField(field.getKey(), field.getValue());
     }
     json.writeNumberField("seed", report.seed());
-    json.writeNumberField("clients", report.clients());
+    load();
     number("seconds", seen.seconds());
     json.writeNumberField("ops", seen.all().acknowledged());
     number("ops_s", seen.all().acknowledged() / seen.seconds());
@@ -62,7 +63,17 @@ public final class ReportJson {
     texts("problems", report.failures());
     texts("doubts", report.doubts());
     texts("notes", report.notes());
+    json.writeBooleanField("own_keys_only", report.compared().isEmpty());
     json.writeEndObject();
+  }
+
+  private void load() throws IOException {
+    Plan.Load load = report.load();
+    json.writeNumberField("clients", load.clients());
+    json.writeNumberField("rate", load.rate().orElse(0));
+    json.writeNumberField("missed", report.missed());
+    json.writeBooleanField("transactions", load.transactions());
+    json.writeNumberField("value_bytes", load.valueBytes().orElse(0));
   }
 
   private void texts(String name, List<String> texts) throws IOException {

@@ -71,7 +71,7 @@ public final class ReportPage {
                 budget.maxPause().map(ReportPage::span)),
             limited(
                 "failed requests",
-                count(all.errors() + all.unknown()),
+                count(all.failed()),
                 count(all.unknown()) + " may have taken effect",
                 Budgets.FAILED,
                 budget.maxFailed().map(ReportPage::count)),
@@ -293,7 +293,7 @@ public final class ReportPage {
 
   private void foot() {
     page.foot(
-        report.clients()
+        report.load().clients()
             + " clients, "
             + seconds(report.seen().seconds())
             + ", seed "

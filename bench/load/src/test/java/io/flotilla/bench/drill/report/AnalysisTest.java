@@ -11,6 +11,7 @@ import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.Operation;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.MoveMessage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -36,6 +37,7 @@ final class AnalysisTest {
   private final Map<Long, StepOutcome> outcomes = new TreeMap<>();
   private final List<String> doubts = new ArrayList<>();
   private Budget budget = Budget.NONE;
+  private Optional<TestCase> excess = Optional.empty();
   private long end = 1_000 * MILLI;
 
   AnalysisTest() {
@@ -119,6 +121,13 @@ final class AnalysisTest {
   }
 
   @Test
+  void abortedDrillFailsAlthoughLaterRequestsHaveLoweredItsP99() {
+    budget = budget(300, 1);
+    excess = Optional.of(TestCase.of(Budgets.P99, Optional.of("p99 was too high")));
+    assertThat(report("").failures()).containsExactly("p99 was too high");
+  }
+
+  @Test
   void doubtLeavesTheDrillUndecidedButHidesNoFailure() {
     doubts.add("cancelled");
     assertThat(report("").verdict()).isEqualTo("undecided");
@@ -167,8 +176,13 @@ final class AnalysisTest {
   }
 
   private Analysis seen(long endNanos) {
-    Analysis.Collector watch = new Analysis.Collector(endNanos, 16);
-    history.forEach(watch);
+    Analysis.Collector watch = new Analysis.Collector(endNanos);
+    for (HistoryLine line : history) {
+      watch.accept(line);
+      if (line instanceof Operation operation) {
+        watch.add(OperationTiming.of(operation, 16));
+      }
+    }
     return watch.analysis(outcomes);
   }
 
@@ -177,8 +191,10 @@ final class AnalysisTest {
         "kill-leaders",
         new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla drill kill-leaders --seconds 1"),
         budget,
+        excess,
         7,
-        64,
+        Plan.Load.of(64),
+        0,
         new Judgement(Judgement.Kind.LINEARIZABLE, words),
         seen(end),
         new WriteAudit(0, 0, 0),
@@ -186,6 +202,7 @@ final class AnalysisTest {
         new TreeMap<>(),
         List.of(),
         doubts,
+        List.of(),
         List.of(),
         List.of());
   }

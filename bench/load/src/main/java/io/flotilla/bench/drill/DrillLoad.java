@@ -1,0 +1,171 @@
+package io.flotilla.bench.drill;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.drill.history.Backlog;
+import io.flotilla.bench.drill.history.RecordedLoad;
+import io.flotilla.bench.drill.history.Request;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.sim.plan.Plan;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The load that a drill asks for: its keys, its transactions and its rate. Every key begins with
+ * the drill's prefix. One thread; blocks.
+ */
+final class DrillLoad implements Closeable {
+  private static final int KEYS_MAX = 4_000;
+
+  /** Large values get fewer keys, so that a drill does not fill a user's disks. */
+  private static final int DATA_BYTES_MAX = 64 << 20;
+
+  private static final int IN_FLIGHT_MAX = 128;
+  private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
+
+  /** The timeout of a request that must succeed even on a very busy machine. */
+  private static final Duration LOAD_MAX = Duration.ofMinutes(2);
+
+  /** How long a fixed rate may take to work off the backlog of the last step. */
+  private static final long CATCH_UP_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+
+  private static final long POLL_MILLIS = 100;
+
+  /** A rate was kept if the drill has ended with no more than this share unsent. */
+  private static final double MISSED_SHARE_MAX = 0.01;
+
+  private final FlotillaClient client;
+  private final Plan.Load shape;
+  private final String prefix;
+  private final Optional<Banks> banks;
+  private final RecordedLoad recorded;
+
+  /** Stores nothing yet. */
+  DrillLoad(
+      FlotillaClient client,
+      Plan.Load shape,
+      RecordedLoad.Habits habits,
+      int shards,
+      Request.Watcher watcher,
+      Path history)
+      throws IOException {
+    this.client = client;
+    this.shape = shape;
+    this.prefix = habits.hot();
+    this.banks = shape.transactions() ? Optional.of(new Banks(prefix)) : Optional.empty();
+    RecordedLoad.Extras extras =
+        new RecordedLoad.Extras(
+            shape.rate(),
+            shape.valueBytes(),
+            banks.map(accounts -> (isRead, random) -> accounts.start(client, isRead, random)),
+            watcher);
+    this.recorded = new RecordedLoad(client, keys(shards), habits, extras, history);
+  }
+
+  RecordedLoad recorded() {
+    return recorded;
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /** Uses the client of the load, so that its time to connect and log in is no pause. */
+  void storeKeys() {
+    FlotillaClient patient = client.withDeadline(LOAD_MAX);
+    ArrayDeque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+    for (Map.Entry<String, ByteString> row : recorded.initialRows().entrySet()) {
+      while (inFlight.size() >= fitting(IN_FLIGHT_MAX, IN_FLIGHT_BYTES_MAX)) {
+        inFlight.remove().join();
+      }
+      inFlight.add(patient.put(ByteString.copyFromUtf8(row.getKey()), row.getValue()));
+    }
+    inFlight.forEach(CompletableFuture::join);
+  }
+
+  void start(DrillContext context) {
+    banks.ifPresent(accounts -> Transfers.openAccounts(context, client, accounts));
+    recorded.start(shape.clients());
+  }
+
+  /** Ends the load, reads every key again, and checks the transactions. */
+  void finish(DrillContext context) {
+    long begun = System.nanoTime();
+    while (!isKept(recorded.backlog()) && System.nanoTime() - begun < CATCH_UP_NANOS_MAX) {
+      context.holdFully(POLL_MILLIS);
+    }
+    recorded.finish();
+    if (banks.isPresent()) {
+      Transfers.checkAccounts(context, client, banks.get());
+      if (!banks.get().hasTransferred()) {
+        context.doubt("no transaction has committed");
+      }
+    }
+  }
+
+  /** A drill that has rehearsed a lighter load than its plan asks for proves nothing. */
+  void reportRate(DrillContext context) {
+    if (shape.rate().isEmpty()) {
+      return;
+    }
+    Backlog end = recorded.backlog();
+    int rate = shape.rate().getAsInt();
+    if (isKept(end)) {
+      context.note(
+          String.format(
+              Locale.ROOT,
+              "the load has kept its rate of %,d ops/s, and was at most %.1f s behind",
+              rate,
+              end.latestNanos() / 1e9));
+    } else {
+      context.doubt(
+          String.format(
+              Locale.ROOT,
+              "the load has not kept its rate of %,d ops/s: %,d of %,d requests were never sent;"
+                  + " the cluster is too slow for it, or it needs more than %d clients",
+              rate,
+              end.size(),
+              end.size() + end.sent(),
+              shape.clients()));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    recorded.close();
+  }
+
+  private static boolean isKept(Backlog backlog) {
+    return backlog.size() <= MISSED_SHARE_MAX * (backlog.size() + backlog.sent());
+  }
+
+  /** Every shard gets a key, because nobody would see the pause of a shard without one. */
+  private SortedMap<String, String> keys(int shards) {
+    int count = fitting(KEYS_MAX, DATA_BYTES_MAX);
+    SortedMap<String, String> keys = new TreeMap<>();
+    Set<Integer> reached = new TreeSet<>();
+    for (int i = 0; i < count || reached.size() < shards; i++) {
+      String key = String.format(Locale.ROOT, "%skey-%05d", prefix, i);
+      if (reached.add(KeySlot.shard(ByteString.copyFromUtf8(key), shards)) || i < count) {
+        keys.put(key, "first." + i);
+      }
+    }
+    return keys;
+  }
+
+  private int fitting(int valuesMax, int bytesMax) {
+    return Math.min(valuesMax, bytesMax / shape.valueBytes().orElse(1));
+  }
+}
