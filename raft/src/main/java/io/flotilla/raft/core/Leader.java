@@ -20,6 +20,8 @@ import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.Wake;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The leader of one term: appends, replicates, commits, confirms reads, and steps down when no
@@ -238,6 +240,17 @@ final class Leader implements Role {
   /** See {@link RaftCore#successors}. */
   List<Integer> successors() {
     return changes.candidates();
+  }
+
+  /** See {@link RaftCore#voterIndexes}. */
+  SortedMap<Integer, Long> voterIndexes() {
+    SortedMap<Integer, Long> indexes = new TreeMap<>();
+    for (Progress peer : peers.all()) {
+      if (replica.membership().isVoter(peer.peer())) {
+        indexes.merge(ReplicaNumber.node(peer.peer()), peer.held(), Math::max);
+      }
+    }
+    return indexes;
   }
 
   /** See {@link RaftCore#awaitsSnapshot}. */

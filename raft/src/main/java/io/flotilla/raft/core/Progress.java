@@ -18,6 +18,11 @@ final class Progress {
   private long match;
   private long next;
 
+  /**
+   * Until the peer has accepted anything in this term: the most that its refusals leave possible.
+   */
+  private long assumed;
+
   /** In PROBE: the single probe is in flight. */
   private boolean paused;
 
@@ -46,6 +51,7 @@ final class Progress {
   Progress(int peer, long next, long nowNanos, CoreConfig config) {
     this.peer = peer;
     this.next = next;
+    this.assumed = next - 1;
     this.contactNanos = nowNanos;
     this.inflights = new Inflights(config.maxInflightMessages(), config.maxInflightBytes());
   }
@@ -64,6 +70,11 @@ final class Progress {
 
   long match() {
     return match;
+  }
+
+  /** How far the peer's log reaches, for its lag. In a new term, {@link #match} is 0 at first. */
+  long held() {
+    return Math.max(match, assumed);
   }
 
   long next() {
@@ -204,6 +215,7 @@ final class Progress {
         previousIndex <= match || (state == PeerState.PROBE && previousIndex != next - 1);
     if (!stale && state != PeerState.SNAPSHOT) {
       probeFrom(Math.max(match + 1, Math.min(retryAt, previousIndex)));
+      assumed = Math.min(assumed, next - 1);
     }
   }
 
@@ -272,6 +284,7 @@ final class Progress {
   private void replicateFrom(long index) {
     state = PeerState.REPLICATE;
     isBehindLog = false;
+    assumed = 0;
     next = index;
     paused = false;
     inflights.clear();

@@ -18,8 +18,10 @@ import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.ready.Ready;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -219,6 +221,13 @@ public final class RaftCore {
    */
   public List<Integer> successors() {
     return replica.role() instanceof Leader leader ? leader.successors() : List.of();
+  }
+
+  /** How far the logs of the other voters reach, by node; empty if this replica does not lead. */
+  public SortedMap<Integer, Long> voterIndexes() {
+    return replica.role() instanceof Leader leader
+        ? leader.voterIndexes()
+        : Collections.emptySortedMap();
   }
 
   /** Whether this replica leads, and sends no entries to {@code node} until it has a snapshot. */

@@ -74,7 +74,11 @@ final class LinkMonitor implements LinkObserver {
   }
 
   private LinksResponse status() {
-    LinksResponse.Builder status = LinksResponse.newBuilder().addAllDown(down);
+    LinksResponse.Builder status =
+        LinksResponse.newBuilder()
+            .addAllDown(down)
+            .setDiskFull(node.host().isDiskFull())
+            .setFitness(node.host().fitness().report());
     node.host()
         .slowness()
         .ifPresent(found -> status.setSlow(found.part().of(node.identity().node())));

@@ -92,6 +92,7 @@ public final class Node {
           }
         };
     seams.loop().schedule(SHUTDOWN_NANOS_MAX, end);
+    guard.ifPresent(RollbackGuard::stopping);
     Runnable save = () -> guard.ifPresentOrElse(running -> running.save(end), end);
     host.ifPresentOrElse(running -> running.prepareShutdown(save), end);
   }
@@ -353,6 +354,7 @@ public final class Node {
     life.onClose(started::stop);
     node.links().guardWith(started);
     started.start();
+    host.orElseThrow().fitness().restarted(started.unplannedRestarts(), started::forgetRestarts);
   }
 
   private void healing(WalDamage damage) {

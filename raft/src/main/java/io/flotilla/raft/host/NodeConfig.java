@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.wal.WalConfig;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param clusterName the only cluster it may join; empty for any
  * @param quota empty if the node may fill its disk
  * @param process the first node of the process that runs this one; 0 if that is this node
+ * @param stableAfterNanos how long it must run until its unplanned restarts are forgotten
  */
 public record NodeConfig(
     int node,
@@ -37,9 +39,42 @@ public record NodeConfig(
     int featureLevel,
     String clusterName,
     Optional<DiskQuota> quota,
-    int process) {
+    int process,
+    long stableAfterNanos) {
   public NodeConfig {
     controllers = List.copyOf(controllers);
+  }
+
+  /** A node that is stable after {@link Fitness#STABLE_AFTER}. */
+  public NodeConfig(
+      int node,
+      String clientAddress,
+      String peerAddress,
+      String zone,
+      List<String> controllers,
+      boolean isController,
+      boolean holdsData,
+      RaftConfig raft,
+      WalConfig wal,
+      int featureLevel,
+      String clusterName,
+      Optional<DiskQuota> quota,
+      int process) {
+    this(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        clusterName,
+        quota,
+        process,
+        Fitness.STABLE_AFTER.toNanos());
   }
 
   /** The first or only node of a process. */
@@ -162,6 +197,25 @@ public record NodeConfig(
     return with(other, featureLevel, clusterName, quota, process);
   }
 
+  /** The same node, which forgets its unplanned restarts after {@code nanos}. */
+  public NodeConfig withStableAfter(long nanos) {
+    return new NodeConfig(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        clusterName,
+        quota,
+        process,
+        nanos);
+  }
+
   private NodeConfig with(
       String inZone, int level, String name, Optional<DiskQuota> limit, int first) {
     return new NodeConfig(
@@ -177,6 +231,7 @@ public record NodeConfig(
         level,
         name,
         limit,
-        first);
+        first,
+        stableAfterNanos);
   }
 }

@@ -15,6 +15,7 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.fitness.FitnessWatch;
 import io.flotilla.raft.leadership.LeaderMover;
 import io.flotilla.raft.leadership.SlownessDetector;
 import io.flotilla.raft.loop.LoopTurn;
@@ -66,6 +67,7 @@ public final class RaftHost {
   private final DiskSpace space;
   private final SpaceReclaimer reclaimer;
   private final SlownessDetector slow;
+  private final FitnessWatch fitness;
   private final LeaderMover leaders;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
@@ -108,11 +110,12 @@ public final class RaftHost {
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.reclaimer = new SpaceReclaimer(seams.loop(), wal, runners.values());
     long freshNanos = LinkHealth.DOWN_ROUNDS * config.electionMaxNanos();
+    this.fitness = new FitnessWatch(seams.loop(), settings.stableAfterNanos());
     this.slow =
         new SlownessDetector(node, settings.zone(), freshNanos, seams.loop(), wal, delay, links);
     this.sampledNanos = seams.loop().nanoTime();
     long tickNanos = config.heartbeatNanos() / 2;
-    this.leaders = new LeaderMover(node, tickNanos, links, slow, space::disksOf);
+    this.leaders = new LeaderMover(node, tickNanos, links, slow, fitness, space::disksOf);
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new Ticker(seams.loop(), tickNanos, this::tick);
     this.factory =
@@ -308,6 +311,11 @@ public final class RaftHost {
     return slow.slowness();
   }
 
+  /** The lag of this node's followers, and its own unplanned restarts. */
+  public FitnessWatch fitness() {
+    return fitness;
+  }
+
   /** Sets the zones to which the leaders of this node hand their groups. */
   public void preferLeaders(LeaderZones preferred) {
     leaders.prefer(preferred);
@@ -470,7 +478,10 @@ public final class RaftHost {
     // A late second counts once, so that a pause makes nobody slow.
     if (seams.loop().nanoTime() - sampledNanos >= SECOND) {
       sampledNanos = seams.loop().nanoTime();
-      slow.sample(peers().stream().filter(peer -> !linksDown.contains(peer)).toList());
+      fitness.sample(quiescent.active());
+      slow.sample(
+          peers().stream().filter(peer -> !linksDown.contains(peer)).toList(),
+          fitness.isUnstable());
       leaders.check();
     }
     quiescent.tick(nowNanos);

@@ -7,6 +7,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftGroup.TransferCallback;
 import io.flotilla.raft.TransferResult;
+import io.flotilla.raft.fitness.FitnessWatch;
 import io.flotilla.raft.leadership.LeaderPolicy.Transfer;
 import io.flotilla.raft.leadership.LeaderPolicy.Voter;
 import io.flotilla.raft.replica.GroupRunner;
@@ -35,6 +36,7 @@ public final class LeaderMover {
   private final long homeAfterTicks;
   private final PeerLinks links;
   private final SlownessDetector slow;
+  private final FitnessWatch fitness;
   private final Function<Membership, GroupDisks> disks;
   private final TreeMap<GroupId, Group> groups = new TreeMap<>();
   private LeaderZones zones = LeaderZones.NONE;
@@ -45,11 +47,13 @@ public final class LeaderMover {
       long tickNanos,
       PeerLinks links,
       SlownessDetector slow,
+      FitnessWatch fitness,
       Function<Membership, GroupDisks> disks) {
     this.node = node;
     this.homeAfterTicks = HOME_AFTER_NANOS / tickNanos;
     this.links = links;
     this.slow = slow;
+    this.fitness = fitness;
     this.disks = disks;
   }
 
@@ -76,7 +80,11 @@ public final class LeaderMover {
   public void check() {
     second++;
     Voter self = voter(node, 0);
-    boolean isIdeal = self.disk() == DiskState.ROOM && !self.isSlow() && self.zoneRank() == 0;
+    boolean isIdeal =
+        self.disk() == DiskState.ROOM
+            && !self.isUnstable()
+            && !self.isSlow()
+            && self.zoneRank() == 0;
     for (Group group : groups.values()) {
       GroupRunner<?> replica = group.replica;
       boolean mayGoHome = mayGoHome(group);
@@ -127,11 +135,20 @@ public final class LeaderMover {
   }
 
   private List<Voter> successors(Group group) {
-    return group.replica.successors().stream().map(peer -> voter(peer, group.home)).toList();
+    return group.replica.successors().stream()
+        .filter(peer -> fitness.hasCaughtUp(group.replica.id(), peer))
+        .map(peer -> voter(peer, group.home))
+        .toList();
   }
 
   private Voter voter(int id, int home) {
+    boolean isUnstable = id == node ? fitness.isUnstable() : slow.isUnstable(id);
     return new Voter(
-        id, links.diskOf(id).state(), slow.isSlow(id), zones.rank(slow.zoneOf(id)), id == home);
+        id,
+        links.diskOf(id).state(),
+        isUnstable,
+        slow.isSlow(id),
+        zones.rank(slow.zoneOf(id)),
+        id == home);
   }
 }

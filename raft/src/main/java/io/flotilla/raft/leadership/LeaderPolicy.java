@@ -21,6 +21,7 @@ final class LeaderPolicy {
 
   private static final Comparator<Voter> BETTER_FIRST =
       Comparator.comparing(Voter::disk)
+          .thenComparing(Voter::isUnstable)
           .thenComparing(Voter::isSlow)
           .thenComparingInt(Voter::zoneRank)
           .thenComparing(voter -> !voter.isHome());
@@ -31,6 +32,10 @@ final class LeaderPolicy {
     FULL_DISK(2, 2),
     /** Trimming the log often ends the shortage meanwhile. */
     ABOVE_QUOTA(6, 6),
+    /**
+     * Its next crash would cost an election. Peers that have just started report within the wait.
+     */
+    UNSTABLE(2, 10),
     /** The {@link SlownessVerdict} has waited already. */
     SLOW(1, 10),
     /** A graceful shutdown takes less time, so no group goes back to a node that stops. */
@@ -48,12 +53,13 @@ final class LeaderPolicy {
 
     /** Whether writers suffer, so that the transfer cannot wait for the copy to a new replica. */
     boolean isUrgent() {
-      return this == FULL_DISK || this == SLOW;
+      return this == FULL_DISK || this == UNSTABLE || this == SLOW;
     }
   }
 
   /** The leader, or a live voter that keeps up with its log. The best zone has rank 0. */
-  record Voter(int node, DiskState disk, boolean isSlow, int zoneRank, boolean isHome) {}
+  record Voter(
+      int node, DiskState disk, boolean isUnstable, boolean isSlow, int zoneRank, boolean isHome) {}
 
   record Transfer(Reason reason, int target) {}
 
@@ -79,7 +85,7 @@ final class LeaderPolicy {
   Optional<Transfer> check(long second, Voter leader, List<Voter> others, boolean mayGoHome) {
     return best(others)
         .filter(best -> best.disk().canWrite() && BETTER_FIRST.compare(best, leader) < 0)
-        .filter(best -> !best.isSlow() || best.disk() != leader.disk())
+        .filter(best -> best.disk() != leader.disk() || isWorthAnElection(leader, best))
         .map(best -> new Transfer(reason(leader, best), best.node()))
         .filter(transfer -> mayGoHome || transfer.reason() != Reason.HOME)
         .filter(transfer -> countWait(transfer, second));
@@ -96,9 +102,17 @@ final class LeaderPolicy {
     waits.clear();
   }
 
+  /** A voter with a fault of its own takes over only from a leader with a worse one. */
+  private static boolean isWorthAnElection(Voter leader, Voter better) {
+    return !better.isUnstable() && (!better.isSlow() || leader.isUnstable());
+  }
+
   private static Reason reason(Voter leader, Voter better) {
     if (better.disk() != leader.disk()) {
       return leader.disk().canWrite() ? Reason.ABOVE_QUOTA : Reason.FULL_DISK;
+    }
+    if (leader.isUnstable()) {
+      return Reason.UNSTABLE;
     }
     if (leader.isSlow()) {
       return Reason.SLOW;

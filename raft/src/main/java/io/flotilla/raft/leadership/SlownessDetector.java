@@ -51,7 +51,7 @@ public final class SlownessDetector {
     this.delay = delay;
     this.links = links;
     this.speeds = links.carrySpeeds(loop, freshNanos);
-    report(0, 0);
+    report(0, 0, false);
   }
 
   public Optional<Slowness> slowness() {
@@ -85,9 +85,18 @@ public final class SlownessDetector {
     return peer == node ? zone : speeds.of(peer).map(SpeedReport::getZone).orElse("");
   }
 
-  /** Called each second, with the peers that answer. */
-  public void sample(List<Integer> peers) {
-    report(sampleDisk(peers), sampleLink(peers));
+  /** Whether a peer reports that it keeps crashing. */
+  boolean isUnstable(int peer) {
+    return speeds.of(peer).filter(SpeedReport::getUnstable).isPresent();
+  }
+
+  /**
+   * Called each second, with the peers that answer.
+   *
+   * @param isUnstable whether this node keeps crashing, which the peers learn from the same report
+   */
+  public void sample(List<Integer> peers, boolean isUnstable) {
+    report(sampleDisk(peers), sampleLink(peers), isUnstable);
   }
 
   private int sampleDisk(List<Integer> peers) {
@@ -137,10 +146,11 @@ public final class SlownessDetector {
     return millis;
   }
 
-  private void report(int diskMillis, int linkMillis) {
+  private void report(int diskMillis, int linkMillis, boolean isUnstable) {
     speeds.report(
         SpeedReport.newBuilder()
             .setZone(zone)
+            .setUnstable(isUnstable)
             .setDiskMs(diskMillis)
             .setLinkMs(linkMillis)
             .setDiskSlow(disk.slowness().isPresent())

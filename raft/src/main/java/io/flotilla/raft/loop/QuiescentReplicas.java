@@ -4,6 +4,8 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.transport.PeerLinks;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,11 @@ public final class QuiescentReplicas {
       count -= quiescent.containsKey(id) ? 1 : 0;
     }
     return count;
+  }
+
+  /** The replicas that get ticks. */
+  public Collection<GroupRunner<?>> active() {
+    return Collections.unmodifiableCollection(active.values());
   }
 
   /** The status of every replica. That of one without ticks dates from its last turn. */

@@ -22,6 +22,7 @@ import io.flotilla.raft.wal.RecoveredGroup;
 import io.flotilla.raft.wal.WalRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
@@ -258,6 +259,11 @@ public final class GroupRunner<R>
   /** Nodes that could lead in its place without delay; none if it does not lead. */
   public List<Integer> successors() {
     return core.successors();
+  }
+
+  /** See {@link RaftCore#voterIndexes}. */
+  public SortedMap<Integer, Long> voterIndexes() {
+    return core.voterIndexes();
   }
 
   /** Transfers leadership even while a new member catches up. That change then ends as unknown. */

@@ -26,18 +26,37 @@ final class DirectoryHistory {
   private final LinkedHashMap<Long, Stamp> peers = new LinkedHashMap<>();
 
   private String rollback;
+  private boolean isRunning;
+  private int unplannedRestarts;
 
   DirectoryHistory(HistoryRecord record) {
     record.getStartsList().forEach(start -> starts.add(decode(start)));
     record.getPeersList().forEach(peer -> peers.put(peer.getStore(), decode(peer)));
     rollback = record.getRollback();
+    isRunning = record.getRunning();
+    unplannedRestarts = record.getUnplannedRestarts();
   }
 
   void started(Stamp start) {
+    unplannedRestarts += isRunning ? 1 : 0;
+    isRunning = true;
     starts.add(start);
     if (starts.size() > STARTS_MAX) {
       starts.remove(0);
     }
+  }
+
+  /** The next start is a planned one. */
+  void stopping() {
+    isRunning = false;
+  }
+
+  int unplannedRestarts() {
+    return unplannedRestarts;
+  }
+
+  void forgetRestarts() {
+    unplannedRestarts = 0;
   }
 
   /** Why this directory, which is at {@code now}, cannot have been at {@code echo} before. */
@@ -91,7 +110,11 @@ final class DirectoryHistory {
   }
 
   HistoryRecord toRecord() {
-    HistoryRecord.Builder record = HistoryRecord.newBuilder().setRollback(rollback);
+    HistoryRecord.Builder record =
+        HistoryRecord.newBuilder()
+            .setRollback(rollback)
+            .setRunning(isRunning)
+            .setUnplannedRestarts(unplannedRestarts);
     starts.forEach(start -> record.addStarts(encode(start)));
     peers.forEach((store, stamp) -> record.addPeers(encode(stamp).setStore(store)));
     return record.build();

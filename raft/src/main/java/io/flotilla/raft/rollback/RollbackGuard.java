@@ -93,6 +93,23 @@ public final class RollbackGuard implements FrameGate {
     startup.ask();
   }
 
+  /** How many starts have followed a crash since {@link #forgetRestarts}, this one included. */
+  public int unplannedRestarts() {
+    return history.unplannedRestarts();
+  }
+
+  /** The node has stayed up. */
+  public void forgetRestarts() {
+    history.forgetRestarts();
+    writer.changed();
+  }
+
+  /** Records a planned stop at its beginning, because its checkpoints may use up all its time. */
+  public void stopping() {
+    history.stopping();
+    save(() -> {});
+  }
+
   /** Saves what is known of the peers, then runs {@code then}. */
   public void save(Runnable then) {
     if (isStopped) {

@@ -41,6 +41,9 @@ import java.util.stream.Stream;
 
 /** One server of a simulated cluster: the components of a server process over simulated seams. */
 public final class ClusterNode {
+  /** A server takes five minutes, for which every seed would have to wait after its faults. */
+  public static final long STABLE_AFTER_NANOS = 10_000_000_000L;
+
   private static final String NO_SPACE = "no space";
   private static final String OLDER_COPY = "older copy";
 
@@ -396,7 +399,7 @@ public final class ClusterNode {
             raft,
             config.wal());
     // The settings may advertise another address than the one on which the node listens.
-    NodeConfig nodeConfig = settings.apply(listening);
+    NodeConfig nodeConfig = settings.apply(listening.withStableAfter(STABLE_AFTER_NANOS));
     featureLevel = nodeConfig.featureLevel();
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(

@@ -270,8 +270,19 @@ public final class SeedRun {
 
   /** A delayed request may have begun another change, during which a group may need every node. */
   private void settleForGood() {
+    awaitStableNodes();
     run.liveness.await(HEAL_NANOS_MAX);
     nemesis.stopRestarting();
+  }
+
+  /** A node that has kept crashing leads nothing, so leaders come to rest only afterwards. */
+  private void awaitStableNodes() {
+    run.awaitSlowly(
+        "the nodes that kept crashing are stable",
+        () ->
+            cluster.nodes().stream()
+                .flatMap(node -> node.host().stream())
+                .noneMatch(host -> host.fitness().isUnstable()));
   }
 
   private void prepare() {

@@ -1,0 +1,129 @@
+package io.flotilla.raft.fitness;
+
+import io.flotilla.internal.v1.FitnessReport;
+import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.raft.GroupId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The one definition of a fit replica, for health checks, {@code may-stop}, placement and the
+ * alerts. Pure.
+ *
+ * <p>A replica is fit if its group could rely on it after the next failure. It is not enough that
+ * its node responds: a voter that is a minute behind stops all writes for that minute once the
+ * majority needs it, and a node that has crashed three times in a row will probably crash again.
+ *
+ * <p>Nodes up to release 0.7.3 report neither lags nor restarts, and count as having none.
+ */
+public final class Fitness {
+  /** A voter that is further behind is lagging. */
+  public static final Duration LAG_MAX = Duration.ofSeconds(30);
+
+  /** A voter that is further behind gets no leadership, because writes would wait for it. */
+  public static final Duration CAUGHT_UP = Duration.ofSeconds(2);
+
+  /** So many unplanned restarts make a node unstable. */
+  public static final int RESTARTS_UNSTABLE = 3;
+
+  /** A node that has run for so long is stable, and its restarts are forgotten. */
+  public static final Duration STABLE_AFTER = Duration.ofMinutes(5);
+
+  /** The state of a replica. If several apply, the last one counts. */
+  public enum Verdict {
+    FIT,
+    /** Its node keeps crashing. */
+    UNSTABLE,
+    /** It is more than {@link #LAG_MAX} behind. */
+    LAGGING,
+    /** It is damaged, or has no disk space. */
+    BROKEN,
+    /** Its node does not respond, or the group's leader does not reach it. */
+    UNREACHABLE;
+
+    /** Whether it counts towards the majority that serves now. */
+    public boolean works() {
+      return this != BROKEN && this != UNREACHABLE;
+    }
+  }
+
+  private final Map<Integer, LinksResponse> nodes;
+
+  /** The lags by group and node. */
+  private final Map<GroupId, Map<Integer, Long>> lags = new TreeMap<>();
+
+  private Fitness(Map<Integer, LinksResponse> nodes) {
+    this.nodes = nodes;
+    for (LinksResponse node : nodes.values()) {
+      for (FitnessReport.Lag lag : node.getFitness().getLagsList()) {
+        lags.computeIfAbsent(
+                new GroupId(lag.getGid(), lag.getIncarnation()), any -> new TreeMap<>())
+            .merge(lag.getNode(), lag.getMillis(), Math::max);
+      }
+    }
+  }
+
+  /** From the responses to the controller's survey, by node. */
+  public static Fitness ofLinks(Map<Integer, LinksResponse> nodes) {
+    return new Fitness(nodes);
+  }
+
+  /** From the responses to a health check, by node. */
+  public static Fitness ofHealth(Map<Integer, NodeHealth> reports) {
+    SortedMap<Integer, LinksResponse> nodes = new TreeMap<>();
+    reports.forEach(
+        (node, report) ->
+            nodes.put(
+                node,
+                LinksResponse.newBuilder()
+                    .addAllDown(report.getLinksDownList())
+                    .setDiskFull(report.getDiskFull())
+                    .setFitness(report.getFitness())
+                    .build()));
+    return new Fitness(nodes);
+  }
+
+  /**
+   * The verdict on the voter of {@code group} on {@code node}.
+   *
+   * @param leader the node that leads the group; 0 if there is none
+   * @param replica what the voter says of itself; the default instance if it was not asked
+   */
+  public Verdict of(GroupId group, int leader, int node, ReplicaStatus replica) {
+    if (!nodes.containsKey(node) || reportOf(leader).getDownList().contains(node)) {
+      return Verdict.UNREACHABLE;
+    }
+    if (reportOf(node).getDiskFull() || replica.getDamaged() || !replica.getStalled().isEmpty()) {
+      return Verdict.BROKEN;
+    }
+    // SAFETY lagging-voters-are-unfit: writes would wait for them after the next failure
+    if (lag(group, node).compareTo(LAG_MAX) > 0) {
+      return Verdict.LAGGING;
+    }
+    return isUnstable(node) ? Verdict.UNSTABLE : Verdict.FIT;
+  }
+
+  /** The age of the oldest committed entry that a voter lacks. Zero for a learner. */
+  public Duration lag(GroupId group, int node) {
+    Map<Integer, Long> ofGroup = lags.get(group);
+    return Duration.ofMillis(ofGroup == null ? 0 : ofGroup.getOrDefault(node, 0L));
+  }
+
+  /** Whether a fit voter is also close enough to its leader to take over without a pause. */
+  public boolean hasCaughtUp(GroupId group, int node) {
+    return lag(group, node).compareTo(CAUGHT_UP) <= 0;
+  }
+
+  /** Whether the node keeps crashing. It then hands its groups to other voters by itself. */
+  public boolean isUnstable(int node) {
+    return reportOf(node).getFitness().getUnplannedRestarts() >= RESTARTS_UNSTABLE;
+  }
+
+  private LinksResponse reportOf(int node) {
+    return nodes.getOrDefault(node, LinksResponse.getDefaultInstance());
+  }
+}

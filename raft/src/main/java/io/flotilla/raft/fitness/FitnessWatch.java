@@ -1,0 +1,114 @@
+package io.flotilla.raft.fitness;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.internal.v1.FitnessReport;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.replica.GroupRunner;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures what one node contributes to {@link Fitness}. Owned by the loop.
+ *
+ * <p>A follower's lag is the age of the oldest committed entry that it lacks. A count of entries or
+ * bytes would not do: a busy group writes in a millisecond what a quiet one writes in a day. And
+ * the time since the follower last had everything grows without end for a healthy follower in a
+ * distant zone, which is always a few entries short.
+ *
+ * <p>Each replica samples its commit index once a second, so a write costs nothing. Followers do so
+ * too: if only leaders did, every election would set the lag back to zero. A new leader counts from
+ * its election only until the follower first responds. A quiescent group needs no samples, because
+ * all its replicas have the whole log.
+ */
+public final class FitnessWatch {
+  /** A pause of this node must not count against its followers. */
+  private static final long STEP_MILLIS_MAX = 2_000;
+
+  private record Watched(GroupRunner<?> replica, CommitTimes commits) {}
+
+  private final EventLoop loop;
+  private final long stableNanos;
+  private Map<GroupId, Watched> groups = new LinkedHashMap<>();
+  private long sampledNanos;
+  private long millis;
+  private int restarts;
+  private Runnable onStable = () -> {};
+
+  /** The node's restarts are forgotten when it has run for {@code stableAfterNanos}. */
+  public FitnessWatch(EventLoop loop, long stableAfterNanos) {
+    this.loop = loop;
+    this.sampledNanos = loop.nanoTime();
+    this.stableNanos = sampledNanos + stableAfterNanos;
+  }
+
+  /**
+   * This run follows {@code count} unplanned restarts. {@code then} runs when they are forgotten.
+   */
+  public void restarted(int count, Runnable then) {
+    restarts = count;
+    onStable = then;
+  }
+
+  /** Called each second, with the replicas that are not quiescent. */
+  public void sample(Collection<GroupRunner<?>> active) {
+    long now = loop.nanoTime();
+    millis += Math.min(STEP_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(now - sampledNanos));
+    sampledNanos = now;
+    Map<GroupId, Watched> next = new LinkedHashMap<>();
+    for (GroupRunner<?> replica : active) {
+      Watched known = groups.get(replica.id());
+      CommitTimes commits = known == null ? new CommitTimes() : known.commits();
+      commits.sample(millis, replica.status().commitIndex());
+      next.put(replica.id(), new Watched(replica, commits));
+    }
+    groups = next;
+    if (restarts > 0 && now - stableNanos >= 0) {
+      restarts = 0;
+      onStable.run();
+    }
+  }
+
+  /** Whether this node keeps crashing. */
+  public boolean isUnstable() {
+    return restarts >= Fitness.RESTARTS_UNSTABLE;
+  }
+
+  /** Whether the voter on {@code node} could take over a group that this node leads. */
+  public boolean hasCaughtUp(GroupId group, int node) {
+    Watched watched = groups.get(group);
+    return watched == null
+        || lagMillis(watched, watched.replica().voterIndexes().getOrDefault(node, Long.MAX_VALUE))
+            <= Fitness.CAUGHT_UP.toMillis();
+  }
+
+  /** The report for the controller and for health checks. */
+  public FitnessReport report() {
+    FitnessReport.Builder report = FitnessReport.newBuilder();
+    groups.forEach((id, watched) -> addLags(report, id, watched));
+    if (restarts > 0) {
+      long leftNanos = Math.max(0, stableNanos - loop.nanoTime());
+      report.setUnplannedRestarts(restarts).setStableInMs(TimeUnit.NANOSECONDS.toMillis(leftNanos));
+    }
+    return report.build();
+  }
+
+  private void addLags(FitnessReport.Builder report, GroupId id, Watched watched) {
+    for (Map.Entry<Integer, Long> voter : watched.replica().voterIndexes().entrySet()) {
+      long lag = lagMillis(watched, voter.getValue());
+      if (lag > 0) {
+        report
+            .addLagsBuilder()
+            .setGid(id.gid())
+            .setIncarnation(id.incarnation())
+            .setNode(voter.getKey())
+            .setMillis(lag);
+      }
+    }
+  }
+
+  private long lagMillis(Watched watched, long index) {
+    return watched.replica().isClosed() ? 0 : watched.commits().ageAfter(index, millis);
+  }
+}
