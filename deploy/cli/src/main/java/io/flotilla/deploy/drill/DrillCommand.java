@@ -307,7 +307,7 @@ public final class DrillCommand extends TlsCommand {
       in.mark(BEGINNING_BYTES);
       beginning = new String(in.readNBytes(BEGINNING_BYTES), StandardCharsets.UTF_8);
       in.reset();
-      plan = PlanFile.read(input.toString(), in);
+      plan = PlanFile.read(input.toString(), in, shell()::warn);
     } catch (CommandFailure refused) {
       clearVerdict(PlanFile.apparentName(input.toString(), beginning));
       throw refused;

@@ -1,9 +1,13 @@
 package io.flotilla.deploy.plan;
 
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.ConfigException;
+import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.config.YamlDocument;
 import io.flotilla.deploy.config.YamlSection;
@@ -17,22 +21,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Reads a plan, and refuses its first mistake with the file and the line. */
 public final class PlanFile {
   /** The ports of a local cluster leave room for so many nodes. */
   static final int NODES_MAX = 99;
 
+  static final String FINALLY = "finally";
+
   private static final int CLIENTS_MAX = 1_000;
   private static final int RATE_MAX = 1_000_000;
   private static final int VALUE_BYTES_MAX = 1 << 20;
   private static final String NEEDED = "a plan needs 'steps:' with a list such as '- wait: 3s'";
   private static final List<String> KEYS =
-      List.of("name", "cluster", "load", "budget", "preserve", "commands", "steps", "finally");
+      List.of("name", "cluster", "load", "budget", "preserve", "commands", "steps", FINALLY);
+
+  private static final String UNLIMITED = "unlimited";
+
+  /** The step that takes no value, and the sections whose keys may all be commented out. */
+  private static final List<String> MAY_BE_EMPTY =
+      List.of(StepReader.HEAL, "cluster", "settings", "load", "budget", "commands");
 
   /** The name becomes a folder, and a part of each key. */
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
@@ -46,27 +62,61 @@ public final class PlanFile {
 
   private PlanFile() {}
 
-  /** Checks the form of the plan. {@link PlanState} checks it against a cluster. */
+  /** The same without warnings. */
   public static Plan read(String file, InputStream in) throws IOException {
+    return read(file, in, warning -> {});
+  }
+
+  /**
+   * Checks the form of the plan. {@link PlanState} checks it against a cluster.
+   *
+   * @param warnings gets a line for each part that may not mean what its author meant
+   */
+  public static Plan read(String file, InputStream in, Consumer<String> warnings)
+      throws IOException {
     try {
       YamlDocument document = new YamlDocument(TextLines.of(in));
       Node root = document.root(NEEDED);
+      document.refuseTags();
       if (!(root instanceof MappingNode all)) {
         throw document.wrong(root, "the file has no keys; %s", NEEDED);
       }
       YamlSection top = new YamlSection(document, all, KEYS);
-      StepReader reader = new StepReader(file, document);
-      return new Plan(
-          name(top, file),
-          cluster(top),
-          load(top),
-          top.find("budget").isPresent() ? budget(top) : NO_FAILED_CALL,
-          texts(top, "preserve"),
-          reader.commands(top),
-          reader.steps(top, "steps"),
-          top.find("finally").isPresent() ? reader.steps(top, "finally") : List.of());
+      StepReader reader =
+          new StepReader(file, document, new CommandReader(file, document, warnings));
+      Plan plan =
+          new Plan(
+              name(top, file),
+              cluster(top, reader),
+              load(top),
+              top.find("budget").isPresent() ? budget(top) : NO_FAILED_CALL,
+              texts(top, "preserve", document),
+              reader.commands(top),
+              reader.steps(top, "steps"),
+              top.list(FINALLY).isEmpty() ? List.of() : reader.steps(top, FINALLY));
+      requireValues(document, root);
+      return plan;
     } catch (TextException bad) {
       throw CommandFailure.usage("%s:%d: %s", file, bad.line(), bad.reason());
+    }
+  }
+
+  /** A variable that was not set, or a value behind a {@code #}, must not switch a limit off. */
+  private static void requireValues(YamlDocument document, Node node) throws TextException {
+    if (node instanceof SequenceNode list) {
+      for (Node each : list.getValue()) {
+        requireValues(document, each);
+      }
+    } else if (node instanceof MappingNode section) {
+      for (NodeTuple entry : section.getValue()) {
+        if (entry.getKeyNode() instanceof ScalarNode key
+            && YamlDocument.isNull(entry.getValueNode())
+            && !MAY_BE_EMPTY.contains(key.getValue())) {
+          throw document.wrong(
+              key, "'%s' has no value; give it one, or remove the key", key.getValue());
+        }
+        requireValues(document, entry.getValueNode());
+      }
     }
   }
 
@@ -93,7 +143,7 @@ public final class PlanFile {
     return name;
   }
 
-  private static Plan.Cluster cluster(YamlSection top) throws TextException {
+  private static Plan.Cluster cluster(YamlSection top, StepReader reader) throws TextException {
     YamlSection cluster =
         top.section(
             "cluster",
@@ -114,9 +164,43 @@ public final class PlanFile {
         replicas,
         groups,
         shards,
-        texts(cluster, "zones"),
-        cluster.find("settings").isPresent() ? StepReader.settings(cluster, "settings") : Map.of(),
+        zones(cluster, reader),
+        settings(cluster, reader),
         cluster.size("data").orElse(0));
+  }
+
+  private static List<String> zones(YamlSection cluster, StepReader reader) throws TextException {
+    List<String> zones = texts(cluster, "zones", reader.document());
+    if (cluster.find("zones").orElse(null) instanceof ScalarNode) {
+      throw cluster.wrong("zones", "takes a list of names, such as [a, b, c]");
+    }
+    for (String zone : zones) {
+      if (zone.isBlank()) {
+        throw cluster.wrong("zones", "has an empty name");
+      }
+      requireUsable(reader, cluster.need("zones"), Map.of(Keys.NODE_ZONE.path(), zone));
+    }
+    return zones;
+  }
+
+  private static Map<String, String> settings(YamlSection cluster, StepReader reader)
+      throws TextException {
+    if (cluster.find("settings").isEmpty()) {
+      return Map.of();
+    }
+    Map<String, String> settings = reader.settings(cluster, "settings");
+    requireUsable(reader, cluster.need("settings"), settings);
+    return settings;
+  }
+
+  /** Refuses what a server would refuse at its start. */
+  private static void requireUsable(StepReader reader, Node where, Map<String, String> settings) {
+    try {
+      var unused =
+          ConfigReader.configOf(reader.file() + ":" + YamlDocument.lineOf(where), settings);
+    } catch (ConfigException wrong) {
+      throw CommandFailure.usage("%s", Reasons.of(wrong));
+    }
   }
 
   private static Plan.Load load(YamlSection top) throws TextException {
@@ -139,10 +223,19 @@ public final class PlanFile {
         bytes.stream().mapToInt(Math::toIntExact).findFirst());
   }
 
-  private static List<String> texts(YamlSection section, String key) throws TextException {
+  /** Prefixes or names, exactly as they are written. */
+  private static List<String> texts(YamlSection section, String key, YamlDocument document)
+      throws TextException {
     List<String> texts = new ArrayList<>();
     for (Node each : section.list(key)) {
-      texts.add(section.text(key, each));
+      if (!(each instanceof ScalarNode text) || YamlDocument.isNull(each)) {
+        throw document.wrong(
+            each, "YAML does not read this entry of '%s' as text; put it in single quotes", key);
+      }
+      if (section.text(key, text).contains(", ") && text.isPlain()) {
+        throw document.wrong(each, "'%s' needs brackets around a list, as in [a, b]", key);
+      }
+      texts.add(text.getValue());
     }
     return texts;
   }
@@ -150,16 +243,19 @@ public final class PlanFile {
   private static Budget budget(YamlSection top) throws TextException {
     YamlSection budget =
         top.section("budget", List.of("max-pause", "max-failed", "max-p99", "abort"));
+    boolean isUnlimited = budget.text("max-failed").equals(Optional.of(UNLIMITED));
     Budget given =
         new Budget(
             budget.duration("max-pause"),
-            budget.find("max-failed").isPresent()
+            budget.find("max-failed").isPresent() && !isUnlimited
                 ? Optional.of((long) fromZero(budget, "max-failed"))
                 : Optional.empty(),
             budget.duration("max-p99"),
             budget.flag("abort"));
-    // The percentile counts only calls that succeed, so it would not notice an outage.
-    return given.maxP99().isPresent() && given.maxPause().isEmpty()
+    // The percentile counts only calls that succeed, so it would not notice an outage. And an
+    // abort without a limit would never happen.
+    boolean needsLimit = given.maxP99().isPresent() || budget.find("abort").isPresent();
+    return needsLimit && given.maxPause().isEmpty() && !isUnlimited
         ? given.or(NO_FAILED_CALL)
         : given;
   }

@@ -10,8 +10,6 @@ import io.flotilla.deploy.config.YamlSection;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Step;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,18 +17,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /** Reads the steps of a plan, and the commands that stand for them. */
-record StepReader(String file, YamlDocument document) {
+record StepReader(String file, YamlDocument document, CommandReader shell) {
   static final String ADD_NODES = "add-nodes";
   static final String SET = "set";
   static final String HEAL = "heal";
@@ -44,20 +43,18 @@ record StepReader(String file, YamlDocument document) {
               Stream.of("drain", "replicas", "join", "leave", "move", "wait", "repeat", "run"))
           .toList();
   private static final List<String> OPTIONS = List.of("name", "timeout", "steps");
+  private static final List<String> SETTINGS = Stream.of(Keys.values()).map(Keys::path).toList();
 
   /** These differ from node to node, or depend on a node's files and addresses. */
   private static final String OF_ONE_NODE =
       "cluster|controllers|insecure|(node|listen|advertise|tls)\\.(?!compression|reflection).*";
-
-  /** A command that begins with the plain path of its program. */
-  private static final Pattern PROGRAM = Pattern.compile("\\.{0,2}/[\\w./-]+(?=\\s|$)");
 
   Map<String, String> commands(YamlSection top) throws TextException {
     YamlSection section = top.section("commands", COMMANDS);
     Map<String, String> commands = new TreeMap<>();
     for (String word : COMMANDS) {
       if (section.find(word).isPresent()) {
-        commands.put(word, command(section, word, section.need(word)));
+        commands.put(word, shell.one(word, section.need(word)));
       }
     }
     return commands;
@@ -118,6 +115,9 @@ record StepReader(String file, YamlDocument document) {
               .filter(key -> !OPTIONS.contains(key))
               .findFirst()
               .orElseThrow(() -> document.wrong(step, "this step does not say what to do"));
+      if (typed.equals(PlanFile.FINALLY)) {
+        throw document.wrong(step, "'finally' is no step; write it beside 'steps', without a dash");
+      }
       throw document.wrong(
           step, "unknown step '%s'; %s", typed, Spelling.advice(typed, STEPS, "the steps are"));
     }
@@ -138,7 +138,13 @@ record StepReader(String file, YamlDocument document) {
         YamlSection move = step.section(word, List.of("shard", "group"));
         yield new Action.Move(PlanFile.fromZero(move, "shard"), PlanFile.fromZero(move, "group"));
       }
-      case SET -> new Action.Roll(settings(step, SET));
+      case SET -> {
+        SortedMap<String, String> settings = settings(step, word);
+        if (settings.isEmpty()) {
+          throw step.wrong(word, "takes settings such as {raft.election: 1s-2s}");
+        }
+        yield new Action.Roll(settings);
+      }
       case HEAL -> {
         if (!step.text(word).orElse("all").equals("all")) {
           throw step.wrong(word, "ends all partitions; write '- heal'");
@@ -147,7 +153,7 @@ record StepReader(String file, YamlDocument document) {
       }
       case "wait" -> new Action.Wait(step.duration(word).orElseThrow());
       case "repeat" -> repeat(step, word);
-      case "run" -> run(step, word);
+      case "run" -> new Action.Run(shell.list(step, word));
       default -> new Action.Control(Verb.valueOf(word.toUpperCase(Locale.ROOT)), nodes(step, word));
     };
   }
@@ -164,33 +170,48 @@ record StepReader(String file, YamlDocument document) {
     return new Action.Repeat(1, time, steps(step, "steps"));
   }
 
-  private Action run(YamlSection step, String word) throws TextException {
-    List<String> commands = new ArrayList<>();
-    for (Node each : step.list(word)) {
-      commands.add(command(step, word, each));
-    }
-    if (commands.isEmpty()) {
-      throw step.wrong(word, "needs at least one command");
-    }
-    return new Action.Run(List.copyOf(commands));
-  }
-
-  /** Settings that all nodes share. */
-  static SortedMap<String, String> settings(YamlSection parent, String word) throws TextException {
-    if (!(parent.need(word) instanceof MappingNode given) || given.getValue().isEmpty()) {
+  /** Settings that all nodes share, with dotted keys or in sections as in a server's file. */
+  SortedMap<String, String> settings(YamlSection parent, String word) throws TextException {
+    if (!(parent.need(word) instanceof MappingNode given)) {
       throw parent.wrong(word, "takes settings such as {raft.election: 1s-2s}");
     }
-    List<String> keys = Stream.of(Keys.values()).map(Keys::path).toList();
-    YamlSection section = parent.section(word, keys);
+    MappingNode flat = new MappingNode(Tag.MAP, dotted("", given), FlowStyle.FLOW);
+    YamlSection section = new YamlSection(document, flat, SETTINGS);
     SortedMap<String, String> settings = new TreeMap<>();
-    for (NodeTuple entry : given.getValue()) {
+    for (NodeTuple entry : flat.getValue()) {
       String key = shown(entry.getKeyNode());
       if (key.matches(OF_ONE_NODE)) {
-        throw section.wrong(key, "depends on each node; change it with 'run', and then 'restart'");
+        throw document.wrong(
+            entry.getKeyNode(),
+            "'%s' depends on each node; %s",
+            key,
+            word.equals(SET)
+                ? "change it with 'run', and then 'restart'"
+                : "the drill chooses it, or takes it from 'zones'");
       }
-      settings.put(key, section.text(key).orElseThrow(() -> section.wrong(key, "needs a value")));
+      settings.put(
+          key,
+          section
+              .text(key)
+              .orElseThrow(() -> document.wrong(entry.getKeyNode(), "'%s' needs a value", key)));
     }
     return settings;
+  }
+
+  private static List<NodeTuple> dotted(String prefix, MappingNode section) {
+    List<NodeTuple> entries = new ArrayList<>();
+    for (NodeTuple entry : section.getValue()) {
+      Node key = entry.getKeyNode();
+      String path = prefix + shown(key);
+      if (entry.getValueNode() instanceof MappingNode inner && !SETTINGS.contains(path)) {
+        entries.addAll(dotted(path + ".", inner));
+      } else {
+        Node name =
+            new ScalarNode(Tag.STR, path, key.getStartMark(), key.getEndMark(), ScalarStyle.PLAIN);
+        entries.add(new NodeTuple(name, entry.getValueNode()));
+      }
+    }
+    return entries;
   }
 
   private static List<Integer> nodes(YamlSection section, String key) throws TextException {
@@ -205,22 +226,6 @@ record StepReader(String file, YamlDocument document) {
       nodes.add(Integer.valueOf(id));
     }
     return List.copyOf(nodes);
-  }
-
-  private String command(YamlSection section, String key, Node value) throws TextException {
-    if (!(value instanceof ScalarNode text) || text.getValue().isBlank()) {
-      throw section.wrong(key, "must be a shell command; put it in quotes");
-    }
-    String command = document.text(key, text).strip();
-    Matcher program = PROGRAM.matcher(command);
-    if (program.lookingAt() && !Files.isExecutable(Path.of(program.group()))) {
-      throw section.wrong(
-          key,
-          "names "
-              + program.group()
-              + ", which is no executable file; paths start at the working directory");
-    }
-    return command;
   }
 
   /** A value in one line, without brackets. */

@@ -1,7 +1,7 @@
 # Restarts each node gracefully, as for an update of its machine.
 name: rolling-restart
 cluster: {nodes: 3, replicas: 3}
-budget: {}   # such as {max-pause: 2s, max-failed: 0}
+budget: {max-failed: unlimited, abort: true}   # or limits, such as max-pause: 2s, max-failed: 0
 steps:
   - repeat: SECONDS
     steps:

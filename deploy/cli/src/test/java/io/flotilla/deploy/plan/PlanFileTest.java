@@ -13,6 +13,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +57,41 @@ final class PlanFileTest {
   }
 
   @Test
+  void planDescribesTheSituationOfItsAuthor() throws IOException {
+    Plan plan =
+        read(
+            """
+            cluster:
+              nodes: 4
+              zones: [a, a, b, no]
+              settings: {raft.election: 1s-2s, log: {level: warn}}
+              data: 2MiB
+            load: {clients: 8, rate: 500, transactions: true, value-bytes: 4096}
+            preserve: [orders/, 'user: ']
+            commands:
+            steps:
+              - partition: 1
+              - heal:
+            finally:
+              - run: [echo a, echo b]
+            """);
+
+    assertThat(plan.cluster().settings())
+        .isEqualTo(Map.of("raft.election", "1s-2s", "log.level", "warn"));
+    assertThat(plan.cluster().dataBytes()).isEqualTo(2 << 20);
+    assertThat(plan.cluster().firstGroups())
+        .hasSize(6)
+        .allSatisfy(
+            nodes -> assertThat(nodes).map(plan.cluster()::zoneOf).containsOnly("a", "b", "no"));
+    assertThat(plan.load())
+        .isEqualTo(new Plan.Load(8, OptionalInt.of(500), true, OptionalInt.of(4096)));
+    assertThat(plan.preserve()).containsExactly("orders/", "user: ");
+    assertThat(plan.finalSteps())
+        .map(Step::action)
+        .containsExactly(new Action.Run(List.of("echo a", "echo b")));
+  }
+
+  @Test
   void fileFromWindowsIsTheSamePlan() throws IOException {
     assertThat(read("\ufeff" + PLAN.replace("\n", "\r\n"))).isEqualTo(read(PLAN));
   }
@@ -63,13 +100,17 @@ final class PlanFileTest {
   void planWithoutBudgetAllowsNoFailedCall() throws IOException {
     assertThat(read("steps: [wait: 1s]").budget().maxFailed()).contains(0L);
     assertThat(read("budget: {max-p99: 1s}\nsteps: [wait: 1s]").budget().maxFailed()).contains(0L);
-    assertThat(BuiltInPlans.read("rolling-restart", 1).budget()).isEqualTo(Budget.NONE);
+    assertThat(read("budget: {abort: true}\nsteps: [wait: 1s]").budget().maxFailed()).contains(0L);
+    assertThat(read("budget: {}\nsteps: [wait: 1s]").budget()).isEqualTo(Budget.NONE);
+    assertThat(BuiltInPlans.read("rolling-restart", 1).budget().hasLimits()).isFalse();
   }
 
   @Test
   void builtInPlansPassTheCheck() throws IOException {
     for (String name : BuiltInPlans.NAMES) {
-      assertThat(read(BuiltInPlans.text(name, 1.5)).name()).isEqualTo(name);
+      Plan plan = read(BuiltInPlans.text(name, 1.5));
+      assertThat(plan.name()).isEqualTo(name);
+      assertThat(plan.budget().abort()).isTrue();
     }
   }
 
@@ -97,6 +138,29 @@ final class PlanFileTest {
           [4, 5]          | [4, 6]                | 13: there is no node 6
           grow-and-shrink | ../up                 | 1: 'name' names a folder
           replicas: 3     | replicas: 4           | 2: 'replicas' must be at most
+          max-pause: 5s   | "max-pause: "         | 4: 'max-pause' has no value
+          max-pause: 5s   | max-pause             | 4: 'max-pause' has no value
+          max-failed: 0   | max-failed: ~         | 4: 'max-failed' has no value
+          max-pause: 5s   | max-pause: !!null 5s  | 4: YAML takes a leading ! for a tag
+          max-failed: 0   | max-pause: 9s         | 4: duplicate key 'max-pause'
+          max-failed: 0   | abort: maybe          | 4: 'abort' must be true or false
+          timeout: 2s     | timeout: #2s          | 11: 'timeout' has no value
+          clients: 8      | rate: 0               | 3: 'rate' must be a whole number from 1
+          clients: 8      | value-bytes: 2MiB     | 3: 'value-bytes' must be from 1 to
+          replicas: 3     | data: 200             | 2: 'data' is not a size
+          replicas: 3     | zones: 3              | 2: 'zones' takes a list of names
+          replicas: 3     | zones: [a, ~]         | 2: YAML does not read this entry of 'zones'
+          kill: 1         | finally: [heal]       | 7: 'finally' is no step
+          load: {clients: 8} | preserve:          | 3: 'preserve' has no value
+          load: {clients: 8} | finally:           | 3: 'finally' has no value
+          load: {clients: 8} | preserve: a/, b/   | 3: 'preserve' needs brackets
+          load: {clients: 8} | preserve: [user:]  | 3: YAML does not read this entry of 'preserve'
+          load: {clients: 8} | preserve: [{eu}]   | 3: YAML does not read this entry of 'preserve'
+          max-failed: 0 | <<: {abort: true}, max-pause: 9s | 4: duplicate key 'max-pause'
+          replicas: 3 | settings: {raft.election: 1s}      | 2: 'raft.election' must be a range
+          replicas: 3 | settings: {raft: {electon: 1s-2s}} | 2: unknown key 'raft.electon'
+          replicas: 3 | settings: {node.zone: a}           | 2: 'node.zone' depends on each node
+          replicas: 3 | settings: {log.level: }            | 2: 'log.level' needs a value
           kill: 1 | move: {shard: 64, group: 1}            | 7: there is no shard 64
           kill: 1 | join: {group: 1, nodes: [1, 2, 3]}     | 7: group 1 exists already
           kill: 1 | set: {raft.electon: 1s-2s}             | 7: unknown key 'raft.electon'; did you mean

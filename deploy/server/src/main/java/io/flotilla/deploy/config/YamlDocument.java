@@ -11,12 +11,15 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.Node;
@@ -44,10 +47,20 @@ public final class YamlDocument {
   private static final Pattern PASTED =
       Pattern.compile("^[\u2018-\u201e\u00a0\u200b]|[\u00a0\u200b]$");
 
+  private static final String QUOTE = "if it is text, put the whole value in single quotes";
+
+  /** The parser's words for a value that begins with one of YAML's own characters. */
+  private static final Pattern NEEDS_QUOTES =
+      Pattern.compile(
+          "alias|anchor|tag|escape|block scalar|flow|(entries|keys) are not allowed|'[@`%]");
+
   private final List<String> lines = new ArrayList<>();
+  private final String whole;
 
   /** The lines, from 0, that continue a quoted or a block value. They may hold any text. */
   private final BitSet insideValues = new BitSet();
+
+  private Optional<TextException> firstTag = Optional.empty();
 
   public YamlDocument(TextLines text) throws IOException {
     int chars = 0;
@@ -66,6 +79,7 @@ public final class YamlDocument {
       // YAML allows tabs on a blank line and at a line's end, but the parser refuses some.
       lines.add(CharMatcher.anyOf(" \t").trimTrailingFrom(line.get()));
     }
+    whole = String.join("\n", lines);
   }
 
   /** The root of the only document that has content. An empty file lacks what is {@code needed}. */
@@ -78,6 +92,28 @@ public final class YamlDocument {
       throw new TextException(lineOf(documents.get(1)), "a second document");
     }
     return documents.get(0);
+  }
+
+  /**
+   * Refuses every tag, for a file whose values may begin with {@code !}. The tree does not show a
+   * bare {@code !}, which YAML drops. Call it after {@link #root}.
+   */
+  public void refuseTags() throws TextException {
+    if (firstTag.isPresent()) {
+      throw firstTag.get();
+    }
+  }
+
+  /** A value as it was typed, with its quotes or brackets. */
+  public String source(Node value) {
+    return whole.substring(offsetOf(value.getStartMark()), offsetOf(value.getEndMark()));
+  }
+
+  /** What follows a value on its last line. */
+  public String restOfLine(Node value) {
+    int from = offsetOf(value.getEndMark());
+    int end = whole.indexOf('\n', from);
+    return whole.substring(from, end < 0 ? whole.length() : end);
   }
 
   /** An error at {@code node}, unless a typing mistake up to its line explains it better. */
@@ -129,13 +165,14 @@ public final class YamlDocument {
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
     List<Node> documents = new ArrayList<>();
-    String text = String.join("\n", lines);
     try {
       YamlSize.check(
-          Iterables.transform(new Yaml(options).parse(new StringReader(text)), this::noted));
-      new Yaml(options).composeAll(new StringReader(text)).forEach(documents::add);
+          Iterables.transform(new Yaml(options).parse(new StringReader(whole)), this::noted));
+      new Yaml(options).composeAll(new StringReader(whole)).forEach(documents::add);
     } catch (MarkedYAMLException malformed) {
-      throw wrong(malformed.getProblemMark().getLine() + 1, "not YAML: " + problem(malformed));
+      throw wrong(
+          malformed.getProblemMark().getLine() + 1,
+          "not YAML: " + problem(malformed) + advice(malformed));
     } catch (YAMLException beyondLimits) {
       throw new TextException(1, "not YAML: " + beyondLimits.getMessage());
     }
@@ -143,7 +180,22 @@ public final class YamlDocument {
     return documents;
   }
 
+  private int offsetOf(Mark mark) {
+    return whole.offsetByCodePoints(0, mark.getIndex());
+  }
+
   private Event noted(Event event) {
+    String tag =
+        event instanceof ScalarEvent value
+            ? value.getTag()
+            : event instanceof CollectionStartEvent start ? start.getTag() : null;
+    if (tag != null && firstTag.isEmpty()) {
+      firstTag =
+          Optional.of(
+              new TextException(
+                  event.getStartMark().getLine() + 1L,
+                  "YAML takes a leading ! for a tag, and drops it; " + QUOTE));
+    }
     if (event instanceof ScalarEvent value && !value.isPlain()) {
       int first = value.getStartMark().getLine() + 1;
       insideValues.set(first, Math.max(first, value.getEndMark().getLine()));
@@ -157,13 +209,19 @@ public final class YamlDocument {
       return "found a tab; use spaces";
     }
     if (problem.startsWith("mapping values") || problem.startsWith("expected <block end>")) {
-      return "wrong indentation, or a value that needs quotes";
+      return "wrong indentation, or a value that needs quotes around all of it";
     }
     if (malformed.getContext() == null || malformed.getContextMark() == null) {
       return problem;
     }
     int start = malformed.getContextMark().getLine() + 1;
     return problem + " " + malformed.getContext() + " that begins on line " + start;
+  }
+
+  private static String advice(MarkedYAMLException malformed) {
+    return NEEDS_QUOTES.matcher(malformed.getContext() + " " + malformed.getProblem()).find()
+        ? "; " + QUOTE
+        : "";
   }
 
   private static Mistake mistake(String pattern, String cause) {
