@@ -100,8 +100,22 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Groups are serving with a voter missing"
-          description: Do not restart any other node. /api/health lists the missing replicas.
+          summary: "Groups are serving with a voter that is missing or unfit"
+          description: Do not restart any other node. /api/health lists the replicas.
+      - alert: FlotillaFollowerLagging
+        expr: max by (job, namespace) (flotilla_cluster_nodes_lagging) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A voter is more than 30 s behind its leader"
+          description: Writes would stop after the next failure. flotilla ctl health shows the node and its lag.
+      # The node has no value while it is down.
+      - alert: FlotillaNodeKeepsCrashing
+        expr: last_over_time(flotilla_node_unstable[5m]) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps crashing"
+          description: Look for the cause in its node.log and in the kernel's log. Do not restart any other node.
       - alert: FlotillaLinkDown
         expr: flotilla_raft_peers_unreachable > 0
         for: 2m

@@ -262,8 +262,40 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: Groups are serving with a voter missing
-              description: Do not restart any other node. /api/health lists the missing replicas.
+              summary: Groups are serving with a voter that is missing or unfit
+              description: Do not restart any other node. /api/health lists the replicas.
+  - name: FlotillaFollowerLagging
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_nodes_lagging{job="flotilla",instance="a"}'
+        values: 0x9 1 0x8 1x30
+      - series: 'flotilla_cluster_nodes_lagging{job="flotilla",instance="b"}'
+        values: NaN+0x50
+    alert_rule_test:
+      - {alertname: FlotillaFollowerLagging, eval_time: 10m, exp_alerts: []}
+      - {alertname: FlotillaFollowerLagging, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaFollowerLagging
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: A voter is more than 30 s behind its leader
+              description: Writes would stop after the next failure. flotilla ctl health shows the node and its lag.
+  - name: FlotillaNodeKeepsCrashing
+    interval: 1m
+    input_series:
+      - series: 'flotilla_node_unstable{job="flotilla",instance="a"}'
+        values: 0x19 1 stale _ 1x4 0x10
+    alert_rule_test:
+      - {alertname: FlotillaNodeKeepsCrashing, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaNodeKeepsCrashing
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a keeps crashing
+              description: Look for the cause in its node.log and in the kernel's log. Do not restart any other node.
+      - {alertname: FlotillaNodeKeepsCrashing, eval_time: 29m, exp_alerts: []}
   - name: FlotillaLinkDown
     interval: 1m
     input_series:

@@ -2,6 +2,8 @@ package io.flotilla.deploy.health;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.text.Plural;
+import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
@@ -9,6 +11,7 @@ import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PlacementResponse;
@@ -41,6 +44,9 @@ public final class Checkup implements JsonText {
   private static final Duration ARCHIVE_GIVEN_UP = Duration.ofDays(7);
 
   private static final int FREE_PERCENT_MIN = 15;
+
+  /** The smallest group that keeps a majority without one of its replicas. */
+  private static final int REPLICAS_MIN = 3;
 
   private final NodeReports reports;
   private final ClusterHealth health;
@@ -93,6 +99,8 @@ public final class Checkup implements JsonText {
     reports.byNode().values().forEach(this::checkConnections);
     reports.byNode().values().forEach(this::checkEarlierDamage);
     problems.addAll(SettingsComparison.of(reports).problems());
+    checkRedundancy();
+    checkOldReleases();
     checkQuotas();
     checkBackups();
     controller.ifPresent(this::check);
@@ -154,6 +162,8 @@ public final class Checkup implements JsonText {
         .column("text", Problem::text)
         .column("remedy", Problem::remedy)
         .writeField(json, "problems");
+    JsonText.array(json, "nodes_lagging", health.nodesLagging());
+    JsonText.array(json, "nodes_unstable", health.nodesUnstable());
     SiteStatus.table(sites).writeField(json, "sites");
     if (backup().isPresent()) {
       json.writeStringField("backup", backup().get().toString());
@@ -201,6 +211,44 @@ public final class Checkup implements JsonText {
           Urgency.NOTE,
           "node " + node.getNode() + " has found damage since its start, but not in the last hour",
           ClusterHealth.CHECK_DISK);
+    }
+  }
+
+  /** It is only a note, because a small cluster may be intended. */
+  private void checkRedundancy() {
+    List<GroupHealth> bare =
+        health.groups().stream()
+            .filter(group -> group.isAvailable() && group.voters().size() < REPLICAS_MIN)
+            .toList();
+    if (!bare.isEmpty()) {
+      String first = Event.groupName(bare.get(0).gid());
+      add(
+          Urgency.NOTE,
+          "no failure is tolerated: "
+              + (bare.size() == 1
+                  ? first + " has"
+                  : first
+                      + " and "
+                      + Plural.of(bare.size() - 1, "more group", "more groups")
+                      + " have")
+              + " fewer than three replicas",
+          "with at least three nodes: flotilla ctl placement enable --replicas 3");
+    }
+  }
+
+  private void checkOldReleases() {
+    List<Integer> old =
+        reports.byNode().values().stream()
+            .filter(node -> !node.hasFitness() && node.getReplicasCount() > 0)
+            .map(NodeHealth::getNode)
+            .toList();
+    if (!old.isEmpty()) {
+      add(
+          Urgency.NOTE,
+          "nodes "
+              + old
+              + " run an older release, so their restarts and the lag of their followers are not checked",
+          "upgrade them");
     }
   }
 

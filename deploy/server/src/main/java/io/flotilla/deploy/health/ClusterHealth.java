@@ -5,19 +5,25 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.internal.v1.FitnessReport;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
-import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Slowness.Part;
+import io.flotilla.raft.fitness.Fitness;
+import io.flotilla.raft.fitness.Fitness.Verdict;
+import io.flotilla.raft.fitness.GroupHealth;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -52,6 +58,10 @@ public final class ClusterHealth implements JsonText {
   private final List<String> warnings = new ArrayList<>();
   private final List<Integer> drained;
   private final int shardsWithoutOwner;
+  private final List<Integer> unstable;
+
+  /** The groups in which each lagging node lags. */
+  private final SortedMap<Integer, List<GroupHealth>> lagging = new TreeMap<>();
 
   /** The verdict. */
   public enum Status {
@@ -83,6 +93,12 @@ public final class ClusterHealth implements JsonText {
     down.putAll(reports.addresses());
     down.keySet().removeAll(nodes.keySet());
     judgeGroups(topology);
+    unstable = nodes.keySet().stream().filter(Fitness.ofHealth(nodes)::isUnstable).toList();
+    for (GroupHealth group : groups) {
+      group
+          .votersThatAre(Verdict.LAGGING)
+          .forEach(node -> lagging.computeIfAbsent(node, any -> new ArrayList<>()).add(group));
+    }
     if (nodes.isEmpty() && !notReady.isEmpty()) {
       problems.add("this node is not ready: " + notReady);
     }
@@ -100,6 +116,8 @@ public final class ClusterHealth implements JsonText {
                     : "start it"
                         + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
     addStoreProblems();
+    unstable.forEach(this::addCrashes);
+    lagging.forEach(this::addLag);
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
   }
@@ -148,14 +166,29 @@ public final class ClusterHealth implements JsonText {
     return down.size();
   }
 
-  /** Groups without a leader or a majority, the controller included. */
+  /** The nodes with a voter that is more than {@link Fitness#LAG_MAX} behind. */
+  public List<Integer> nodesLagging() {
+    return List.copyOf(lagging.keySet());
+  }
+
+  /** The nodes that keep crashing, among those that respond. */
+  public List<Integer> nodesUnstable() {
+    return unstable;
+  }
+
+  /** The lag of the voter on {@code node} that is furthest behind. */
+  public Duration lag(int node) {
+    return groups.stream().map(group -> group.lag(node)).max(Duration::compareTo).orElseThrow();
+  }
+
+  /** Groups without a leader or a majority that keeps up, the controller included. */
   public int groupsUnavailable() {
     return gids(group -> !group.isAvailable()).size();
   }
 
-  /** Groups that serve with fewer voters than they should have. */
+  /** Groups that serve with a voter that is not fit. */
   public int groupsDegraded() {
-    return gids(ClusterHealth::isDegraded).size();
+    return gids(GroupHealth::isDegraded).size();
   }
 
   public int shardsUnavailable() {
@@ -170,35 +203,24 @@ public final class ClusterHealth implements JsonText {
     JsonText.array(json, "problems", problems);
     JsonText.array(json, "warnings", warnings);
     JsonText.array(json, "nodes_down", down.keySet());
+    JsonText.array(json, "nodes_lagging", nodesLagging());
+    JsonText.array(json, "nodes_unstable", unstable);
     // No node without reports can be a peer any more, but scripts may read the field.
     JsonText.array(json, "nodes_outdated", List.of());
     JsonText.array(json, "groups_without_leader", gids(group -> !group.hasLeader()));
     JsonText.array(json, "groups_without_majority", gids(group -> !group.hasMajority()));
-    JsonText.array(json, "groups_degraded", gids(ClusterHealth::isDegraded));
+    JsonText.array(json, "groups_degraded", gids(GroupHealth::isDegraded));
     json.writeNumberField("shards_unavailable", shardsUnavailable());
     json.writeEndObject();
   }
 
   private void judgeGroups(Topology topology) {
-    Map<GroupId, Map<Integer, ReplicaStatus>> replicas = new TreeMap<>();
-    nodes.forEach(
-        (node, report) -> {
-          for (ReplicaStatus replica : report.getReplicasList()) {
-            replicas
-                .computeIfAbsent(
-                    new GroupId(replica.getGid(), replica.getIncarnation()), any -> new TreeMap<>())
-                .put(node, replica);
-          }
-        });
     // Every cluster has a controller, even if no node knows of one.
     List<Topology.Group> expected =
         topology.getGroupsCount() > 0
             ? topology.getGroupsList()
             : List.of(Topology.Group.getDefaultInstance());
-    for (Topology.Group group : expected) {
-      GroupId id = new GroupId(group.getGid(), group.getIncarnation());
-      groups.add(new GroupHealth(group, replicas.getOrDefault(id, Map.of()), nodes));
-    }
+    groups.addAll(GroupHealth.of(expected, nodes));
   }
 
   private void add(Urgency urgency, String text, String remedy) {
@@ -279,6 +301,29 @@ public final class ClusterHealth implements JsonText {
     addSlowness(report);
   }
 
+  private void addCrashes(int node) {
+    FitnessReport report = Objects.requireNonNull(nodes.get(node)).getFitness();
+    add(
+        Urgency.WARNING,
+        "node "
+            + node
+            + " keeps crashing: "
+            + report.getUnplannedRestarts()
+            + " unplanned restarts",
+        "look for the cause in node.log and in the kernel's log; it leads again if it stays up for another "
+            + (report.getStableInMs() / 1_000 + 1)
+            + " s");
+  }
+
+  private void addLag(int node, List<GroupHealth> behind) {
+    String where =
+        behind.size() == 1 ? Event.groupName(behind.get(0).gid()) : behind.size() + " groups";
+    add(
+        Urgency.WARNING,
+        "node " + node + " is " + lag(node).toSeconds() + " s behind in " + where,
+        "check its network, disk and CPU, or write less" + adviseDrain(", or", node));
+  }
+
   private void addSlowness(NodeHealth report) {
     int node = report.getNode();
     String drain = adviseDrain(", or", node);
@@ -314,15 +359,23 @@ public final class ClusterHealth implements JsonText {
         Urgency.CRITICAL,
         group -> "an election takes seconds; if it lasts: " + SEE_EVENTS);
     addProblem(
+        GroupHealth::isStalled,
+        group -> "cannot commit writes" + faults(group),
+        Urgency.CRITICAL,
+        group -> "bring the missing replicas back, or wait until the lagging ones have caught up");
+    addProblem(
         group -> !group.diverged().isEmpty(),
         group -> "has replicas that differ, on nodes " + group.diverged(),
         Urgency.CRITICAL,
         group -> "flotilla ctl verify");
     addProblem(
-        ClusterHealth::isDegraded,
-        group -> "is degraded" + missing(group),
+        GroupHealth::isDegraded,
+        group -> "is degraded" + faults(group),
         Urgency.WARNING,
-        group -> "stop no other node, and follow the repair with: flotilla ctl placement");
+        group ->
+            group.missing().isEmpty()
+                ? "stop no other node"
+                : "stop no other node, and follow the repair with: flotilla ctl placement");
     if (shardsWithoutOwner > 0) {
       add(
           Urgency.CRITICAL,
@@ -376,8 +429,18 @@ public final class ClusterHealth implements JsonText {
     return group.missing().isEmpty() ? "" : ": no working replica on nodes " + group.missing();
   }
 
-  private static boolean isDegraded(GroupHealth group) {
-    return group.isAvailable() && !group.missing().isEmpty();
+  private static String faults(GroupHealth group) {
+    List<String> faults = new ArrayList<>();
+    BiConsumer<String, List<Integer>> add =
+        (fault, where) -> {
+          if (!where.isEmpty()) {
+            faults.add(fault + " on nodes " + where);
+          }
+        };
+    add.accept("no working replica", group.missing());
+    add.accept("a lagging replica", group.votersThatAre(Verdict.LAGGING));
+    add.accept("repeated crashes", group.votersThatAre(Verdict.UNSTABLE));
+    return ": " + String.join(", ", faults);
   }
 
   private List<Integer> gids(Predicate<GroupHealth> applies) {

@@ -2,6 +2,8 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Fitness;
+import io.flotilla.raft.fitness.GroupHealth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +64,7 @@ public final class StopCheck {
       long commit = committed.getOrDefault(group.gid(), group.commit());
       if (group.needs(stopping, commit)) {
         needing.add(group);
-        absent.addAll(group.unfit(commit));
+        absent.addAll(group.unprepared(commit));
       }
     }
     if (needing.isEmpty()) {
@@ -91,6 +93,9 @@ public final class StopCheck {
     }
     if (!report.getNotReady().isEmpty()) {
       return "is not ready: " + report.getNotReady();
+    }
+    if (Fitness.ofHealth(reports.byNode()).isUnstable(node)) {
+      return "keeps crashing";
     }
     return report.getDiskFull()
         ? "has a full disk"

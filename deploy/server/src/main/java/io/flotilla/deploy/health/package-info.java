@@ -2,9 +2,10 @@
  * The health of the whole cluster, found without any leader.
  *
  * <p>{@code MonitorClient} asks every node and collects the answers in {@code NodeReports}. {@code
- * ClusterHealth} judges them, with {@code GroupHealth} for each group. {@code StopCheck} says
- * whether one node may stop. {@code Checkup} adds backups, roles, space and upgrades, and gives
- * each {@code Problem} a remedy. {@code SiteCheck} is its part for roles and other sites. {@code
- * StandbyComparison} counts what a forced recovery and a promotion would each lose.
+ * ClusterHealth} judges them, with {@code raft.fitness.GroupHealth} for each group. {@code
+ * StopCheck} says whether one node may stop. {@code Checkup} adds backups, roles, space and
+ * upgrades, and gives each {@code Problem} a remedy. {@code SiteCheck} is its part for roles and
+ * other sites. {@code StandbyComparison} counts what a forced recovery and a promotion would each
+ * lose.
  */
 package io.flotilla.deploy.health;

@@ -73,6 +73,8 @@ final class ClusterWatch {
     Meter meter = node.seams().meter();
     meter.gauge("flotilla_cluster_nodes_down", value(health, ClusterHealth::nodesDown));
     meter.gauge(
+        "flotilla_cluster_nodes_lagging", value(health, found -> found.nodesLagging().size()));
+    meter.gauge(
         "flotilla_cluster_groups_unavailable", value(health, ClusterHealth::groupsUnavailable));
     meter.gauge("flotilla_cluster_groups_degraded", value(health, ClusterHealth::groupsDegraded));
     meter.gauge(

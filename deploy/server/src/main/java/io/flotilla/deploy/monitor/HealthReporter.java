@@ -9,19 +9,15 @@ import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.raft.host.RaftHost;
+import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.node.DataNode;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -35,13 +31,9 @@ record HealthReporter(
     Optional<DataNode> data,
     Map<Integer, HostPort> configured) {
   NodeHealth.Builder report(long knownMapVersion) {
-    RaftHost host = node.host();
     NodeHealth.Builder report =
-        NodeHealth.newBuilder()
+        ReplicaReports.health(node.host())
             .setCluster(node.identity().cluster())
-            .addAllLinksDown(host.linksDown())
-            .setDiskFull(host.isDiskFull())
-            .setNoSpace(host.space().shortage().orElse(""))
             .addAllUsersAboveQuota(controller.usersAboveQuota())
             .setTopology(topology(knownMapVersion));
     data.map(DataNode::time)
@@ -51,30 +43,11 @@ record HealthReporter(
         .ifPresent(
             copies ->
                 report.setBackupMs(copies.backupMillis()).setArchiveMs(copies.archiveMillis()));
-    Set<GroupId> damaged = new TreeSet<>(host.suspects());
-    for (GroupId group : host.groups()) {
-      report.addReplicas(replica(group).setDamaged(damaged.contains(group)));
+    for (ReplicaStatus.Builder replica : report.getReplicasBuilderList()) {
+      GroupId group = new GroupId(replica.getGid(), replica.getIncarnation());
+      data.ifPresent(running -> replica.addAllDiverged(running.diverged(group)));
     }
     return report;
-  }
-
-  private ReplicaStatus.Builder replica(GroupId group) {
-    GroupStatus status = node.host().status(group).orElseThrow();
-    return ReplicaStatus.newBuilder()
-        .setGid(group.gid())
-        .setIncarnation(group.incarnation())
-        .setReplica(node.host().replica(group))
-        .setLeader(status.isLeader())
-        .setLeaderNode(status.leader())
-        .setTerm(status.term())
-        .setCommitIndex(status.commitIndex())
-        .setAppliedIndex(status.applied().index())
-        .setLastTerm(status.last().term())
-        .setLastIndex(status.last().index())
-        .addAllVoters(status.membership().voters())
-        .addAllOutgoing(status.membership().outgoing())
-        .setStalled(node.host().space().stall(group).orElse(""))
-        .addAllDiverged(data.map(running -> running.diverged(group)).orElse(List.of()));
   }
 
   private Topology topology(long knownMapVersion) {

@@ -184,6 +184,7 @@ public final class NodeMonitor {
         controller.state().filter(any -> controller.leads()).map(state -> state.sites().all()));
     sampleController();
     export(groups.values());
+    FitnessGauges.export(meter, host);
     updateReadiness();
   }
 

@@ -77,8 +77,12 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
                   send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));
     } else if (path.equals(RESOURCES)) {
       found
-          .thenApply(all -> new NodeResources(all.byNode().values(), System.currentTimeMillis()))
-          .thenAcceptAsync(resources -> send(exchange, true, resources), threads);
+          .thenApplyAsync(
+              all ->
+                  new NodeResources(
+                      all.byNode().values(), new ClusterHealth(all), System.currentTimeMillis()),
+              threads)
+          .thenAccept(resources -> send(exchange, true, resources));
     } else {
       events
           .get(() -> found.thenCompose(monitor::events))

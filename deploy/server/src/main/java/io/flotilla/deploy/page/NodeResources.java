@@ -1,6 +1,7 @@
 package io.flotilla.deploy.page;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
@@ -10,9 +11,10 @@ import java.util.function.ToLongFunction;
 
 /**
  * The body of {@code /api/resources}: the age of the copies, and each node's release, replicas,
- * latency and space. A field that no node has reported is left out. Pure.
+ * lag, restarts, latency and space. A field that no node has reported is left out. Pure.
  */
-record NodeResources(Collection<NodeHealth> nodes, long nowMillis) implements JsonText {
+record NodeResources(Collection<NodeHealth> nodes, ClusterHealth health, long nowMillis)
+    implements JsonText {
   @Override
   public void write(JsonGenerator json) throws IOException {
     json.writeStartObject();
@@ -24,6 +26,14 @@ record NodeResources(Collection<NodeHealth> nodes, long nowMillis) implements Js
       json.writeNumberField("node", node.getNode());
       json.writeBooleanField("ready", node.getNotReady().isEmpty());
       json.writeBooleanField("slow", node.getDiskSlow() || node.getLinkSlow());
+      json.writeBooleanField("lagging", health.nodesLagging().contains(node.getNode()));
+      json.writeBooleanField("unstable", health.nodesUnstable().contains(node.getNode()));
+      if (nodes.stream().anyMatch(NodeHealth::hasFitness)) {
+        json.writeNumberField("lag_seconds", health.lag(node.getNode()).toSeconds());
+      }
+      if (node.hasFitness()) {
+        json.writeNumberField("unplanned_restarts", node.getFitness().getUnplannedRestarts());
+      }
       json.writeNumberField("replicas", node.getReplicasCount());
       json.writeNumberField(
           "leaders", node.getReplicasList().stream().filter(ReplicaStatus::getLeader).count());

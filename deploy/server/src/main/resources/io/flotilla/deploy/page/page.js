@@ -225,10 +225,12 @@ function loadCell(percent) {
 }
 
 function nodeCells(node, isDrained) {
-  const state = node.ready === false ? 'not ready' : node.slow ? 'slow' : 'up';
+  const state = node.ready === false ? 'not ready' : node.unstable ? 'keeps crashing'
+    : node.lagging ? 'lagging' : node.slow ? 'slow' : 'up';
   return [
     verdict(isDrained ? `${state}, drained` : state, state !== 'up'), loadCell(loadPercents.get(node.node)),
     verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),
+    verdict(node.lag_seconds === undefined ? 'unknown' : duration(node.lag_seconds), node.lagging),
     `${node.leaders} of ${node.replicas}`, verdict(room(node.headroom_bytes), node.headroom_bytes < 0),
     node.size_bytes ? bar(node.size_bytes - node.available_bytes, node.size_bytes) : 'unknown', releaseOf(node),
   ];
@@ -242,7 +244,7 @@ function showNodes() {
   const answering = lastResources.nodes.filter(({node}) => !nodesDown.includes(node));
   const known = lastSeen?.nodes ?? [];
   const ids = [...new Set([...answering, ...known].map(({node}) => node).concat(nodesDown))].sort((a, b) => a - b);
-  const names = ['node', 'state', 'load', 'read p99', 'write p99', 'groups led', 'free for data', 'disk in use', 'release'];
+  const names = ['node', 'state', 'load', 'read p99', 'write p99', 'lag', 'groups led', 'free for data', 'disk in use', 'release'];
   table('nodes', names, ids.map(id => {
     const {zone, drained} = known.find(({node}) => node === id) ?? {};
     const report = answering.find(({node}) => node === id);

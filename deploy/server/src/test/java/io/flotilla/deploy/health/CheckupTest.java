@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.deploy.health.ClusterHealth.Status;
+import io.flotilla.internal.v1.FitnessReport;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.NodesResponse;
@@ -28,6 +29,7 @@ final class CheckupTest {
       NodeHealth.newBuilder()
           .setNode(1)
           .setCluster("east")
+          .setFitness(FitnessReport.getDefaultInstance())
           .setDiskSizeBytes(100)
           .setDiskAvailableBytes(50)
           .setBackupMs(ago(Duration.ofHours(3)))
@@ -51,7 +53,7 @@ final class CheckupTest {
 
   @Test
   void aSoundClusterIsOneLine() {
-    assertThat(checkup().problems()).isEmpty();
+    assertThat(problems()).isEmpty();
     assertThat(checkup().line())
         .isEqualTo(
             "ok: 1 of 1 nodes respond, 1 of 1 groups serve, the last backup is 3 h old, the"
@@ -62,10 +64,30 @@ final class CheckupTest {
   void aSlowLinkIsNamedOnceAndNoSecondDrainIsAdvised() {
     node.setLinkSlow(true);
     status.addWarnings("the link of node 1 is slow, so other nodes lead its groups; check it");
-    assertThat(checkup().problems()).singleElement().asString().contains("ctl drain 1");
+    assertThat(problems()).singleElement().asString().contains("ctl drain 1");
 
     node.getTopologyBuilder().addDrained(1);
-    assertThat(checkup().problems()).singleElement().asString().contains("follow its drain");
+    assertThat(problems()).singleElement().asString().contains("follow its drain");
+  }
+
+  @Test
+  void fewerThanThreeReplicasAreOnlyNoted() {
+    assertThat(checkup().status()).isEqualTo(Status.OK);
+    assertThat(checkup().problems())
+        .map(Problem::text)
+        .containsExactly(
+            "no failure is tolerated: the controller and 1 more group have fewer than three replicas");
+
+    node.getReplicasBuilderList().forEach(replica -> replica.addAllVoters(List.of(1, 2, 3)));
+    assertThat(checkup().problems()).noneMatch(CheckupTest::isAboutRedundancy);
+  }
+
+  @Test
+  void whatAnOlderReleaseDoesNotReportIsNoted() {
+    node.clearFitness();
+
+    assertThat(checkup().status()).isEqualTo(Status.OK);
+    assertThat(problems()).singleElement().asString().contains("nodes [1]", "not checked");
   }
 
   @Test
@@ -73,7 +95,7 @@ final class CheckupTest {
     node.setPortFull("the Redis API is full");
 
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("node 1: the Redis API is full", "CLIENT KILL");
@@ -83,11 +105,11 @@ final class CheckupTest {
   void damageBecomesANoteAfterAnHour() {
     node.setDamages(1).setDamagedRecently(true);
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
-    assertThat(checkup().problems()).hasSize(1);
+    assertThat(problems()).hasSize(1);
 
     node.setDamagedRecently(false);
     assertThat(checkup().status()).isEqualTo(Status.OK);
-    assertThat(checkup().problems()).singleElement().asString().contains("NOTE", "found damage");
+    assertThat(problems()).singleElement().asString().contains("NOTE", "found damage");
   }
 
   @Test
@@ -97,7 +119,7 @@ final class CheckupTest {
     level = 4;
 
     assertThat(checkup().status()).isEqualTo(Status.OK);
-    assertThat(checkup().problems())
+    assertThat(problems())
         .map(problem -> problem.remedy().replaceFirst(".*flotilla ", ""))
         .containsExactly(
             "ctl backup --into DIR",
@@ -113,7 +135,7 @@ final class CheckupTest {
     placement.addPausedBy(1);
 
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
-    assertThat(checkup().problems())
+    assertThat(problems())
         .map(problem -> problem.urgency().label() + ": " + problem.text())
         .containsExactly(
             "warning: node 1: its certificate expires",
@@ -132,7 +154,7 @@ final class CheckupTest {
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
 
     role.clear().setPurpose(Purpose.DEMOTED);
-    assertThat(checkup().problems().get(0).remedy()).contains("ctl promote");
+    assertThat(problems().get(0).remedy()).contains("ctl promote");
   }
 
   @Test
@@ -143,15 +165,15 @@ final class CheckupTest {
         .setMomentMs(ago(Duration.ofMinutes(5)))
         .setWriter(briefWriter)
         .setMemo(memo(state));
-    assertThat(checkup().problems().get(0).remedy())
+    assertThat(problems().get(0).remedy())
         .contains(
             "ctl switch-over --from east:1 --endpoints n1", "--if-demoted --endpoints east:1");
 
     role.setMemo(memo(state.setFinishedWriter(briefWriter)));
-    assertThat(checkup().problems().get(0).remedy()).contains("flotilla mirror");
+    assertThat(problems().get(0).remedy()).contains("flotilla mirror");
 
     role.setMemo(memo(state.setPhase(StandbyState.Phase.PROMOTED)));
-    assertThat(checkup().problems().get(0))
+    assertThat(problems().get(0))
         .asString()
         .contains("CRITICAL", "UNFINISHED promotion", "ctl promote --endpoints n1");
   }
@@ -161,12 +183,9 @@ final class CheckupTest {
     role.setPurpose(Purpose.STANDBY)
         .setMomentMs(ago(Duration.ofSeconds(2)))
         .setMemo(memo(StandbyState.newBuilder().setPrimary("west").addPrimaryEndpoints("west:1")));
-    assertThat(checkup().problems())
-        .singleElement()
-        .asString()
-        .contains("NOTE", "west:1 does not respond");
+    assertThat(problems()).singleElement().asString().contains("NOTE", "west:1 does not respond");
     role.setMomentMs(ago(Duration.ofSeconds(61)));
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("WARNING", "west:1 does not respond", "ctl promote --dry-run");
@@ -174,12 +193,11 @@ final class CheckupTest {
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 0));
     NodeHealth.Builder primary = node.clone().setCluster("west");
     nodesOfPrimary.put("west:1", primary.build());
-    assertThat(checkup().problems().get(0).remedy())
-        .startsWith("read the output of flotilla mirror");
+    assertThat(problems().get(0).remedy()).startsWith("read the output of flotilla mirror");
 
     primary.getTopologyBuilder().putNodes(2, "west:2").addGroupsBuilder().setGid(2).addReplicas(2);
     nodesOfPrimary.put("west:1", primary.build());
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("has no majority", "ctl recover --endpoints west:1");
@@ -202,12 +220,9 @@ final class CheckupTest {
     assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
 
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
-    assertThat(checkup().problems()).isEmpty();
+    assertThat(problems()).isEmpty();
     west.setRelation(SiteRecord.Relation.PREDECESSOR);
-    assertThat(checkup().problems())
-        .singleElement()
-        .asString()
-        .contains("both sites may take writes");
+    assertThat(problems()).singleElement().asString().contains("both sites may take writes");
   }
 
   @Test
@@ -224,7 +239,7 @@ final class CheckupTest {
     ofOthers.put("north", other(Purpose.STANDBY, 0));
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
     assertThat(checkup().line()).startsWith("degraded").endsWith("both sites take writes");
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains(
@@ -234,22 +249,22 @@ final class CheckupTest {
             "mirror --from west:1 --endpoints n1");
 
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1));
-    assertThat(checkup().problems()).as("detached").isEmpty();
+    assertThat(problems()).as("detached").isEmpty();
     ReservationResponse.Builder demoted = other(Purpose.DEMOTED, 1, "east").toBuilder();
     demoted.getLineageBuilder().setSuccessor("south");
     ofOthers.put("west", demoted.build());
     assertThat(checkup().line()).as("it must not follow this cluster").doesNotContain("demoted");
     demoted.getLineageBuilder().setSuccessor("east");
     ofOthers.put("west", demoted.build());
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("WARNING", "west:1 is demoted", "mirror --from n1 --endpoints west:1");
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
-    assertThat(checkup().problems()).as("switched over").isEmpty();
+    assertThat(problems()).as("switched over").isEmpty();
     role.clear().getLineageBuilder().setPromotions(2);
-    assertThat(checkup().problems()).as("undone since its answer").isEmpty();
+    assertThat(problems()).as("undone since its answer").isEmpty();
   }
 
   @Test
@@ -257,16 +272,16 @@ final class CheckupTest {
     role.setPurpose(Purpose.DEMOTED);
     role.getLineageBuilder().setSuccessor("west").addSuccessorEndpoints("west:1");
     ofOthers.put("west", other(Purpose.STANDBY, 0));
-    assertThat(checkup().problems().get(0).remedy()).contains("switch-over", "--if-demoted");
+    assertThat(problems().get(0).remedy()).contains("switch-over", "--if-demoted");
 
     ofOthers.put("west", other(Purpose.PURPOSE_UNSPECIFIED, 1, "east"));
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("flotilla mirror --from west:1 --endpoints n1", "--lost-writes FILE")
         .doesNotContain("not finished", "switch-over", "promote", "--from-ca");
     hasTls = true;
-    assertThat(checkup().problems().get(0).remedy()).contains("--endpoints n1 --from-ca FILE");
+    assertThat(problems().get(0).remedy()).contains("--endpoints n1 --from-ca FILE");
   }
 
   @Test
@@ -275,11 +290,11 @@ final class CheckupTest {
     StandbyState.Builder state = StandbyState.newBuilder().setPrimary("west").setStaged(1);
     role.setPurpose(Purpose.STANDBY).setMomentMs(ago(Duration.ofSeconds(2)));
     role.setMemo(memo(state.setCutMs(role.getMomentMs())));
-    assertThat(checkup().problems()).isEmpty();
+    assertThat(problems()).isEmpty();
 
     role.setMomentMs(ago(Duration.ofSeconds(15)));
     role.setMemo(memo(state.setCutMs(role.getMomentMs())));
-    assertThat(checkup().problems())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("WARNING", "exports", "flotilla mirror");
@@ -288,11 +303,11 @@ final class CheckupTest {
   @Test
   void aDeadNodeIsToBeDrainedOnlyWhileEveryGroupHasAMajority() {
     node.getTopologyBuilder().putNodes(2, "n2");
-    assertThat(checkup().problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
+    assertThat(problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
 
     node.getTopologyBuilder().addGroupsBuilder().setGid(2).addReplicas(2);
-    assertThat(checkup().problems().get(0).remedy()).endsWith("ctl recover");
-    assertThat(checkup().problems()).noneMatch(each -> each.remedy().contains("drain"));
+    assertThat(problems().get(0).remedy()).endsWith("ctl recover");
+    assertThat(problems()).noneMatch(each -> each.remedy().contains("drain"));
   }
 
   @Test
@@ -302,6 +317,15 @@ final class CheckupTest {
                     reports(), Optional.empty(), Optional.empty(), ofOthers, reports(), hasTls, NOW)
                 .status())
         .isEqualTo(Status.DEGRADED);
+  }
+
+  /** Without the note that a cluster of one node always has. */
+  private List<Problem> problems() {
+    return checkup().problems().stream().filter(each -> !isAboutRedundancy(each)).toList();
+  }
+
+  private static boolean isAboutRedundancy(Problem problem) {
+    return problem.text().startsWith("no failure is tolerated");
   }
 
   private Checkup checkup() {

@@ -96,6 +96,47 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aVoterThatIsOverThirtySecondsBehindIsNamedAndDegradesItsGroup() {
+    assertThat(judge(lagging(3, 30), node(2, 1), node(3, 1)).status()).isEqualTo(Status.OK);
+
+    ClusterHealth health = judge(lagging(3, 47), node(2, 1), node(3, 1));
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.nodesLagging()).containsExactly(3);
+    assertThat(health.problems())
+        .containsExactly(
+            "node 3 is 47 s behind in group 1",
+            "group 1 is degraded: a lagging replica on nodes [3]");
+  }
+
+  @Test
+  void aMajorityThatNeedsALaggingVoterIsAnOutageButNoReasonToRecover() {
+    ClusterHealth health = judge(lagging(3, 47), node(3, 1));
+
+    assertThat(health.status()).isEqualTo(Status.UNAVAILABLE);
+    assertThat(health.hasLostGroup()).isFalse();
+    assertThat(health.problems())
+        .contains(
+            "group 1 cannot commit writes: no working replica on nodes [2], a lagging replica on nodes [3]");
+    assertThat(health.remedies()).noneMatch(problem -> problem.remedy().contains("recover"));
+  }
+
+  @Test
+  void aNodeThatIsDownIsNotAlsoCalledLagging() {
+    assertThat(judge(lagging(3, 47), node(2, 1)).nodesLagging()).isEmpty();
+  }
+
+  @Test
+  void threeUnplannedRestartsDegradeTheGroupsOfANodeButCauseNoOutage() {
+    assertThat(judge(node(1, 1), node(2, 1), crashed(3, 2)).status()).isEqualTo(Status.OK);
+    assertThat(judge(node(1, 1), node(2, 1), crashed(3, 3)).problems())
+        .containsExactly(
+            "node 3 keeps crashing: 3 unplanned restarts",
+            "group 1 is degraded: repeated crashes on nodes [3]");
+    assertThat(judge(crashed(1, 3), crashed(3, 3)).status()).isEqualTo(Status.DEGRADED);
+  }
+
+  @Test
   void slowNodesAreNamed() {
     ClusterHealth health =
         judge(node(1, 1), node(2, 1).setDiskSlow(true), node(3, 1).setLinkSlow(true));
@@ -213,6 +254,24 @@ final class ClusterHealthTest {
   void aNodeThatGetsNoReportNamesItsOwnFault() {
     assertThat(new ClusterHealth(new NodeReports(Map.of()), "expired").problems())
         .startsWith("this node is not ready: expired");
+  }
+
+  /** The report of the leader, node 1. */
+  private static NodeHealth.Builder lagging(int follower, int seconds) {
+    NodeHealth.Builder leader = node(1, 1);
+    leader
+        .getFitnessBuilder()
+        .addLagsBuilder()
+        .setGid(1)
+        .setNode(follower)
+        .setMillis(seconds * 1_000L);
+    return leader;
+  }
+
+  private static NodeHealth.Builder crashed(int id, int times) {
+    NodeHealth.Builder node = node(id, 1);
+    node.getFitnessBuilder().setUnplannedRestarts(times);
+    return node;
   }
 
   private static NodeHealth.Builder node(int id, int leader) {

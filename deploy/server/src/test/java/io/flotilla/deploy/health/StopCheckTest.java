@@ -95,6 +95,15 @@ final class StopCheckTest {
   }
 
   @Test
+  void onlyTheNodeThatKeepsCrashingMayStop() {
+    group(3);
+    nodes.get(3).getFitnessBuilder().setUnplannedRestarts(3);
+
+    assertThat(mayStop()).containsExactly(3, 9);
+    assertThat(StopCheck.obstacle(2, reports(), reports())).endsWith("node 3 keeps crashing");
+  }
+
+  @Test
   void theLeaderMustStayWhileItsFollowersDoNotReachEachOther() {
     group(3);
     nodes.get(3).addLinksDown(2);

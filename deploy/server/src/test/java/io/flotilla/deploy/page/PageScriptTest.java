@@ -90,7 +90,7 @@ final class PageScriptTest {
         """
       const buckets = counts => Array.from({length: 21}, (_, i) => counts[i] ?? 0);
       const poll = (reads, writes, more) => showResources({...more, nodes: [{
-        node: 1, ready: true, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
+        node: 1, ready: true, lagging: true, lag_seconds: 42, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
         read_buckets: buckets(reads), write_buckets: buckets(writes)}]});
       const print = row => console.log(row.children.map(cell => cell.textContent).join('|').replace('\\u2264', '<='));
       showHealth({status: 'degraded', problems: [], nodes_down: [2]});
@@ -108,8 +108,8 @@ final class PageScriptTest {
 
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8).lines())
         .containsExactly(
-            "node 1|up|unknown|<= 8.2 ms|no requests|1 of 2|1 B|unknown|1",
-            "node 2|unreachable|||||||",
+            "node 1|lagging|unknown|<= 8.2 ms|no requests|42 s|1 of 2|1 B|unknown|1",
+            "node 2|unreachable||||||||",
             "reachable nodes|1 of 2",
             "read p50|<= 1 ms",
             "false No backup of this cluster is known.",

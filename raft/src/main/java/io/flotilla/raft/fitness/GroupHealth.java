@@ -1,18 +1,24 @@
-package io.flotilla.deploy.health;
+package io.flotilla.raft.fitness;
 
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.fitness.Fitness.Verdict;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Judges one group by the reports of its replicas. Pure.
+ * Decides from the health reports whether one group serves, and whether it would survive the next
+ * failure. Pure.
  *
  * <p>A leader's own claim is not enough: a quiescent leader does not notice that its followers are
  * gone. So the voters that work, and that the leader reaches, are counted.
@@ -22,13 +28,20 @@ public final class GroupHealth {
   private final Map<Integer, ReplicaStatus> replicas;
   private final Map<Integer, NodeHealth> nodes;
 
+  private final GroupId id;
+  private final Fitness fitness;
   private final ReplicaStatus newest;
 
   /**
    * @param replicas the reports about this group, by node
    */
-  GroupHealth(
-      Topology.Group group, Map<Integer, ReplicaStatus> replicas, Map<Integer, NodeHealth> nodes) {
+  private GroupHealth(
+      Topology.Group group,
+      Map<Integer, ReplicaStatus> replicas,
+      Map<Integer, NodeHealth> nodes,
+      Fitness fitness) {
+    this.id = idOf(group);
+    this.fitness = fitness;
     this.group = group;
     this.replicas = replicas;
     this.nodes = nodes;
@@ -43,34 +56,84 @@ public final class GroupHealth {
             .orElse(ReplicaStatus.getDefaultInstance());
   }
 
+  /** The health of the {@code expected} groups, by the reports of the nodes that responded. */
+  public static List<GroupHealth> of(
+      List<Topology.Group> expected, Map<Integer, NodeHealth> nodes) {
+    Map<GroupId, Map<Integer, ReplicaStatus>> replicas = new TreeMap<>();
+    nodes.forEach(
+        (node, report) -> {
+          for (ReplicaStatus replica : report.getReplicasList()) {
+            replicas
+                .computeIfAbsent(
+                    new GroupId(replica.getGid(), replica.getIncarnation()), any -> new TreeMap<>())
+                .put(node, replica);
+          }
+        });
+    Fitness fitness = Fitness.ofHealth(nodes);
+    return expected.stream()
+        .map(
+            group ->
+                new GroupHealth(
+                    group,
+                    replicas.getOrDefault(idOf(group), Collections.emptyMap()),
+                    nodes,
+                    fitness))
+        .toList();
+  }
+
+  private static GroupId idOf(Topology.Group group) {
+    return new GroupId(group.getGid(), group.getIncarnation());
+  }
+
   public int gid() {
     return group.getGid();
   }
 
-  int shards() {
+  public int shards() {
     return group.getShards();
   }
 
-  boolean hasLeader() {
+  public boolean hasLeader() {
     return isLeading(newest.getLeaderNode());
   }
 
-  boolean hasMajority() {
+  public boolean hasMajority() {
     return members().hasQuorum(this::works);
   }
 
+  /** Whether its majority needs a lagging voter, so that no write commits until that catches up. */
+  public boolean isStalled() {
+    return hasMajority()
+        && !members().hasQuorum(voter -> works(voter) && verdict(voter) != Verdict.LAGGING);
+  }
+
   public boolean isAvailable() {
-    return hasLeader() && hasMajority();
+    return hasLeader() && hasMajority() && !isStalled();
+  }
+
+  /** Whether it serves, but has a voter that is not fit. */
+  public boolean isDegraded() {
+    return isAvailable() && !nodesOf(voter -> verdict(voter) != Verdict.FIT).isEmpty();
   }
 
   /** A new group elects a leader before it owns shards, and that is no outage. */
-  boolean causesOutage() {
-    return !hasMajority() || (!hasLeader() && (gid() == 0 || shards() > 0));
+  public boolean causesOutage() {
+    return !hasMajority() || isStalled() || (!hasLeader() && (gid() == 0 || shards() > 0));
   }
 
   /** The nodes whose voters do not work. */
   public List<Integer> missing() {
     return nodesOf(voter -> !works(voter));
+  }
+
+  /** The nodes whose voters have this verdict. */
+  public List<Integer> votersThatAre(Verdict verdict) {
+    return nodesOf(voter -> verdict(voter) == verdict);
+  }
+
+  /** See {@link Fitness#lag}. */
+  public Duration lag(int node) {
+    return fitness.lag(id, node);
   }
 
   /** The nodes whose replicas vote. */
@@ -83,7 +146,7 @@ public final class GroupHealth {
     return members().hasQuorum(voter -> nodes.test(ReplicaNumber.node(voter)));
   }
 
-  long commit() {
+  public long commit() {
     return newest.getCommitIndex();
   }
 
@@ -93,9 +156,9 @@ public final class GroupHealth {
    *
    * @param commit the index that a voter must hold to count
    */
-  boolean needs(Set<Integer> stopping, long commit) {
+  public boolean needs(Set<Integer> stopping, long commit) {
     Predicate<Integer> stays =
-        voter -> !stopping.contains(ReplicaNumber.node(voter)) && isFit(voter, commit);
+        voter -> !stopping.contains(ReplicaNumber.node(voter)) && isPrepared(voter, commit);
     Membership members = members();
     return nodesOf(voter -> true).stream().anyMatch(stopping::contains)
         && members.electorate().stream()
@@ -104,9 +167,9 @@ public final class GroupHealth {
                 next -> members.hasQuorum(each -> stays.test(each) && areLinked(next, each)));
   }
 
-  /** The nodes whose voters do not work, are not ready, or lack the entry at {@code commit}. */
-  List<Integer> unfit(long commit) {
-    return nodesOf(voter -> !isFit(voter, commit));
+  /** The nodes whose voters are not fit, are not ready, or lack the entry at {@code commit}. */
+  public List<Integer> unprepared(long commit) {
+    return nodesOf(voter -> !isPrepared(voter, commit));
   }
 
   public List<Integer> diverged() {
@@ -132,11 +195,12 @@ public final class GroupHealth {
         .toList();
   }
 
-  private boolean isFit(int voter, long commit) {
+  /** A planned stop can wait, so it asks for more than fitness. */
+  private boolean isPrepared(int voter, long commit) {
     int node = ReplicaNumber.node(voter);
     ReplicaStatus replica = replicas.get(node);
     return replica != null
-        && works(voter)
+        && verdict(voter) == Verdict.FIT
         && reportOf(node).getNotReady().isEmpty()
         && replica.getLastIndex() >= commit;
   }
@@ -154,16 +218,15 @@ public final class GroupHealth {
   }
 
   private boolean works(int voter) {
+    return verdict(voter).works();
+  }
+
+  private Verdict verdict(int voter) {
     int node = ReplicaNumber.node(voter);
-    if (reportOf(newest.getLeaderNode()).getLinksDownList().contains(node)
-        || reportOf(node).getDiskFull()) {
-      return false;
-    }
     ReplicaStatus replica = replicas.get(node);
-    return replica != null
-        && replica.getReplica() == voter
-        && !replica.getDamaged()
-        && replica.getStalled().isEmpty();
+    return replica == null || replica.getReplica() != voter
+        ? Verdict.UNREACHABLE
+        : fitness.of(id, newest.getLeaderNode(), node, replica);
   }
 
   private NodeHealth reportOf(int node) {
