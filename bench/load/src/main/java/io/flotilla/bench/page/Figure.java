@@ -114,6 +114,36 @@ public final class Figure {
     return this;
   }
 
+  /**
+   * Draws a bar in the colour of failures. Even the lowest is visible.
+   *
+   * @param what the tooltip
+   */
+  public Figure bar(double from, double to, double value, String what) {
+    double top = Math.min(y(value), height - BOTTOM - 2);
+    draw(
+        "<rect class=\"bar\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\">"
+            + "<title>%s</title></rect>%n",
+        x(from), top, Math.max(2, x(to) - x(from) - 1), height - BOTTOM - top, Page.escaped(what));
+    return this;
+  }
+
+  /** Marks a moment with an upright line. Its name stands on the side that has more room. */
+  public Figure alarm(double at, String name) {
+    boolean isLeft = across.place(at) > 0.5;
+    draw(
+        "<g class=\"alarm\"><path d=\"M%.1f %dV%d\"/>"
+            + "<text class=\"label\" x=\"%.1f\" y=\"%d\" text-anchor=\"%s\">%s</text></g>%n",
+        x(at),
+        TOP,
+        height - BOTTOM,
+        x(at) + (isLeft ? -6 : 6),
+        TOP + 18,
+        isLeft ? "end" : "start",
+        Page.escaped(name));
+    return this;
+  }
+
   /** Draws a dashed line across the figure, such as a limit. */
   public Figure level(double value, String name) {
     draw(

@@ -62,6 +62,11 @@ public final class Page {
     add("<p>%s</p>%n", escaped(what));
   }
 
+  /** Adds lines whose layout matters. */
+  public void listing(String lines) {
+    add("<pre>%s</pre>%n", escaped(lines));
+  }
+
   /** Adds what a command has printed, under a title that folds it away. */
   public void output(String title, String printed, boolean isOpen) {
     add("<details%s><summary>%s</summary>", isOpen ? " open" : "", escaped(title));

@@ -2,6 +2,7 @@ package io.flotilla.bench.drill.report;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.bench.drill.history.Judgement;
 import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.MoveMessage;
@@ -36,6 +37,9 @@ public final class ReportJson {
     json.writeStringField("drill", report.drill());
     json.writeStringField("verdict", report.verdict());
     json.writeStringField("explanation", report.judgement().text());
+    if (report.judgement().sighting().isPresent()) {
+      violation(report.judgement().sighting().get());
+    }
     for (Map.Entry<String, String> field : report.origin().fields().entrySet()) {
       json.writeStringField(field.getKey(), field.getValue());
     }
@@ -64,6 +68,14 @@ public final class ReportJson {
     texts("doubts", report.doubts());
     texts("notes", report.notes());
     json.writeBooleanField("own_keys_only", report.compared().isEmpty());
+    json.writeEndObject();
+  }
+
+  private void violation(Judgement.Sighting seen) throws IOException {
+    json.writeObjectFieldStart("violation");
+    json.writeStringField("key", seen.key());
+    number("at_s", seen.atSeconds());
+    json.writeNumberField("step", seen.step());
     json.writeEndObject();
   }
 

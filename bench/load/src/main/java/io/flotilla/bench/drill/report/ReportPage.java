@@ -6,6 +6,7 @@ import io.flotilla.bench.page.Figure;
 import io.flotilla.bench.page.Page;
 import io.flotilla.bench.page.Page.Tile;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.io.Writer;
@@ -22,6 +23,7 @@ public final class ReportPage {
   private static final int ROWS_MAX = 1_000;
   private static final int SHARDS_MAX = 6;
   private static final int HEIGHT = 220;
+  private static final int FAILURES_HEIGHT = 130;
 
   /** A step that takes less of the timeline has room only for its number. */
   private static final double LABELLED_SHARE_MIN = 0.09;
@@ -53,7 +55,7 @@ public final class ReportPage {
     String tone = report.held() ? "good" : report.isUndecided() ? "open" : "bad";
     page.head(report.drill(), tone, report.verdict());
     page.reason(report.origin().line());
-    report.failures().forEach(page::problem);
+    report.failures().forEach(this::failure);
     report.doubts().forEach(page::paragraph);
     if (report.judgement().kind() != Judgement.Kind.VIOLATION) {
       page.reason("History: " + report.judgement().text());
@@ -81,7 +83,7 @@ public final class ReportPage {
                 "p50 " + millis(all.p50Millis()),
                 Budgets.P99,
                 budget.maxP99().map(ReportPage::span)),
-            alarm("lost", report.audit().lost(), "acknowledged writes"),
+            alarm("lost", report.audit().lost(), "of the drill's own writes"),
             alarm("duplicated", report.audit().duplicated(), "appends"),
             new Tile("acknowledged", count(all.acknowledged()), "operations"),
             new Tile("throughput", count(Math.round(all.acknowledged() / seen.seconds())), "ops/s"),
@@ -93,6 +95,15 @@ public final class ReportPage {
                 report.moves().isEmpty()
                     ? "no shard moved"
                     : "longest pause " + millis(longestPause()))));
+  }
+
+  /** The further lines of a failure are a listing, as those of a violation are. */
+  private void failure(String text) {
+    String[] parts = text.split("\\R", 2);
+    page.problem(parts[0]);
+    if (parts.length > 1) {
+      page.listing(parts[1]);
+    }
   }
 
   private Tile limited(
@@ -133,12 +144,17 @@ public final class ReportPage {
     ToDoubleFunction<Analysis.Moment> throughput =
         each -> each.cost().acknowledged() / each.seconds();
     page.figure(
-        figure("Throughput", "acknowledged ops/s", Axis.over(highest(throughput), 4), throughput));
+        line("Throughput", "acknowledged ops/s", Axis.over(highest(throughput), 4), throughput));
+    if (report.seen().all().failed() > 0) {
+      page.figure(failures());
+    }
     // The axis starts at 1 ms; smaller latencies do not matter here.
     page.figure(
-        figure(
+        line(
             "Latency",
-            "p99 in ms, logarithmic; gaps where no operation succeeded",
+            "p99 in ms"
+                + (report.load().rate().isPresent() ? " from the intended start" : "")
+                + ", logarithmic; gaps where no operation succeeded",
             Axis.powers(1, highest(ReportPage::latency)),
             ReportPage::latency));
     if (!report.seen().faults().isEmpty()) {
@@ -154,11 +170,64 @@ public final class ReportPage {
         .orElse(1);
   }
 
-  private Figure figure(
-      String title, String unit, Axis up, ToDoubleFunction<Analysis.Moment> value) {
+  /** They have a scale of their own, because a single one can exceed the budget. */
+  private Figure failures() {
+    List<Analysis.Moment> moments = report.seen().moments();
+    Figure figure =
+        timeline(
+            "Failed requests",
+            String.format(Locale.ROOT, "in each %.2f s, by their end", moments.get(0).seconds()),
+            FAILURES_HEIGHT,
+            Axis.over(Math.max(2, highest(each -> each.cost().failed())), 2));
+    for (Analysis.Moment each : moments) {
+      if (each.cost().failed() > 0) {
+        figure.bar(
+            each.atSeconds(),
+            each.atSeconds() + each.seconds(),
+            each.cost().failed(),
+            String.format(
+                Locale.ROOT,
+                "at %s: %,d without effect, %,d with an unknown outcome",
+                seconds(each.atSeconds()),
+                each.cost().errors(),
+                each.cost().unknown()));
+      }
+    }
+    return marked(figure);
+  }
+
+  private Figure line(String title, String unit, Axis up, ToDoubleFunction<Analysis.Moment> value) {
+    List<Figure.Point> points =
+        report.seen().moments().stream()
+            .map(
+                each ->
+                    new Figure.Point(
+                        each.atSeconds() + each.seconds() / 2, value.applyAsDouble(each), ""))
+            .toList();
+    return marked(timeline(title, unit, HEIGHT, up).area(points));
+  }
+
+  private Figure marked(Figure figure) {
+    report
+        .judgement()
+        .sighting()
+        .ifPresent(
+            seen ->
+                figure.alarm(
+                    seen.atSeconds(),
+                    seen.atSeconds() > report.seen().seconds()
+                        ? "violation, seen in the final reads"
+                        : "violation, seen at "
+                            + seconds(seen.atSeconds())
+                            + (seen.step() == 0 ? "" : " (step " + seen.step() + ")")));
+    return figure;
+  }
+
+  /** A figure with the steps, and nothing else yet. */
+  private Figure timeline(String title, String unit, int height, Axis up) {
     Analysis seen = report.seen();
     double end = seen.seconds();
-    Figure figure = new Figure(title, unit, HEIGHT, Axis.until(end, 10, "s"), up);
+    Figure figure = new Figure(title, unit, height, Axis.until(end, 10, "s"), up);
     int number = 0;
     for (Analysis.FaultCost fault : seen.faults()) {
       number++;
@@ -179,15 +248,7 @@ public final class ReportPage {
               fault.failed()),
           fault.failure().isPresent());
     }
-    return figure.area(
-        seen.moments().stream()
-            .map(
-                each ->
-                    new Figure.Point(
-                        Math.min(end, each.atSeconds() + each.seconds() / 2),
-                        value.applyAsDouble(each),
-                        ""))
-            .toList());
+    return figure;
   }
 
   private static double latency(Analysis.Moment moment) {
@@ -292,9 +353,15 @@ public final class ReportPage {
   }
 
   private void foot() {
+    Plan.Load load = report.load();
     page.foot(
-        report.load().clients()
+        load.clients()
             + " clients, "
+            + (load.rate().isPresent() ? count(load.rate().getAsInt()) + " ops/s, " : "")
+            + (load.transactions() ? "transactions, " : "")
+            + (load.valueBytes().isPresent()
+                ? "values of " + count(load.valueBytes().getAsInt()) + " bytes, "
+                : "")
             + seconds(report.seen().seconds())
             + ", seed "
             + report.seed(),

@@ -38,6 +38,7 @@ final class AnalysisTest {
   private final List<String> doubts = new ArrayList<>();
   private Budget budget = Budget.NONE;
   private Optional<TestCase> excess = Optional.empty();
+  private Optional<Judgement.Sighting> sighting = Optional.empty();
   private long end = 1_000 * MILLI;
 
   AnalysisTest() {
@@ -89,6 +90,21 @@ final class AnalysisTest {
     int throughput = 1;
     int latency = 2;
     assertThat(text.toString().split("<polyline")).hasSize(1 + throughput + latency);
+  }
+
+  @Test
+  void pageDrawsFailedRequestsOnlyIfThereAreAny() throws IOException {
+    assertThat(page()).contains("class=\"bar\"", "at 0.5 s: 1 without effect");
+    history.removeIf(line -> line instanceof Operation each && each.client().equals("c"));
+    assertThat(page()).doesNotContain("Failed requests");
+  }
+
+  @Test
+  void violationStandsOnTheTimeline() throws IOException {
+    sighting = Optional.of(new Judgement.Sighting("k", 0.7, 1));
+    assertThat(page()).contains("violation, seen at 0.7 s (step 1)");
+    sighting = Optional.of(new Judgement.Sighting("k", 1.1, 1));
+    assertThat(page()).contains("violation, seen in the final reads");
   }
 
   @Test
@@ -170,6 +186,12 @@ final class AnalysisTest {
     assertThat(steps).extracting(Analysis.FaultCost::failed).containsExactly(0L, 1L);
   }
 
+  private String page() throws IOException {
+    StringWriter text = new StringWriter();
+    ReportPage.write(report(""), text);
+    return text.toString();
+  }
+
   private static Budget budget(long millis, long failed) {
     Optional<Duration> time = Optional.of(Duration.ofMillis(millis));
     return new Budget(time, Optional.of(failed), time);
@@ -195,7 +217,10 @@ final class AnalysisTest {
         7,
         Plan.Load.of(64),
         0,
-        new Judgement(Judgement.Kind.LINEARIZABLE, words),
+        new Judgement(
+            sighting.isEmpty() ? Judgement.Kind.LINEARIZABLE : Judgement.Kind.VIOLATION,
+            words,
+            sighting),
         seen(end),
         new WriteAudit(0, 0, 0),
         List.of(MoveMessage.newBuilder().setBytes(5).setPauseMs(1.5).build()),

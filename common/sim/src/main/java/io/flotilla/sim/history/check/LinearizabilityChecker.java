@@ -1,5 +1,6 @@
 package io.flotilla.sim.history.check;
 
+import io.flotilla.sim.history.FaultLine;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.HistoryReader;
 import io.flotilla.sim.history.InitLine;
@@ -26,7 +27,9 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
   private final Map<String, Integer> clientNumbers = new LinkedHashMap<>();
   private final List<String> clients = new ArrayList<>();
   private final Map<String, InitLine> inits = new LinkedHashMap<>();
+  private final List<FaultLine> faults = new ArrayList<>();
   private long operations;
+  private long startNanos = Operation.TIME_NANOS_MAX;
 
   /** Judges all of {@code lines}. */
   public static Verdict check(Iterable<? extends HistoryLine> lines, CheckBudget budget) {
@@ -57,12 +60,15 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
   public void accept(HistoryLine line) {
     if (line instanceof Operation operation) {
       operations++;
+      startNanos = Math.min(startNanos, operation.call());
       history(operation.key()).add(clientNumber(operation.client()), operation);
     } else if (line instanceof InitLine init) {
       if (inits.putIfAbsent(init.key(), init) != null) {
         throw new IllegalArgumentException("init: a second one for key \"" + init.key() + '"');
       }
       history(init.key()).startWith(init.value());
+    } else if (line instanceof FaultLine fault) {
+      faults.add(fault);
     }
   }
 
@@ -89,7 +95,8 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
         histories.size(),
         smallest.map(Explanation::explain),
         violated,
-        undecided);
+        undecided,
+        new Timeline(startNanos, faults));
   }
 
   private static Decision decide(KeyHistory history, CheckBudget budget) {

@@ -3,6 +3,7 @@ package io.flotilla.sim.history.check;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The result for a whole history. Immutable.
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param violation the explanation for the offending key with the fewest operations
  * @param violatedKeys every offending key, sorted
  * @param undecidedKeys every key that exceeded the budget, sorted
+ * @param timeline the start and the faults of the history
  */
 public record Verdict(
     Outcome outcome,
@@ -20,7 +22,8 @@ public record Verdict(
     int keys,
     Optional<Violation> violation,
     List<String> violatedKeys,
-    List<String> undecidedKeys) {
+    List<String> undecidedKeys,
+    Timeline timeline) {
 
   public Verdict {
     violatedKeys = List.copyOf(violatedKeys);
@@ -31,8 +34,20 @@ public record Verdict(
     return outcome == Outcome.LINEARIZABLE;
   }
 
-  /** The verdict in words, one line or more, without a line break at the end. */
+  /**
+   * The verdict in words, one line or more, without a line break at the end. Its times are those of
+   * the history's clock, which a simulation's trace has too.
+   */
   public String text() {
+    return text(Violation::text);
+  }
+
+  /** The same with seconds since the start, and with the steps. */
+  public String textOnTimeline() {
+    return text(found -> found.text(timeline));
+  }
+
+  private String text(Function<Violation, String> explanation) {
     String size = operations + " operations on " + keys + " keys";
     return switch (outcome) {
       case LINEARIZABLE -> "linearizable: " + size;
@@ -49,7 +64,7 @@ public record Verdict(
               "NOT linearizable: %s, %d of them wrong%n%s",
               size,
               violatedKeys.size(),
-              violation.orElseThrow().text());
+              explanation.apply(violation.orElseThrow()));
     };
   }
 }

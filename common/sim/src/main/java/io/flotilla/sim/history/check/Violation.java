@@ -1,5 +1,6 @@
 package io.flotilla.sim.history.check;
 
+import io.flotilla.base.text.Printable;
 import io.flotilla.sim.history.Answer;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
@@ -7,6 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Why one key's operations cannot be explained. Immutable.
@@ -37,13 +42,51 @@ public record Violation(
     background = List.copyOf(background);
   }
 
+  /** When the last of the contradicting operations returned, and so the violation showed. */
+  public long seenNanos() {
+    return contradiction.stream().mapToLong(Violation::last).max().orElseThrow();
+  }
+
   /** The explanation for people: several lines, without a line break at the end. */
   public String text() {
+    return text("", Violation::line);
+  }
+
+  /** The same with seconds since the start, and with the steps. */
+  String text(Timeline timeline) {
+    int digits = digits(timeline);
+    LongFunction<String> time = nanos -> timeline.seconds(nanos, digits) + " s";
+    return text(
+        ", seen at " + time.apply(seenNanos()) + timeline.namedPlace(seenNanos()),
+        operation -> line(operation, time, timeline.place(last(operation))));
+  }
+
+  /** Milliseconds will do, unless they hide which of two times came first. */
+  private int digits(Timeline timeline) {
+    List<Long> times =
+        Stream.concat(contradiction.stream(), background.stream())
+            .flatMap(operation -> Stream.of(operation.call(), last(operation)))
+            .distinct()
+            .toList();
+    return IntStream.of(3, 6)
+        .filter(
+            digits ->
+                times.stream().map(time -> timeline.seconds(time, digits)).distinct().count()
+                    == times.size())
+        .findFirst()
+        .orElse(Timeline.NANO_DIGITS);
+  }
+
+  private static long last(Operation operation) {
+    return operation.returned().orElse(operation.call());
+  }
+
+  private String text(String seen, Function<Operation, String> line) {
     StringJoiner lines = new StringJoiner("\n");
     lines.add(
         String.format(
             Locale.ROOT, "key %s (before the first operation: %s)", quoted(key), shown(initial)));
-    lines.add("  " + reason);
+    lines.add("  " + reason + seen);
     lines.add(
         String.format(
             Locale.ROOT,
@@ -54,22 +97,34 @@ public record Violation(
     if (hidden > 0) {
       lines.add("    (" + hidden + " earlier ones)");
     }
-    contradiction.stream().skip(hidden).forEach(operation -> lines.add("    " + line(operation)));
+    contradiction.stream()
+        .skip(hidden)
+        .forEach(operation -> lines.add("    " + line.apply(operation)));
     if (!background.isEmpty()) {
       lines.add("  related writes:");
-      background.forEach(operation -> lines.add("    " + line(operation)));
+      background.forEach(operation -> lines.add("    " + line.apply(operation)));
     }
     return lines.toString();
   }
 
   static String line(Operation operation) {
-    String from = String.valueOf(operation.call());
+    return line(operation, String::valueOf, "");
+  }
+
+  private static String line(Operation operation, LongFunction<String> time, String place) {
+    String from = time.apply(operation.call());
     String to =
         operation.returned().isPresent()
-            ? String.valueOf(operation.returned().getAsLong())
+            ? time.apply(operation.returned().getAsLong())
             : operation.status() == OpStatus.FAIL ? "refused" : "no answer";
     return String.format(
-        Locale.ROOT, "[%s .. %s] client %s: %s", from, to, operation.client(), words(operation));
+        Locale.ROOT,
+        "[%s .. %s%s] client %s: %s",
+        from,
+        to,
+        place,
+        Printable.of(operation.client()),
+        words(operation));
   }
 
   private static String words(Operation operation) {
@@ -97,9 +152,9 @@ public record Violation(
   /** The end of a long value says more than its start: that is where appends land. */
   static String quoted(String text) {
     if (text.length() <= TEXT_CHARS_MAX) {
-      return '"' + text + '"';
+      return '"' + Printable.of(text) + '"';
     }
-    String end = text.substring(text.length() - TEXT_CHARS_MAX);
+    String end = Printable.of(text.substring(text.length() - TEXT_CHARS_MAX));
     return "\"..." + end + "\" (" + text.length() + " characters)";
   }
 }

@@ -21,6 +21,7 @@
  * │   ├ EventList, OpenJobs            jobs that must happen; jobs that may
  * │   └ Choices, DeadEnds              what to try next; what has failed
  * ├ Explanation, Violation             the few operations that contradict each other
+ * ├ Timeline                           their times as seconds and steps
  * └ Verdict, Outcome                   the result for the whole history
  * ExactlyOnce, AppendLedger            count lost and doubled appends
  * </pre>
