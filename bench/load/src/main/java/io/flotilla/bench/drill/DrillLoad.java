@@ -39,7 +39,13 @@ final class DrillLoad implements Closeable {
   private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
   /** How long a fixed rate may take to work off the backlog of the last step. */
-  private static final long CATCH_UP_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+  private static final long CATCH_UP_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
+
+  /** A backlog that has not shrunk for this long is not waited for. */
+  private static final long STALL_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  /** A load that was never later than this has simply kept its rate. */
+  private static final long LATE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private static final long POLL_MILLIS = 100;
 
@@ -102,16 +108,26 @@ final class DrillLoad implements Closeable {
 
   /** Ends the load, reads every key again, and checks the transactions. */
   void finish(DrillContext context) {
-    long begun = System.nanoTime();
-    while (!isKept(recorded.backlog()) && System.nanoTime() - begun < CATCH_UP_NANOS_MAX) {
-      context.holdFully(POLL_MILLIS);
-    }
+    catchUp(context);
     recorded.finish();
     if (banks.isPresent()) {
       Transfers.checkAccounts(context, client, banks.get());
       if (!banks.get().hasTransferred()) {
         context.doubt("no transaction has committed");
       }
+    }
+  }
+
+  private void catchUp(DrillContext context) {
+    Backlog first = recorded.backlog();
+    Backlog least = first;
+    Backlog now = first;
+    while (!isKept(now)
+        && now.nowNanos() - least.nowNanos() < STALL_NANOS_MAX
+        && now.nowNanos() - first.nowNanos() < CATCH_UP_NANOS_MAX) {
+      context.holdFully(POLL_MILLIS);
+      now = recorded.backlog();
+      least = now.size() < least.size() ? now : least;
     }
   }
 
@@ -122,13 +138,15 @@ final class DrillLoad implements Closeable {
     }
     Backlog end = recorded.backlog();
     int rate = shape.rate().getAsInt();
-    if (isKept(end)) {
+    if (end.latestNanos() <= LATE_NANOS_MAX && isKept(end)) {
+      context.note(String.format(Locale.ROOT, "the load has kept its rate of %,d ops/s", rate));
+    } else if (isKept(end)) {
       context.note(
           String.format(
               Locale.ROOT,
-              "the load has kept its rate of %,d ops/s, and was at most %.1f s behind",
-              rate,
-              end.latestNanos() / 1e9));
+              "the load fell up to %.1f s behind its rate of %,d ops/s, and has caught up",
+              end.latestNanos() / 1e9,
+              rate));
     } else {
       context.doubt(
           String.format(
@@ -148,7 +166,8 @@ final class DrillLoad implements Closeable {
   }
 
   private static boolean isKept(Backlog backlog) {
-    return backlog.size() <= MISSED_SHARE_MAX * (backlog.size() + backlog.sent());
+    // At a low rate, a single request is more than that share.
+    return backlog.size() <= 1 + MISSED_SHARE_MAX * (backlog.size() + backlog.sent());
   }
 
   /** Every shard gets a key, because nobody would see the pause of a shard without one. */

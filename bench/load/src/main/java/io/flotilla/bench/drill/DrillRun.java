@@ -39,7 +39,6 @@ public final class DrillRun {
   /** How many clients a drill has, unless its plan says otherwise. */
   public static final int CLIENTS = 64;
 
-  private static final long CALM_MILLIS = 2_000;
   private static final long POLL_MILLIS = 100;
 
   /** How long a cluster may take to serve again, beyond the pause that the budget allows. */
@@ -183,7 +182,7 @@ public final class DrillRun {
   /** Runs the steps and the last checks. */
   private void play(DrillContext context, FlotillaClient operator, DrillLoad load)
       throws IOException {
-    context.holdFully(CALM_MILLIS);
+    context.holdFully(RecordedLoad.WARM_UP.toMillis());
     progress.accept(settings.clients() + " clients run; " + drill.about());
     drill.steps().play(context);
     if (recovers(context, operator, load.prefix())) {

@@ -72,11 +72,13 @@ public final class Figure {
         x(from),
         TOP,
         width);
-    if (x(from) >= namedUntil) {
+    // A long band keeps its name although a short one comes just before it.
+    double left = Math.max(x(from), namedUntil);
+    if (x(from) >= namedUntil || left + NAME_CHAR * name.length() <= x(to)) {
       draw(
           "<text class=\"name\" x=\"%.1f\" y=\"%d\">%s</text>%n",
-          x(from), TOP - 4, Page.escaped(name));
-      namedUntil = x(from) + NAME_CHAR * (name.length() + 1);
+          left, TOP - 4, Page.escaped(name));
+      namedUntil = left + NAME_CHAR * (name.length() + 1);
     }
     return this;
   }

@@ -57,7 +57,7 @@ final class DrillLoadTest {
     assertThat(report.failures()).isEmpty();
     assertThat(report.doubts()).isEmpty();
     assertThat(String.join("\n", report.notes()))
-        .contains("money 100000 of 100000", "kept its rate", "only the drill's own keys");
+        .contains("money 100000 of 100000", "its rate of 10 ops/s", "only the drill's own keys");
     assertThat(Files.readAllLines(temp.resolve("history.jsonl")))
         .allMatch(line -> line.length() < VALUE_BYTES);
     assertThat(node.run("scan").out()).isEqualTo("bank/account-1\tmine\n");

@@ -22,8 +22,9 @@ final class OpenLoop<C> {
   private final EventLoop loop;
   private final int rate;
   private final ObjLongConsumer<C> start;
-  private final long startNanos;
+  private final long warmNanos;
   private final ArrayDeque<C> idle = new ArrayDeque<>();
+  private long startNanos;
   private long sent;
   private long latestNanos;
   private boolean isArmed;
@@ -36,6 +37,7 @@ final class OpenLoop<C> {
     this.rate = rate;
     this.start = start;
     this.startNanos = loop.nanoTime();
+    this.warmNanos = startNanos + RecordedLoad.WARM_UP.toNanos();
   }
 
   /** This client is free. */
@@ -60,6 +62,10 @@ final class OpenLoop<C> {
   private void dispatch() {
     long now = loop.nanoTime();
     while (!idle.isEmpty() && nextNanos() <= now) {
+      if (now < warmNanos) {
+        // The backlog of a cold JVM would set the p99 of a short drill.
+        startNanos += now - nextNanos();
+      }
       long due = nextNanos();
       sent++;
       latestNanos = Math.max(latestNanos, now - due);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,6 +35,9 @@ import java.util.random.RandomGenerator;
  * handled them.
  */
 public final class RecordedLoad implements AutoCloseable {
+  /** A fixed rate builds no backlog for this long. A drill's first step should wait as long. */
+  public static final Duration WARM_UP = Duration.ofSeconds(2);
+
   /** The maximum number of clients that contend on the compare-and-set keys. */
   private static final int CAS_USERS_MAX = 12;
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -143,8 +144,11 @@ public final class ReportPage {
   private void figures() {
     ToDoubleFunction<Analysis.Moment> throughput =
         each -> each.cost().acknowledged() / each.seconds();
-    page.figure(
-        line("Throughput", "acknowledged ops/s", Axis.over(highest(throughput), 4), throughput));
+    OptionalInt rate = report.load().rate();
+    Axis up = Axis.over(Math.max(highest(throughput), rate.orElse(0)), 4);
+    Figure served = line("Throughput", "acknowledged ops/s", up, throughput);
+    rate.ifPresent(asked -> served.level(asked, "rate"));
+    page.figure(served);
     if (report.seen().all().failed() > 0) {
       page.figure(failures());
     }
@@ -153,7 +157,7 @@ public final class ReportPage {
         line(
             "Latency",
             "p99 in ms"
-                + (report.load().rate().isPresent() ? " from the intended start" : "")
+                + (rate.isPresent() ? " from the intended start" : "")
                 + ", logarithmic; gaps where no operation succeeded",
             Axis.powers(1, highest(ReportPage::latency)),
             ReportPage::latency));

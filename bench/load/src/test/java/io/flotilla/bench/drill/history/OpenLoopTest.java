@@ -44,11 +44,19 @@ final class OpenLoopTest {
   }
 
   @Test
+  void coldStartLeavesNoBacklog() {
+    hangsUntil = loop.nanoTime() + SECOND;
+    simulation.runFor(20 * SECOND);
+
+    assertThat(p99()).isLessThan(5 * MILLI);
+  }
+
+  @Test
   void slowClusterLeavesABacklog() {
     serviceNanos = 32 * MILLI;
     simulation.runFor(20 * SECOND);
 
-    assertThat(paced.backlog(loop.nanoTime()).size()).isBetween(4_900L, 5_100L);
+    assertThat(paced.backlog(loop.nanoTime()).size()).isBetween(4_400L, 4_600L);
   }
 
   private void send(int client, long dueNanos) {
