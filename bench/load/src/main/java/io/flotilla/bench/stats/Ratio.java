@@ -7,6 +7,15 @@ import java.util.List;
 public record Ratio(double value, double low, double high) {
   public static final Ratio UNKNOWN = new Ratio(Double.NaN, Double.NaN, Double.NaN);
 
+  /** The share of intervals that may miss the true ratio. */
+  public static final double RISK = 0.05;
+
+  /**
+   * The risk for rounds or slices of one run. Neighbours share some of their noise, and a
+   * comparison stops when its rounds happen to agree. Both make an interval too short.
+   */
+  private static final double RISK_WITHIN_RUN = 0.02;
+
   private static final int PAIRS_MIN = 3;
 
   /**
@@ -24,6 +33,11 @@ public record Ratio(double value, double low, double high) {
    * the pairs' own ratios would give a stalled turn too much weight.
    */
   public static Ratio of(double[] above, double[] below) {
+    return of(above, below, RISK_WITHIN_RUN);
+  }
+
+  /** The same for independent pairs, with an interval that misses in the share {@code risk}. */
+  public static Ratio of(double[] above, double[] below, double risk) {
     if (above.length != below.length || above.length < PAIRS_MIN) {
       return UNKNOWN;
     }
@@ -33,7 +47,7 @@ public record Ratio(double value, double low, double high) {
     for (int pair = 0; pair < above.length; pair++) {
       differences[pair] = above[pair] / top - below[pair] / bottom;
     }
-    return around(top / bottom, Student.margin(Stats.of(differences)));
+    return around(top / bottom, Student.margin(Stats.of(differences), risk));
   }
 
   /**
@@ -47,10 +61,20 @@ public record Ratio(double value, double low, double high) {
     double variance =
         varianceOfMean(run)
             + earlier.stream().mapToDouble(Ratio::varianceOfMean).sum() / (runs * runs);
-    double within = Student.quantile(2 * (run.count() - 1)) * Math.sqrt(variance);
-    double seen = runs > 1 ? means.sampleStandardDeviation() / means.mean() : 0;
-    double between = 2 * Math.max(RUN_DEVIATION_MIN, seen) * Math.sqrt(1 + 1 / runs);
+    double within = Student.quantile(2 * (run.count() - 1), RISK_WITHIN_RUN) * Math.sqrt(variance);
+    double between = Math.max(2 * RUN_DEVIATION_MIN, seenSpread(earlier)) * Math.sqrt(1 + 1 / runs);
     return around(run.mean() / means.mean(), Math.hypot(within, between));
+  }
+
+  /**
+   * How far runs stray from each other, as a logarithm. A few runs often agree by chance, so their
+   * deviation takes Student's factor: 12.7 for two runs, and 2.8 for five.
+   */
+  private static double seenSpread(List<Stats> runs) {
+    Stats logarithms = Stats.of(runs.stream().mapToDouble(run -> Math.log(run.mean())));
+    return runs.size() < 2
+        ? 0
+        : Student.quantile(runs.size() - 1, RISK) * logarithms.sampleStandardDeviation();
   }
 
   /** Relative to the mean. */

@@ -30,6 +30,23 @@ final class ForkPairsTest {
   }
 
   @Test
+  void theIntervalHoldsAlthoughTheComparisonStopsAtAVerdict() throws Exception {
+    int comparisons = 1_000;
+    for (int pairsMax : new int[] {12, 30, 120}) {
+      // At the threshold, every early stop is a wrong one.
+      for (double speed : new double[] {0.85, 0.9, 1}) {
+        int held = 0;
+        for (int run = 0; run < comparisons; run++) {
+          held += ForkPairs.take(noisy(speed), noisy(1), 10, pairsMax).ratio().holds(speed) ? 1 : 0;
+        }
+        assertThat(100.0 * held / comparisons)
+            .as("a speed of %s, with up to %d pairs", speed, pairsMax)
+            .isGreaterThanOrEqualTo(93);
+      }
+    }
+  }
+
+  @Test
   void theBuildsTakeTurnsAtGoingFirstAndStopAtTheVerdict() throws Exception {
     StringBuilder order = new StringBuilder();
 
