@@ -1,24 +1,75 @@
 package io.flotilla.bench.jmh;
 
+import io.flotilla.bench.load.Distribution;
+import io.flotilla.bench.load.Mix;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.ValueSizesConverter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.openjdk.jmh.Main;
+import org.openjdk.jmh.runner.options.CommandLineOptionException;
+import org.openjdk.jmh.runner.options.CommandLineOptions;
+import org.openjdk.jmh.runner.options.Options;
 
 /** JMH's command line, with other defaults where those of JMH would mislead. */
 public final class Benchmarks {
+  private static final String PARAMETER = "(-p=?)?";
+  private static final String FIXED_MIXES = "\\.(put|get|scan|transfer)";
+
   private Benchmarks() {}
 
   public static void main(String[] arguments) throws IOException {
-    List<String> words = new ArrayList<>(List.of(arguments));
+    String[] words = adapted(List.of(arguments)).toArray(String[]::new);
+    try {
+      checkWorkload(new CommandLineOptions(words));
+    } catch (CommandLineOptionException unparsed) {
+      System.err.println("Error parsing command line: " + unparsed.getMessage());
+      System.exit(Exit.NO);
+    } catch (IllegalArgumentException wrong) {
+      // The messages are those of `flotilla bench`, and name its options.
+      String reason = String.valueOf(wrong.getMessage());
+      System.err.println(reason.replace("--value-bytes", "valueBytes").replace("--mix", "mix"));
+      System.exit(Exit.USAGE);
+    }
+    Main.main(words);
+  }
+
+  static List<String> adapted(List<String> typed) {
+    List<String> words = new ArrayList<>(typed);
     // JMH would exit with 0 after a benchmark has failed.
-    if (words.stream().noneMatch(word -> word.matches("--?foe(=.*)?"))) {
+    if (!has(typed, "--?foe(=.*)?")) {
       words.addAll(0, List.of("-foe", "true"));
     }
     // The results of another cluster would show the size of the embedded one.
-    if (words.stream().anyMatch(word -> word.matches("(-p=?)?endpoints=(?!embedded$).*"))) {
+    if (has(typed, PARAMETER + "endpoints=(?!embedded$).*")) {
       words.addAll(List.of("-p", "nodes=0", "-p", "groups=0"));
     }
-    Main.main(words.toArray(String[]::new));
+    // JMH would run each share of a mix as a load of its own.
+    String mix = PARAMETER + "mix=.*=.*";
+    words.replaceAll(word -> word.matches(mix) ? word.replace(',', '+') : word);
+    // The other methods refuse a mix, which would end the whole run.
+    if (has(typed, mix) && !has(typed, ".*" + FIXED_MIXES + "\\$?")) {
+      words.addAll(List.of("-e", "ClusterBenchmark" + FIXED_MIXES));
+    }
+    return words;
+  }
+
+  private static boolean has(List<String> words, String pattern) {
+    return words.stream().anyMatch(word -> word.matches(pattern));
+  }
+
+  /** A fork would report a mistake as a stack trace, and only after the runs before it. */
+  static void checkWorkload(Options options) {
+    check(options, "mix", Mix::parse);
+    check(options, "distribution", Distribution::named);
+    check(options, "valueBytes", ValueSizesConverter::convert);
+  }
+
+  private static void check(Options options, String parameter, Consumer<String> parser) {
+    options.getParameter(parameter).orElse(List.of()).stream()
+        .filter(value -> !value.equals(ClusterBenchmark.PRESET))
+        .forEach(parser);
   }
 }

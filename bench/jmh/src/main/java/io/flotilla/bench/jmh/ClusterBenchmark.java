@@ -4,14 +4,19 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.io.Closer;
 import io.flotilla.bench.load.Crowd;
+import io.flotilla.bench.load.Distribution;
 import io.flotilla.bench.load.EndlessLoad;
 import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.Mix;
 import io.flotilla.bench.load.Protocol;
+import io.flotilla.bench.load.StoredValues;
+import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.deploy.command.Origins;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
+import io.flotilla.deploy.command.ValueSizesConverter;
 import io.flotilla.deploy.playground.EmbeddedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,6 +62,9 @@ import org.openjdk.jmh.infra.BenchmarkParams;
 public class ClusterBenchmark {
   private static final String EMBEDDED = "embedded";
 
+  /** Leaves a parameter to the workload of the benchmark's method. */
+  static final String PRESET = "preset";
+
   /** The client port of any one node, as HOST:PORT. The client finds the other nodes. */
   @Param(EMBEDDED)
   public String endpoints = EMBEDDED;
@@ -71,8 +79,17 @@ public class ClusterBenchmark {
   @Param("" + LoadConfig.KEYS_DEFAULT)
   public int keys;
 
+  /** One size, or a range such as 100-4KiB. */
   @Param("" + LoadConfig.VALUE_BYTES_DEFAULT)
-  public int valueBytes;
+  public String valueBytes = "";
+
+  /** The operations of {@link #mixed}, such as get=80+put=15+scan=5. */
+  @Param(PRESET)
+  public String mix = PRESET;
+
+  /** How keys are chosen: uniform, zipfian or latest. */
+  @Param(PRESET)
+  public String distribution = PRESET;
 
   /** The number of outstanding operations. */
   @Param("64")
@@ -95,7 +112,9 @@ public class ClusterBenchmark {
     System.out.println("flotilla " + Origins.release() + "; cluster " + Origins.cluster(cluster));
     Crowd client = new Crowd(1, Protocol.LIBRARY, cluster.withDeadline(config.timeout()));
     opened.register(client::close);
-    load = Optional.of(new EndlessLoad(client.targets().get(0), config));
+    Target target = client.targets().get(0);
+    StoredValues.check(target, config, /* preloads= */ true).forEach(System.out::println);
+    load = Optional.of(new EndlessLoad(target, config));
   }
 
   /** The load goes on between two iterations, while JMH's clock does not. */
@@ -121,7 +140,7 @@ public class ClusterBenchmark {
     load.orElseThrow().awaitAnswer();
   }
 
-  /** Half of the operations are gets, and the others are puts. */
+  /** The operations of {@link #mix}. By default half are gets, and the others are puts. */
   @Benchmark
   public void mixed() throws InterruptedException {
     load.orElseThrow().awaitAnswer();
@@ -139,18 +158,27 @@ public class ClusterBenchmark {
     load.orElseThrow().awaitAnswer();
   }
 
-  /** The name of the benchmark's method chooses the workload. */
-  private LoadConfig loadOf(String benchmark) {
+  /** The name of the benchmark's method chooses the preset. */
+  private Workload workloadOf(String benchmark) {
     String method = benchmark.substring(benchmark.lastIndexOf('.') + 1);
+    checkArgument(
+        mix.equals(PRESET) || method.equals("mixed"), "only ClusterBenchmark.mixed takes a mix");
+    Workload preset = Workload.named(method.equals("scan") ? "e" : method);
+    return new Workload(
+        mix.equals(PRESET) ? preset.mix() : Mix.parse(mix),
+        distribution.equals(PRESET) ? preset.distribution() : Distribution.named(distribution));
+  }
+
+  private LoadConfig loadOf(String benchmark) {
     return new LoadConfig(
-        method.equals("scan") ? Workload.E : Workload.named(method),
+        workloadOf(benchmark),
         concurrency,
         /* seconds= */ 1,
         /* warmupSeconds= */ 0,
         /* rate= */ 0,
         keys,
         LoadConfig.KEY_BYTES_DEFAULT,
-        valueBytes,
+        ValueSizesConverter.convert(valueBytes),
         Optional.empty(),
         LoadConfig.TIMEOUT_DEFAULT,
         List.of());

@@ -26,6 +26,7 @@ public final class Baseline {
       List.of("release", "jvm", "machine", "cluster", "warmup");
 
   private static final int SECONDS_MIN = 10;
+  private static final int RUNS_ADVISED = 5;
   private static final String FOREIGN = "it is not a result of 'bench --save'";
 
   /** Tools that rewrite JSON turn 0.0 into 0. */
@@ -35,8 +36,12 @@ public final class Baseline {
 
   private final List<JsonNode> saved = new ArrayList<>();
 
+  /** The means of the saved runs of one concurrency. */
+  public record Means(int runs, double opsPerSecond, long p50Micros, long p99Micros) {}
+
   /** How a result compares with the baseline; {@code answer} says it in one line. */
-  public record Change(Ratio ratio, Verdict verdict, String answer, List<String> warnings) {
+  public record Change(
+      Means baseline, Ratio ratio, Verdict verdict, String answer, List<String> warnings) {
     public void addTo(ObjectNode result) {
       if (Double.isFinite(ratio.high())) {
         result.put("ratio", ratio.value());
@@ -97,11 +102,26 @@ public final class Baseline {
             ratio,
             verdict.words(percent),
             flaw.map(reason -> ", because " + reason).orElse(""));
-    return new Change(
-        ratio,
-        verdict,
-        answer,
-        runs.stream().flatMap(run -> doubts(run, result).stream()).toList());
+    List<String> warnings = new ArrayList<>();
+    runs.forEach(run -> warnings.addAll(doubts(run, result)));
+    if (runs.size() == 1) {
+      warnings.add(
+          "one baseline cannot show how much runs differ, so the interval assumes 2 %; on shared"
+              + " machines, give --baseline for each of five runs");
+    } else if (runs.size() < RUNS_ADVISED && verdict == Verdict.CANNOT_TELL) {
+      warnings.add("few baselines make a wide interval; give --baseline for each of five runs");
+    }
+    Means means =
+        new Means(
+            runs.size(),
+            Stats.meanOf(runs.stream().map(run -> slices(run).mean()).toList()),
+            meanOf(runs, "p50_us"),
+            meanOf(runs, "p99_us"));
+    return new Change(means, ratio, verdict, answer, warnings);
+  }
+
+  private static long meanOf(List<JsonNode> runs, String field) {
+    return Math.round(Stats.meanOf(runs.stream().map(run -> run.path(field).asDouble()).toList()));
   }
 
   private static List<String> doubts(JsonNode run, JsonNode result) {

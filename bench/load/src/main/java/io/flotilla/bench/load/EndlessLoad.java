@@ -16,7 +16,7 @@ public final class EndlessLoad implements AutoCloseable {
   private static final long POLL_MILLIS = 1;
 
   /** Its measured interval is empty, because only the totals matter. */
-  private final Tally tally = new Tally(0, 0);
+  private final Tally tally = new Tally(0, 0, 0);
 
   private final Slots slots;
   private long arrived;

@@ -1,45 +1,98 @@
 package io.flotilla.bench.load;
 
+import com.google.common.collect.Streams;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What one benchmark has found.
  *
  * @param trials at least one; those of the search are among them
+ * @param gate what the open loops must pass, in a search or at a fixed rate
  * @param changes one for each trial, or none without a baseline
+ * @param caveats warnings that apply to all trials
  */
 public record Findings(
-    List<Trial> trials, Optional<RateSearch> search, List<Baseline.Change> changes) {
+    List<Trial> trials,
+    Optional<Gate> gate,
+    Optional<RateSearch> search,
+    List<Baseline.Change> changes,
+    List<String> caveats) {
+  public Findings with(List<Baseline.Change> compared) {
+    return new Findings(trials, gate, search, compared, caveats);
+  }
+
   public List<LoadReport> reports() {
     return trials.stream().map(Trial::report).toList();
   }
 
+  /** The gate, if the user has chosen its rate. Every trial must then pass it. */
+  public Optional<Gate> fixedGate() {
+    return search.isPresent() ? Optional.empty() : gate;
+  }
+
   /** The trials as text, ending in a line break. */
   public String table() {
-    String note = "the first row is a closed loop, which hides stalls and so does not count\n";
-    return LoadReport.table(reports()) + (search.isPresent() ? note : "");
+    if (search.isEmpty()) {
+      return LoadReport.table(reports()) + operationsTable(trials);
+    }
+    List<String> ends =
+        trials.stream().map(trial -> searchColumns(offered(trial), outcome(trial))).toList();
+    return LoadReport.table(reports(), searchColumns("offered", "gate"), ends)
+        + "the first row is a closed loop, which hides stalls and so does not count\n"
+        + operationsTable(detailed());
+  }
+
+  /** The trials whose kinds of operations are shown. Of a search, only its answer matters. */
+  List<Trial> detailed() {
+    return search.map(each -> each.best().stream().toList()).orElse(trials);
+  }
+
+  private static String offered(Trial trial) {
+    double rate = trial.load().rate();
+    return rate == 0 ? "closed" : String.format(Locale.ROOT, "%.0f", rate);
+  }
+
+  String outcome(Trial trial) {
+    if (gate.isEmpty() || trial.load().rate() == 0) {
+      return "-";
+    }
+    return gate.get().passes(trial) ? "passed" : "failed";
+  }
+
+  private static String searchColumns(String offered, String outcome) {
+    return String.format(Locale.ROOT, " %9s %7s", offered, outcome);
+  }
+
+  private static String operationsTable(List<Trial> shown) {
+    List<LoadReport> reports = shown.stream().map(Trial::report).toList();
+    boolean isMixed = reports.stream().anyMatch(report -> report.operations().size() > 1);
+    return isMixed ? "\n" + LoadReport.operationsTable(reports) : "";
   }
 
   /** The lines that answer what the user has asked. */
   public List<String> answers() {
-    return Stream.concat(
-            search.stream().map(RateSearch::answer), changes.stream().map(Baseline.Change::answer))
+    return Streams.concat(
+            fixedGate().stream().flatMap(fixed -> trials.stream().map(fixed::answer)),
+            search.stream().map(RateSearch::answer),
+            changes.stream().map(Baseline.Change::answer))
         .toList();
   }
 
   public List<String> warnings() {
-    return Stream.concat(
-            trials.stream().map(Trial::warnings), changes.stream().map(Baseline.Change::warnings))
-        .flatMap(List::stream)
+    return Streams.concat(
+            caveats.stream(),
+            trials.stream().flatMap(trial -> trial.warnings().stream()),
+            fixedGate().stream().flatMap(fixed -> fixed.warnings(trials.get(0)).stream()),
+            changes.stream().flatMap(change -> change.warnings().stream()))
         .distinct()
         .toList();
   }
 
   /** Why the measurement is not valid; empty if no operation failed. */
   public Optional<String> problem() {
-    Stream<LoadReport> steps = trials.stream().flatMap(trial -> trial.warmUp().steps().stream());
-    return LoadReport.problem(Stream.concat(steps, reports().stream()).toList());
+    return LoadReport.problem(
+        trials.stream().flatMap(trial -> trial.reportsWithWarmUp().stream()).toList());
   }
 }

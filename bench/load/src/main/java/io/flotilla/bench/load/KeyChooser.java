@@ -9,7 +9,7 @@ interface KeyChooser {
 
   /** The chooser of {@code workload} over {@code keys} loaded keys and what is inserted later. */
   static KeyChooser of(Workload workload, int keys, Inserts inserts) {
-    return switch (workload.keys()) {
+    return switch (workload.distribution()) {
       case UNIFORM -> random -> random.nextInt(keys);
       case ZIPFIAN -> {
         Zipfian ranks = new Zipfian(keys);

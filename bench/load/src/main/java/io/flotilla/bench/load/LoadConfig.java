@@ -1,7 +1,6 @@
 package io.flotilla.bench.load;
 
 import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
-import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +13,7 @@ import java.util.Optional;
  * <p>A value out of range causes an {@link IllegalArgumentException} with one line that names the
  * option.
  *
- * @param workload the mix
+ * @param workload the operations and the distribution of their keys
  * @param concurrency outstanding operations, 1 to 16,384
  * @param seconds the measured time, above 0, at most a day
  * @param warmupSeconds the warm-up time, 0 to a day
@@ -22,7 +21,7 @@ import java.util.Optional;
  *     each response starts the next operation
  * @param keys the number of preloaded keys, 1 to 100 million
  * @param keyBytes length of a key
- * @param valueBytes length of a value
+ * @param valueSizes lengths of the values
  * @param history the file that records every operation, if any
  * @param timeout the deadline of an operation
  * @param servers local processes whose CPU time is reported beside the client's
@@ -35,7 +34,7 @@ public record LoadConfig(
     double rate,
     int keys,
     int keyBytes,
-    int valueBytes,
+    ValueSizes valueSizes,
     Optional<Path> history,
     Duration timeout,
     List<ProcessHandle> servers) {
@@ -65,9 +64,8 @@ public record LoadConfig(
     require(
         Integer.toString(keys - 1).length() <= keyBytes,
         "--key-bytes " + keyBytes + " is too short to name " + keys + " keys");
-    require(0 <= valueBytes && valueBytes <= VALUE_BYTES_MAX, "--value-bytes must be 0 to 1048576");
     require(
-        history.isEmpty() || valueBytes >= RECORDED_VALUE_BYTES_MIN,
+        history.isEmpty() || valueSizes.min() >= RECORDED_VALUE_BYTES_MIN,
         "--history needs --value-bytes 20 or more, so that no two values are the same");
     require(
         history.isEmpty() || !workload.isTransactional(), "--history cannot record transactions");
@@ -85,7 +83,7 @@ public record LoadConfig(
         0,
         KEYS_DEFAULT,
         KEY_BYTES_DEFAULT,
-        VALUE_BYTES_DEFAULT,
+        ValueSizes.of(VALUE_BYTES_DEFAULT),
         Optional.empty(),
         TIMEOUT_DEFAULT,
         List.of());
@@ -105,7 +103,7 @@ public record LoadConfig(
         newRate,
         keys,
         keyBytes,
-        valueBytes,
+        valueSizes,
         history,
         timeout,
         servers);

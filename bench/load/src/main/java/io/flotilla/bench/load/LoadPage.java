@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import com.google.common.collect.Streams;
 import io.flotilla.bench.page.Axis;
 import io.flotilla.bench.page.Figure;
 import io.flotilla.bench.page.Origin;
@@ -7,6 +8,7 @@ import io.flotilla.bench.page.Page;
 import io.flotilla.bench.page.Page.Tile;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -14,12 +16,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** An HTML page of latency over throughput for one workload at several loads. */
 public final class LoadPage {
   private static final int HEIGHT = 420;
   private static final int TICKS_MAX = 8;
   private static final double MICROS_A_MILLI = 1e3;
+
+  /** One load in the chart. */
+  private record Dot(double opsPerSecond, long p50Micros, long p99Micros, String label) {}
 
   private LoadPage() {}
 
@@ -28,7 +34,7 @@ public final class LoadPage {
     LoadConfig load = findings.trials().get(0).load();
     String name = "bench " + load.workload().word();
     Page page = new Page(name);
-    page.head(name);
+    head(page, name, findings);
     page.reason(origin.line());
     page.reason("The client ran on " + Host.machine() + ", in " + Host.jvm() + ".");
     page.reason(conditions(load, findings.search().isPresent()));
@@ -37,25 +43,88 @@ public final class LoadPage {
     findings.warnings().forEach(warning -> page.problem(sentence(warning)));
     page.tiles(tiles(findings));
     page.figure(curves(findings));
-    page.section("Each load", "latencies leave out failed operations");
-    page.table(
-        List.of(
-            "in flight",
-            "offered",
-            "ops/s",
-            "p50",
-            "p99",
-            "p99.9",
-            "longest",
-            "errors",
-            "unknown",
-            "CPU per operation"),
-        findings.trials().stream().map(LoadPage::row).toList());
+    loads(page, findings);
+    operations(page, findings.detailed());
+    comparisons(page, findings);
     double warmUp = findings.trials().get(0).warmUpSeconds();
     page.foot(
         String.format(Locale.ROOT, "%.3g s each, the first after %.3g s", load.seconds(), warmUp),
         origin.command());
     page.write(sink);
+  }
+
+  private static void head(Page page, String name, Findings findings) {
+    Optional<Gate> gate = findings.fixedGate();
+    if (gate.isEmpty()) {
+      page.head(name);
+    } else if (findings.trials().stream().allMatch(gate.get()::passes)) {
+      page.head(name, "good", "passed");
+    } else {
+      page.head(name, "bad", "failed");
+    }
+  }
+
+  private static void loads(Page page, Findings findings) {
+    List<String> columns =
+        new ArrayList<>(
+            List.of(
+                "in flight",
+                "offered",
+                "ops/s",
+                "p50",
+                "p99",
+                "p99.9",
+                "longest",
+                "errors",
+                "unknown",
+                "CPU per operation"));
+    findings.gate().ifPresent(gate -> columns.add("gate"));
+    page.section("Each load", "latencies leave out failed operations");
+    page.table(columns, findings.trials().stream().map(trial -> row(trial, findings)).toList());
+  }
+
+  private static void operations(Page page, List<Trial> trials) {
+    List<List<String>> rows = new ArrayList<>();
+    for (Trial trial : trials) {
+      LoadReport report = trial.report();
+      for (LoadReport.Operation each : report.operations()) {
+        rows.add(
+            List.of(
+                Integer.toString(report.concurrency()),
+                each.name(),
+                report.share(each),
+                count(Math.round(each.ops() / report.seconds())),
+                millis(each.p50Micros()),
+                millis(each.p99Micros()),
+                millis(each.p999Micros()),
+                millis(each.maxMicros())));
+      }
+    }
+    if (rows.size() > trials.size()) {
+      page.section("Each kind of operation", "");
+      page.table(
+          List.of("in flight", "operation", "share", "ops/s", "p50", "p99", "p99.9", "longest"),
+          rows);
+    }
+  }
+
+  private static void comparisons(Page page, Findings findings) {
+    List<List<String>> rows = new ArrayList<>();
+    for (int i = 0; i < findings.changes().size(); i++) {
+      Baseline.Change change = findings.changes().get(i);
+      rows.add(
+          List.of(
+              Integer.toString(findings.reports().get(i).concurrency()),
+              Integer.toString(change.baseline().runs()),
+              count(Math.round(change.baseline().opsPerSecond())),
+              millis(change.baseline().p50Micros()),
+              millis(change.baseline().p99Micros()),
+              change.ratio().toString()));
+    }
+    if (!rows.isEmpty()) {
+      page.section("The baseline", "means of the saved runs");
+      page.table(List.of("in flight", "runs", "ops/s", "p50", "p99", "speed-up over it"), rows);
+    }
   }
 
   private static String sentence(String line) {
@@ -72,10 +141,12 @@ public final class LoadPage {
                 load.rate());
     return String.format(
         Locale.ROOT,
-        "%,d keys of %,d B, values of %,d B. %s",
+        "Mix %s; %,d keys of %,d B, %s; values of %s B. %s",
+        load.workload().mix(),
         load.keys(),
         load.keyBytes(),
-        load.valueBytes(),
+        load.workload().distribution().word(),
+        load.valueSizes(),
         isSearch ? "Open loops; latencies count from the intended start." : loop);
   }
 
@@ -102,57 +173,79 @@ public final class LoadPage {
 
   private static Figure curves(Findings findings) {
     Optional<RateSearch> search = findings.search().filter(each -> !each.trials().isEmpty());
-    List<LoadReport> reports =
+    boolean hasLabels = search.isEmpty();
+    List<Dot> measured =
         search.map(RateSearch::trials).orElse(findings.trials()).stream()
             .map(Trial::report)
+            .map(
+                each ->
+                    new Dot(
+                        each.opsPerSecond(),
+                        each.p50Micros(),
+                        each.p99Micros(),
+                        hasLabels ? Integer.toString(each.concurrency()) : ""))
             .toList();
-    double most = reports.stream().mapToDouble(LoadReport::opsPerSecond).max().orElse(0);
+    List<Dot> saved =
+        Streams.zip(
+                findings.changes().stream().map(Baseline.Change::baseline),
+                measured.stream(),
+                (means, dot) ->
+                    new Dot(
+                        means.opsPerSecond(), means.p50Micros(), means.p99Micros(), dot.label()))
+            .toList();
+    List<Dot> all = Stream.concat(measured.stream(), saved.stream()).toList();
     DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
-    for (LoadReport report : reports) {
-      millis.accept(Math.max(1, report.p50Micros()) / MICROS_A_MILLI);
-      millis.accept(Math.max(1, report.p99Micros()) / MICROS_A_MILLI);
+    for (Dot dot : all) {
+      millis.accept(Math.max(1, dot.p50Micros()) / MICROS_A_MILLI);
+      millis.accept(Math.max(1, dot.p99Micros()) / MICROS_A_MILLI);
     }
-    search.ifPresent(each -> millis.accept(each.limitMillis()));
-    boolean hasLabels = search.isEmpty();
+    findings.gate().ifPresent(gate -> millis.accept(gate.limitMillis()));
     Figure figure =
         new Figure(
             "Latency over throughput",
             "ms (logarithmic) against ops/s"
                 + (hasLabels ? "; the labels give the requests in flight" : ""),
             HEIGHT,
-            Axis.over(most, TICKS_MAX),
+            Axis.over(all.stream().mapToDouble(Dot::opsPerSecond).max().orElse(0), TICKS_MAX),
             Axis.powers(millis.getMin(), millis.getMax()));
-    search.ifPresent(each -> figure.level(each.limitMillis(), "p99 limit"));
-    return figure
-        .curve("p50", points(reports, LoadReport::p50Micros, hasLabels))
-        .curve("p99", points(reports, LoadReport::p99Micros, hasLabels));
+    findings.gate().ifPresent(gate -> figure.level(gate.limitMillis(), "p99 limit"));
+    figure.curve("p50", points(measured, Dot::p50Micros));
+    figure.curve("p99", points(measured, Dot::p99Micros));
+    if (!saved.isEmpty()) {
+      figure.curve("baseline p50", points(saved, Dot::p50Micros));
+      figure.curve("baseline p99", points(saved, Dot::p99Micros));
+    }
+    return figure;
   }
 
-  private static List<Figure.Point> points(
-      List<LoadReport> reports, ToLongFunction<LoadReport> latencyMicros, boolean hasLabels) {
-    return reports.stream()
+  private static List<Figure.Point> points(List<Dot> dots, ToLongFunction<Dot> latencyMicros) {
+    return dots.stream()
         .map(
-            each ->
+            dot ->
                 new Figure.Point(
-                    each.opsPerSecond(),
-                    latencyMicros.applyAsLong(each) / MICROS_A_MILLI,
-                    hasLabels ? Integer.toString(each.concurrency()) : ""))
+                    dot.opsPerSecond(),
+                    latencyMicros.applyAsLong(dot) / MICROS_A_MILLI,
+                    dot.label()))
         .toList();
   }
 
-  private static List<String> row(Trial trial) {
+  private static List<String> row(Trial trial, Findings findings) {
     LoadReport report = trial.report();
-    return List.of(
-        Integer.toString(report.concurrency()),
-        trial.load().rate() == 0 ? "closed" : count(Math.round(trial.load().rate())),
-        count(Math.round(report.opsPerSecond())),
-        millis(report.p50Micros()),
-        millis(report.p99Micros()),
-        millis(report.p999Micros()),
-        millis(report.maxMicros()),
-        count(report.errors()),
-        count(report.unknown()),
-        micros(report.cpu().micros()) + ", " + share(report));
+    List<String> cells =
+        new ArrayList<>(
+            List.of(
+                Integer.toString(report.concurrency()),
+                trial.load().rate() == 0 ? "closed" : count(Math.round(trial.load().rate())),
+                count(Math.round(report.opsPerSecond())),
+                millis(report.p50Micros()),
+                millis(report.p99Micros()),
+                millis(report.p999Micros()),
+                millis(report.maxMicros()),
+                count(report.errors()),
+                count(report.unknown()),
+                micros(report.cpu().micros()) + ", " + share(report)));
+    findings.gate().ifPresent(gate -> cells.add(findings.outcome(trial)));
+    return cells;
   }
 
   private static String share(LoadReport report) {

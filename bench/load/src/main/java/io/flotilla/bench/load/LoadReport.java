@@ -3,6 +3,7 @@ package io.flotilla.bench.load;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param missed operations of an open loop that never started, because all slots were busy
  * @param cpu CPU time per acknowledged operation
  * @param failures errors and unknown outcomes, with those of the warm-up
+ * @param backlogGrowthSeconds how much further an open loop fell behind; see {@link Backlog}
+ * @param operations the figures for each kind of operation that was acknowledged
  */
 public record LoadReport(
     String workload,
@@ -34,7 +37,13 @@ public record LoadReport(
     long unknown,
     long missed,
     ProcessorTime cpu,
-    Failures failures) {
+    Failures failures,
+    double backlogGrowthSeconds,
+    List<Operation> operations) {
+  /** The acknowledged operations of one kind. Those that never started have no kind. */
+  public record Operation(
+      String name, long ops, long p50Micros, long p99Micros, long p999Micros, long maxMicros) {}
+
   /**
    * Operations that were not acknowledged. Those of the warm-up count, because one that waits for
    * its deadline can occupy its slot through the whole measurement.
@@ -47,10 +56,12 @@ public record LoadReport(
     }
   }
 
+  private static final String OPERATION_ROW = "%-10s %11s %9s %10s %12s %9s %9s %9s %9s%n";
+
   private static final String HEAD =
       String.format(
           Locale.ROOT,
-          "%-10s %11s %9s %10s %12s %9s %9s %9s %9s %8s %8s %9s%n",
+          "%-10s %11s %9s %10s %12s %9s %9s %9s %9s %8s %8s %9s",
           "workload",
           "concurrency",
           "seconds",
@@ -100,22 +111,82 @@ public record LoadReport(
     return cpu.serverMicros() > 0 ? json.put("server_cpu_us_op", tenths(cpu.serverMicros())) : json;
   }
 
+  ObjectNode operationsJson() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    for (Operation each : operations) {
+      json.putObject(each.name)
+          .put("ops", each.ops)
+          .put("ops_s", tenths(each.ops / seconds))
+          .put("p50_us", each.p50Micros)
+          .put("p99_us", each.p99Micros)
+          .put("p999_us", each.p999Micros)
+          .put("max_us", each.maxMicros);
+    }
+    return json;
+  }
+
   static double tenths(double value) {
     return Math.round(value * 10) / 10.0;
   }
 
   /** A text table with a row for each report, ending in a line break. */
   public static String table(List<LoadReport> reports) {
-    StringBuilder table = new StringBuilder(HEAD);
-    reports.forEach(report -> table.append(report.row()));
+    return table(reports, "", Collections.nCopies(reports.size(), ""));
+  }
+
+  /** The same with further columns, whose text ends the head and each row. */
+  static String table(List<LoadReport> reports, String headEnd, List<String> rowEnds) {
+    StringBuilder table = new StringBuilder(HEAD).append(headEnd).append('\n');
+    for (int i = 0; i < reports.size(); i++) {
+      table.append(reports.get(i).row()).append(rowEnds.get(i)).append('\n');
+    }
     reports.stream().filter(report -> report.missed > 0).forEach(r -> table.append(r.behind()));
     return table.toString();
+  }
+
+  /** A row for each kind of operation in each report, in the columns of {@link #table}. */
+  static String operationsTable(List<LoadReport> reports) {
+    StringBuilder table =
+        new StringBuilder(
+            String.format(
+                Locale.ROOT,
+                OPERATION_ROW,
+                "operation",
+                "concurrency",
+                "share",
+                "ops",
+                "ops/s",
+                "p50 us",
+                "p99 us",
+                "p99.9 us",
+                "max us"));
+    reports.forEach(report -> report.operations.forEach(each -> table.append(report.row(each))));
+    return table.toString();
+  }
+
+  private String row(Operation each) {
+    return String.format(
+        Locale.ROOT,
+        OPERATION_ROW,
+        each.name,
+        concurrency,
+        share(each),
+        each.ops,
+        String.format(Locale.ROOT, "%.1f", each.ops / seconds),
+        each.p50Micros,
+        each.p99Micros,
+        each.p999Micros,
+        each.maxMicros);
+  }
+
+  String share(Operation operation) {
+    return String.format(Locale.ROOT, "%.1f%%", 100.0 * operation.ops / ops);
   }
 
   private String row() {
     return String.format(
         Locale.ROOT,
-        "%-10s %11d %9s %10d %12.1f %9d %9d %9d %9d %8d %8d %9.1f%n",
+        "%-10s %11d %9s %10d %12.1f %9d %9d %9d %9d %8d %8d %9.1f",
         workload,
         concurrency,
         shortest(seconds),

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs loads over the same keys: loads the keys, then for each load warms up, measures, and waits
@@ -31,6 +32,7 @@ public final class LoadRun implements Trials, AutoCloseable {
   private final Progress progress;
   private final ClientUse.Meter meter = new ClientUse.Meter();
   private long lastProgressNanos = System.nanoTime();
+  private volatile boolean isCancelled;
 
   /** Prepares loads that share the keys and the history of {@code first}; see {@link #runOn}. */
   public LoadRun(List<Target> targets, LoadConfig first, Progress progress) throws IOException {
@@ -70,11 +72,20 @@ public final class LoadRun implements Trials, AutoCloseable {
     }
   }
 
+  /**
+   * Makes the current or next load end with an {@link InterruptedException}. It first waits for its
+   * operations, so that none of them writes a key after a clean-up. Any thread.
+   */
+  public void cancel() {
+    isCancelled = true;
+  }
+
   /** Writes every key once. */
   public void preload(LoadConfig config) throws InterruptedException {
     Preload preload = new Preload(targets.get(0), config, recording, System::nanoTime);
     CompletableFuture<Void> loaded = preload.start();
     while (!loaded.isDone()) {
+      endIfCancelled(preload::stop, preload::isIdle, config);
       park(PARK_NANOS_MAX);
       if (isProgressDue()) {
         progress.loading(preload.done(), config.keys());
@@ -97,7 +108,7 @@ public final class LoadRun implements Trials, AutoCloseable {
     long fromNanos = startNanos + nanos(config.warmupSeconds());
     long endNanos = fromNanos + nanos(config.seconds());
     Pace pace = new Pace(startNanos, endNanos, config.rate());
-    Tally tally = new Tally(fromNanos, endNanos);
+    Tally tally = new Tally(fromNanos, endNanos, config.rate());
     Slots slots = new Slots(config, targets, recording, pace, tally, System::nanoTime);
     Course course = new Course(config, startNanos, pace, tally, slots);
     follow(course, fromNanos);
@@ -106,7 +117,7 @@ public final class LoadRun implements Trials, AutoCloseable {
     follow(course, endNanos);
     ClientUse client = meter.read();
     ProcessorTime after = ProcessorTime.now(config.servers());
-    drain(slots, endNanos + config.timeout().toNanos() + GRACE_NANOS);
+    drain(slots::isIdle, endNanos, config);
     slots.abandon();
     // The starts that fell due during the last pause of this thread are not the cluster's fault.
     boolean isBehind = pace.missed() > Math.ceil(config.rate() * PARK_NANOS_MAX / NANOS_A_SECOND);
@@ -125,6 +136,7 @@ public final class LoadRun implements Trials, AutoCloseable {
   private void follow(Course course, long untilNanos) throws InterruptedException {
     LoadConfig config = course.config();
     for (long now = System.nanoTime(); now < untilNanos; now = System.nanoTime()) {
+      endIfCancelled(course.slots()::stop, course.slots()::isIdle, config);
       course.slots().poke();
       park(Math.min(pauseNanos(course, now), Math.max(untilNanos - now, 1)));
       if (isProgressDue()) {
@@ -142,8 +154,19 @@ public final class LoadRun implements Trials, AutoCloseable {
         : Math.min(PARK_NANOS_MAX, Math.max(PARK_NANOS_MIN, course.pace().idleNanos(now)));
   }
 
-  private void drain(Slots slots, long untilNanos) throws InterruptedException {
-    while (!slots.isIdle() && System.nanoTime() < untilNanos) {
+  private void endIfCancelled(Runnable stop, BooleanSupplier isIdle, LoadConfig config)
+      throws InterruptedException {
+    if (isCancelled) {
+      stop.run();
+      drain(isIdle, System.nanoTime(), config);
+      throw new InterruptedException("the load was cancelled");
+    }
+  }
+
+  private static void drain(BooleanSupplier isIdle, long endNanos, LoadConfig config)
+      throws InterruptedException {
+    long untilNanos = endNanos + config.timeout().toNanos() + GRACE_NANOS;
+    while (!isIdle.getAsBoolean() && System.nanoTime() < untilNanos) {
       park(PARK_NANOS_MAX);
     }
   }

@@ -26,12 +26,13 @@ final class Preload {
   private final int keys;
   private final AtomicLong next = new AtomicLong();
   private final AtomicLong done = new AtomicLong();
+  private final AtomicLong pending = new AtomicLong();
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
   Preload(Target target, LoadConfig config, Recording recording, LongSupplier clock) {
     this.target = target;
     this.names = new KeyNames(config.keyBytes());
-    this.values = new Values(config.valueBytes());
+    this.values = new Values(config.valueSizes());
     this.recording = recording;
     this.clock = clock;
     this.keys = config.keys();
@@ -45,6 +46,16 @@ final class Preload {
     return loaded;
   }
 
+  /** Starts no further key. */
+  void stop() {
+    next.set(keys);
+  }
+
+  /** Whether no put is under way. */
+  boolean isIdle() {
+    return pending.get() == 0;
+  }
+
   long done() {
     return done.get();
   }
@@ -52,8 +63,11 @@ final class Preload {
   /** Loops over calls that complete immediately, to avoid deep recursion. */
   private void advance() {
     while (!loaded.isDone()) {
+      // Counted first, so that no put can start after a stop has found the preload idle.
+      pending.incrementAndGet();
       long number = next.getAndIncrement();
       if (number >= keys) {
+        pending.decrementAndGet();
         return;
       }
       CompletableFuture<Boolean> put = new CompletableFuture<>();
@@ -79,11 +93,13 @@ final class Preload {
         (ok, failure) -> {
           if (failure == null) {
             acknowledged(key, value);
+            pending.decrementAndGet();
             settled.complete(true);
             return;
           }
           unacknowledged(client, key, value, callNanos, failure);
           if (attempt == ATTEMPTS) {
+            pending.decrementAndGet();
             loaded.completeExceptionally(failure);
           } else {
             put(number, attempt + 1, settled);

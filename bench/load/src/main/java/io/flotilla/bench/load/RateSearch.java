@@ -1,7 +1,6 @@
 package io.flotilla.bench.load;
 
 import io.flotilla.bench.stats.Digits;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,8 +8,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds the highest rate that keeps a p99. Only open loops count, because a closed one starts
- * nothing during a stall and so hides it.
+ * Finds the highest rate that passes a {@link Gate}. Only open loops count, because a closed one
+ * starts nothing during a stall and so hides it.
  *
  * <p>It tries each quarter of a closed loop's rate, so one stall at a low rate does not end the
  * search. Then it halves the gap above the highest rate that has passed.
@@ -21,30 +20,23 @@ public final class RateSearch {
   private static final double PRECISION = 1.05;
   private static final double GROWTH = 1.25;
 
-  /** Fewer operations have no 99th percentile. */
-  private static final int OPERATIONS_MIN = 100;
-
-  /** A longer queue at the end would grow beyond any limit in a longer trial. */
-  private static final double MISSED_SHARE_MAX = 0.01;
-
   private static final double NEAR_PEAK = 0.9;
 
   private final Trial peak;
-  private final Duration limit;
+  private final Gate gate;
   private final List<Trial> tried = new ArrayList<>();
 
-  private RateSearch(Trial peak, Duration limit) {
+  private RateSearch(Trial peak, Gate gate) {
     this.peak = peak;
-    this.limit = limit;
+    this.gate = gate;
   }
 
   /** Searches with the load of {@code peak}, a closed loop that has just been measured. */
-  public static RateSearch run(Trials trials, Trial peak, Duration limit)
-      throws InterruptedException {
-    RateSearch search = new RateSearch(peak, limit);
+  public static RateSearch run(Trials trials, Trial peak, Gate gate) throws InterruptedException {
+    RateSearch search = new RateSearch(peak, gate);
     while (search.tried.size() < TRIALS_MAX) {
       double rate = Math.ceil(search.next());
-      if (rate * peak.load().seconds() < OPERATIONS_MIN) {
+      if (rate * peak.load().seconds() < Gate.OPERATIONS_MIN) {
         break;
       }
       search.tried.add(trials.measure(peak.load().whenWarm(rate)));
@@ -71,16 +63,8 @@ public final class RateSearch {
     return List.copyOf(tried);
   }
 
-  public boolean keeps(Trial trial) {
-    LoadReport report = trial.report();
-    return rate(trial) > 0
-        && report.p99Micros() / 1e3 <= limitMillis()
-        && report.failures().count() == 0
-        && report.missed() < report.ops() * MISSED_SHARE_MAX;
-  }
-
   public Optional<Trial> best() {
-    return tried.stream().filter(this::keeps).max(Comparator.comparingDouble(RateSearch::rate));
+    return tried.stream().filter(gate::passes).max(Comparator.comparingDouble(RateSearch::rate));
   }
 
   /** The result in one line. */
@@ -88,21 +72,17 @@ public final class RateSearch {
     if (tried.isEmpty()) {
       return "the trials would have too few operations for a p99; raise --seconds";
     }
-    String goal = "a p99 of " + Digits.of(limitMillis()) + " ms";
+    String goal = "a p99 of " + Digits.of(gate.limitMillis()) + " ms";
     if (best().isEmpty()) {
       return "no rate kept " + goal + ", down to " + perSecond(tried.get(0));
     }
     Trial best = best().orElseThrow();
     String answer = "the highest rate that kept " + goal + " is " + perSecond(best);
-    if (tried.stream().anyMatch(each -> rate(each) < rate(best) && !keeps(each))) {
+    if (tried.stream().anyMatch(each -> rate(each) < rate(best) && !gate.passes(each))) {
       return answer + "; a lower rate did not keep it, so run again with more --seconds";
     }
     boolean isNearPeak = rate(best) >= NEAR_PEAK * peak.report().opsPerSecond();
     return isNearPeak ? answer + "; a higher --concurrency may allow more" : answer;
-  }
-
-  double limitMillis() {
-    return limit.toNanos() / 1e6;
   }
 
   private static String perSecond(Trial trial) {

@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flotilla.bench.page.Origin;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Turns the trials of clients with these settings into the JSON that a {@link Baseline} reads. */
 public record ResultJson(Protocol protocol, int connections) {
-  public ObjectNode of(Trial trial, Origin origin) {
+  public ObjectNode of(Trial trial, Findings findings, Origin origin) {
     ObjectNode result = trial.report().json();
     result.setAll(load(trial.load()));
     result.put("client_busy_percent", Math.round(100 * trial.client().thread()));
@@ -17,23 +18,41 @@ public record ResultJson(Protocol protocol, int connections) {
     trial.sliceRates().stream()
         .map(LoadReport::tenths)
         .forEach(result.putArray("slices_ops_s")::add);
-    trial.warnings().forEach(result.putArray("warnings")::add);
+    Stream.concat(findings.caveats().stream(), trial.warnings().stream())
+        .forEach(result.putArray("warnings")::add);
     origin.fields().forEach(result::put);
-    return result.put("jvm", Host.jvm()).put("machine", Host.machine());
+    result.put("jvm", Host.jvm()).put("machine", Host.machine());
+    describe(trial.load().workload(), result);
+    result.set("operations", trial.report().operationsJson());
+    findings.gate().ifPresent(gate -> result.put("keeps_p99", gate.passes(trial)));
+    return result;
   }
 
-  /** The fields in which two comparable results agree. They have the names of their options. */
+  /**
+   * The fields in which two comparable results agree. They have the names of their options. The
+   * name of a preset stands for its mix and its distribution, which the results of 0.7 do not have.
+   */
   public ObjectNode load(LoadConfig load) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("workload", load.workload().word())
-        .put("concurrency", load.concurrency())
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("workload", load.workload().word());
+    if (!load.workload().isPreset()) {
+      describe(load.workload(), json);
+    }
+    json.put("concurrency", load.concurrency())
         .put("rate", load.rate())
         .put("keys", load.keys())
-        .put("key_bytes", load.keyBytes())
-        .put("value_bytes", load.valueBytes())
-        .put("connections", connections)
+        .put("key_bytes", load.keyBytes());
+    ValueSizes sizes = load.valueSizes();
+    json.set(
+        "value_bytes",
+        sizes.min() == sizes.max()
+            ? json.numberNode(sizes.min())
+            : json.textNode(sizes.toString()));
+    return json.put("connections", connections)
         .put("protocol", protocol.word())
         .put("history", load.history().isPresent());
+  }
+
+  private static void describe(Workload workload, ObjectNode json) {
+    json.put("mix", workload.mix().toString()).put("distribution", workload.distribution().word());
   }
 }

@@ -3,7 +3,10 @@ package io.flotilla.bench.load;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.handoff.Futures;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +23,10 @@ import java.util.random.RandomGenerator;
 final class Slots {
   private static final int SCAN_ROWS_MAX = 100;
 
-  private final Workload workload;
+  private final Mix mix;
   private final KeyNames names;
   private final KeyChooser chooser;
-  private final KeyPairs pairs;
+  private final Map<Step, KeyPairs> pairs = new EnumMap<>(Step.class);
   private final Inserts inserts;
   private final Pace pace;
   private final Tally tally;
@@ -32,6 +35,7 @@ final class Slots {
   private final ConcurrentLinkedQueue<Slot> idle = new ConcurrentLinkedQueue<>();
   private final AtomicInteger busy = new AtomicInteger();
   private volatile Optional<String> lastFailure = Optional.empty();
+  private volatile boolean isStopped;
 
   Slots(
       LoadConfig config,
@@ -40,21 +44,30 @@ final class Slots {
       Pace pace,
       Tally tally,
       LongSupplier clock) {
-    this.workload = config.workload();
+    this.mix = config.workload().mix();
     this.names = new KeyNames(config.keyBytes());
     this.inserts = new Inserts(config.keys());
-    this.chooser = KeyChooser.of(workload, config.keys(), inserts);
-    this.pairs = new KeyPairs(config, targets.get(0));
+    this.chooser = KeyChooser.of(config.workload(), config.keys(), inserts);
+    for (Step step : mix.steps()) {
+      if (step.isTransaction()) {
+        pairs.put(step, new KeyPairs(step, config, chooser, targets.get(0)));
+      }
+    }
     this.pace = pace;
     this.tally = tally;
     this.clock = clock;
-    Values values = new Values(config.valueBytes());
+    Values values = new Values(config.valueSizes());
     SplittableRandom random = new SplittableRandom();
     for (int i = 0; i < config.concurrency(); i++) {
       Target target = targets.get(i % targets.size());
       all.add(new Slot(new Caller(target, values, recording, clock), random.split()));
     }
     idle.addAll(all);
+  }
+
+  /** Starts no further operation. Those under way go on. */
+  void stop() {
+    isStopped = true;
   }
 
   /** Starts due operations while slots are free. */
@@ -64,7 +77,7 @@ final class Slots {
       if (slot == null) {
         return;
       }
-      long intended = pace.take(clock.getAsLong());
+      long intended = nextStart();
       if (intended == Pace.NONE) {
         idle.add(slot);
         return;
@@ -72,6 +85,10 @@ final class Slots {
       busy.incrementAndGet();
       slot.run(intended);
     }
+  }
+
+  private long nextStart() {
+    return isStopped ? Pace.NONE : pace.take(clock.getAsLong());
   }
 
   /** Whether nothing is under way. */
@@ -117,7 +134,7 @@ final class Slots {
           return;
         }
         settleBy(answer, intended);
-        intended = pace.take(clock.getAsLong());
+        intended = nextStart();
       }
       idle.add(this);
       busy.decrementAndGet();
@@ -127,7 +144,7 @@ final class Slots {
       answer.whenComplete(
           (ok, failure) -> {
             settle(intended, failure);
-            run(pace.take(clock.getAsLong()));
+            run(nextStart());
           });
     }
 
@@ -139,7 +156,7 @@ final class Slots {
       isBusy = true;
       begunNanos = clock.getAsLong();
       // An insert without an answer is tried again: readers of later keys wait for it.
-      step = inserting == NO_INSERT ? workload.step(random) : Step.INSERT;
+      step = inserting == NO_INSERT ? mix.next(random) : Step.INSERT;
       return switch (step) {
         case READ -> caller.read(names.key(chooser.next(random)));
         case UPDATE -> caller.write(names.key(chooser.next(random)));
@@ -147,13 +164,17 @@ final class Slots {
         case SCAN ->
             caller.scan(
                 names.neighbourhood(chooser.next(random)), 1 + random.nextInt(SCAN_ROWS_MAX));
-        case PUT_TWO -> caller.writeBoth(pairs.next(random));
-        case TRANSFER -> caller.transfer(pairs.next(random));
+        case TXN_LOCAL, TXN_CROSS -> caller.writeBoth(pair());
+        case TRANSFER -> caller.transfer(pair());
         case READ_MODIFY_WRITE -> {
           ByteString key = names.key(chooser.next(random));
           yield caller.read(key).thenCompose(seen -> caller.write(key));
         }
       };
+    }
+
+    private KeyPairs.Pair pair() {
+      return Objects.requireNonNull(pairs.get(step)).next(random);
     }
 
     private long insertion() {
@@ -166,7 +187,7 @@ final class Slots {
     private void settle(long intended, Throwable failure) {
       isBusy = false;
       if (failure == null) {
-        tally.acknowledged(begunNanos, clock.getAsLong() - intended);
+        tally.acknowledged(step, intended, begunNanos, clock.getAsLong());
         if (step == Step.INSERT) {
           inserts.acknowledged(inserting);
           inserting = NO_INSERT;

@@ -1,7 +1,9 @@
 package io.flotilla.bench.load;
 
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
@@ -22,22 +24,28 @@ final class Tally {
 
   private final long fromNanos;
   private final long toNanos;
-  private final Histogram latencies = new Histogram(LATENCY_NANOS_MAX, DIGITS);
+  private final Map<Step, Histogram> latenciesByStep = new EnumMap<>(Step.class);
+  private final Histogram waitsOfMissed = histogram();
+  private final Backlog backlog;
   private final long[] answersBySlice = new long[SLICES];
   private long errors;
   private long unknown;
   private long answersInAll;
   private LoadReport.Failures failures = LoadReport.Failures.NONE;
 
-  Tally(long fromNanos, long toNanos) {
+  Tally(long fromNanos, long toNanos, double rate) {
     this.fromNanos = fromNanos;
     this.toNanos = toNanos;
+    this.backlog = new Backlog(fromNanos, toNanos, rate);
   }
 
-  synchronized void acknowledged(long begunNanos, long latencyNanos) {
+  synchronized void acknowledged(Step step, long intendedNanos, long begunNanos, long nowNanos) {
+    backlog.acknowledged(nowNanos);
     answersInAll++;
     if (counts(begunNanos)) {
-      latencies.recordValue(Math.min(Math.max(0, latencyNanos), LATENCY_NANOS_MAX));
+      latenciesByStep
+          .computeIfAbsent(step, first -> histogram())
+          .recordValue(Math.min(Math.max(0, nowNanos - intendedNanos), LATENCY_NANOS_MAX));
       double part = (double) (begunNanos - fromNanos) / (toNanos - fromNanos);
       answersBySlice[(int) (part * SLICES)]++;
     }
@@ -51,7 +59,7 @@ final class Tally {
     long batch = 1 + count / MISSED_BATCHES_MAX;
     for (long left = count; left > 0; left -= batch) {
       long waitedNanos = Math.min((long) (left / rate * 1e9), LATENCY_NANOS_MAX);
-      latencies.recordValueWithCount(waitedNanos, Math.min(batch, left));
+      waitsOfMissed.recordValueWithCount(waitedNanos, Math.min(batch, left));
     }
   }
 
@@ -82,6 +90,8 @@ final class Tally {
   }
 
   synchronized LoadReport report(LoadConfig config, long missed, ProcessorTime spent) {
+    Histogram latencies = waitsOfMissed.copy();
+    latenciesByStep.values().forEach(latencies::add);
     return new LoadReport(
         config.workload().word(),
         config.concurrency(),
@@ -95,7 +105,25 @@ final class Tally {
         unknown,
         missed,
         spent,
-        failures);
+        failures,
+        backlog.growthSeconds(),
+        latenciesByStep.entrySet().stream()
+            .map(each -> operation(each.getKey(), each.getValue()))
+            .toList());
+  }
+
+  private static LoadReport.Operation operation(Step step, Histogram latencies) {
+    return new LoadReport.Operation(
+        step.word(),
+        latencies.getTotalCount(),
+        micros(latencies.getValueAtPercentile(50)),
+        micros(latencies.getValueAtPercentile(99)),
+        micros(latencies.getValueAtPercentile(99.9)),
+        micros(latencies.getMaxValue()));
+  }
+
+  private static Histogram histogram() {
+    return new Histogram(LATENCY_NANOS_MAX, DIGITS);
   }
 
   private boolean counts(long begunNanos) {

@@ -2,6 +2,7 @@ package io.flotilla.bench.load;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One measured load, with what is needed to judge its figures. Immutable.
@@ -12,6 +13,10 @@ public record Trial(
     LoadConfig load, LoadReport report, List<Double> sliceRates, ClientUse client, WarmUp warmUp) {
   double warmUpSeconds() {
     return warmUp.seconds() + load.warmupSeconds();
+  }
+
+  List<LoadReport> reportsWithWarmUp() {
+    return Stream.concat(warmUp.steps().stream(), Stream.of(report)).toList();
   }
 
   /** Why the figures may not be those of the cluster. */

@@ -1,76 +1,75 @@
 package io.flotilla.bench.load;
 
-import java.util.Locale;
-import java.util.random.RandomGenerator;
+import static io.flotilla.bench.load.Distribution.LATEST;
+import static io.flotilla.bench.load.Distribution.UNIFORM;
+import static io.flotilla.bench.load.Distribution.ZIPFIAN;
 
-/** A named mix of operations and the way keys are chosen; A to F are those of YCSB. Immutable. */
-public enum Workload {
-  PUT(0, Step.UPDATE, Keys.UNIFORM),
-  GET(100, Step.READ, Keys.UNIFORM),
-  MIXED(50, Step.UPDATE, Keys.UNIFORM),
-  A(50, Step.UPDATE, Keys.ZIPFIAN),
-  B(95, Step.UPDATE, Keys.ZIPFIAN),
-  C(100, Step.READ, Keys.ZIPFIAN),
-  D(95, Step.INSERT, Keys.LATEST),
-  E(95, Step.INSERT, Keys.ZIPFIAN),
-  F(50, Step.READ_MODIFY_WRITE, Keys.ZIPFIAN),
-  /** Two keys of one group. */
-  TXN_LOCAL(0, Step.PUT_TWO, Keys.UNIFORM),
-  /** Two keys of different groups. */
-  TXN_CROSS(0, Step.PUT_TWO, Keys.UNIFORM),
-  TRANSFER(0, Step.TRANSFER, Keys.UNIFORM);
+import com.google.common.collect.ImmutableBiMap;
+import java.util.Set;
 
-  /** How the key of an operation is chosen. */
-  enum Keys {
-    UNIFORM,
-    ZIPFIAN,
-    LATEST
-  }
+/**
+ * A mix of operations and the way their keys are chosen. Some have a name, and {@code a} to {@code
+ * f} are those of YCSB. A workload that equals such a preset has its name, however it was
+ * described. Immutable.
+ */
+public record Workload(Mix mix, Distribution distribution) {
+  private static final ImmutableBiMap<String, Workload> PRESETS =
+      ImmutableBiMap.<String, Workload>builder()
+          .put("put", of("put=100", UNIFORM))
+          .put("get", of("get=100", UNIFORM))
+          .put("mixed", of("get=50,put=50", UNIFORM))
+          .put("a", of("get=50,put=50", ZIPFIAN))
+          .put("b", of("get=95,put=5", ZIPFIAN))
+          .put("c", of("get=100", ZIPFIAN))
+          .put("d", of("get=95,insert=5", LATEST))
+          .put("e", of("scan=95,insert=5", ZIPFIAN))
+          .put("f", of("get=50,rmw=50", ZIPFIAN))
+          .put("txn-local", of("txn-local=100", UNIFORM))
+          .put("txn-cross", of("txn-cross=100", UNIFORM))
+          .put("transfer", of("transfer=100", UNIFORM))
+          .buildOrThrow();
 
-  private final int readPercent;
-  private final Step other;
-  private final Keys keys;
+  public static final Workload PUT = named("put");
+  public static final Workload GET = named("get");
+  public static final Workload MIXED = named("mixed");
+  public static final Workload TRANSFER = named("transfer");
 
-  Workload(int readPercent, Step other, Keys keys) {
-    this.readPercent = readPercent;
-    this.other = other;
-    this.keys = keys;
+  static Workload of(String mix, Distribution distribution) {
+    return new Workload(Mix.parse(mix), distribution);
   }
 
   /**
-   * The workload of this name as the command line spells it.
+   * The preset of this name as the command line spells it.
    *
    * @throws IllegalArgumentException naming the known ones, if there is none
    */
   public static Workload named(String word) {
-    for (Workload workload : values()) {
-      if (workload.word().equals(word)) {
-        return workload;
-      }
+    Workload preset = PRESETS.get(word);
+    if (preset == null) {
+      throw new IllegalArgumentException(
+          "unknown workload '" + word + "': choose one of " + String.join(", ", PRESETS.keySet()));
     }
-    throw new IllegalArgumentException(
-        "unknown workload '"
-            + word
-            + "': choose one of put, get, mixed, a, b, c, d, e, f, txn-local, txn-cross, transfer");
+    return preset;
   }
 
-  /** The name as the command line spells it. */
+  static Set<Workload> presets() {
+    return PRESETS.values();
+  }
+
+  /** The name of its preset, or {@code custom}. */
   public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return PRESETS.inverse().getOrDefault(this, "custom");
+  }
+
+  boolean isPreset() {
+    return PRESETS.containsValue(this);
   }
 
   boolean isTransactional() {
-    return other == Step.PUT_TWO || other == Step.TRANSFER;
+    return mix.steps().stream().anyMatch(Step::isTransaction);
   }
 
-  Keys keys() {
-    return keys;
-  }
-
-  Step step(RandomGenerator random) {
-    if (random.nextInt(100) < readPercent) {
-      return this == E ? Step.SCAN : Step.READ;
-    }
-    return other;
+  boolean readsValues() {
+    return mix.steps().stream().anyMatch(Step::readsValues);
   }
 }

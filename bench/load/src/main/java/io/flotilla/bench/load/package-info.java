@@ -3,20 +3,23 @@
  *
  * <pre>
  * LoadRun, LoadConfig               preload, warm up, measure; the options
- * ├ Preload                         writes every key once
+ * ├ Preload, StoredValues           writes every key once; checks those of an earlier run
  * ├ Slots, Pace                     outstanding operations; when each starts
  * │ └ Caller, Recording             one client; the history of all
- * ├ Workload, Step                  the mix of operations; one operation
+ * ├ Workload                        describes a load, and names the presets
+ * │ ├ Mix, Step, Distribution       the shares of operations; one of them; how keys are chosen
  * │ ├ KeyChooser, Zipfian, Inserts  choose the next key
  * │ ├ KeyPairs, Balances            the keys of a transaction; transfers
- * │ └ KeyNames, Values              make keys and values
+ * │ └ KeyNames, Values, ValueSizes  make keys and values
  * ├ Target, Protocol                the system under load and the way to it
  * │ ├ ClientTarget, Crowd           by the client library; many clients
  * │ └ UnaryTarget, EtcdTarget       Flotilla or etcd by plain gRPC
  * │   └ UnaryCalls                  sends those calls
  * └ Tally, ProcessorTime, Progress  outcomes, CPU time, progress reports
+ *   └ Backlog                       whether an open loop falls behind
  * EndlessLoad                       a closed loop whose caller keeps the time, as JMH does
  * WarmUp, RateSearch, Trials        wait for a steady speed; find a rate; what they measure with
+ * Gate                              whether an open loop has kept its rate and its p99
  * Findings, LoadPage                all results; the same as HTML
  * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was
  * └ Baseline, ResultJson, Host      compares with saved results; their form; where they ran

@@ -3,6 +3,8 @@ package io.flotilla.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,18 @@ final class CapacityTest {
   }
 
   @Test
+  void theTableOfASearchHasEachOfferedRateAndItsOutcome() throws InterruptedException {
+    RateSearch search = search(second -> 1_000, 10);
+    Optional<Gate> gate = Optional.of(new Gate(Duration.ofMillis(10)));
+
+    assertThat(
+            new Findings(search.trials(), gate, Optional.of(search), List.of(), List.of()).table())
+        .containsPattern("offered +gate\n")
+        .containsPattern(" 250 +passed\n")
+        .containsPattern(" 1250 +failed\n");
+  }
+
+  @Test
   void aSearchWithoutAnAnswerSaysWhy() throws InterruptedException {
     assertThat(search(second -> 200, 2).answer()).startsWith("no rate kept a p99 of 2.00 ms");
     assertThat(search(second -> 5, 500).answer()).contains("too few operations");
@@ -78,6 +92,6 @@ final class CapacityTest {
   private static RateSearch search(DoubleUnaryOperator rateAtSecond, int millis)
       throws InterruptedException {
     QueueModel server = new QueueModel(rateAtSecond);
-    return RateSearch.run(server, server.measure(LOAD), Duration.ofMillis(millis));
+    return RateSearch.run(server, server.measure(LOAD), new Gate(Duration.ofMillis(millis)));
   }
 }

@@ -59,7 +59,7 @@ class KeyChooserTest {
   @Test
   void latestChoosesAmongAcknowledgedInsertsOnly() {
     Inserts inserts = new Inserts(10);
-    KeyChooser latest = KeyChooser.of(Workload.D, 10, inserts);
+    KeyChooser latest = KeyChooser.of(Workload.named("d"), 10, inserts);
     long first = inserts.begin();
     long second = inserts.begin();
     inserts.acknowledged(second);
@@ -78,10 +78,10 @@ class KeyChooserTest {
   @Test
   void mixesAreThoseOfTheirNames() {
     assertThat(share(Workload.MIXED, Step.READ)).isCloseTo(0.5, within(0.02));
-    assertThat(share(Workload.B, Step.UPDATE)).isCloseTo(0.05, within(0.01));
-    assertThat(share(Workload.D, Step.INSERT)).isCloseTo(0.05, within(0.01));
-    assertThat(share(Workload.E, Step.SCAN)).isCloseTo(0.95, within(0.01));
-    assertThat(share(Workload.F, Step.READ_MODIFY_WRITE)).isCloseTo(0.5, within(0.02));
+    assertThat(share(Workload.named("b"), Step.UPDATE)).isCloseTo(0.05, within(0.01));
+    assertThat(share(Workload.named("d"), Step.INSERT)).isCloseTo(0.05, within(0.01));
+    assertThat(share(Workload.named("e"), Step.SCAN)).isCloseTo(0.95, within(0.01));
+    assertThat(share(Workload.named("f"), Step.READ_MODIFY_WRITE)).isCloseTo(0.5, within(0.02));
     assertThat(share(Workload.PUT, Step.UPDATE)).isEqualTo(1);
     assertThat(share(Workload.GET, Step.READ)).isEqualTo(1);
   }
@@ -98,7 +98,7 @@ class KeyChooserTest {
     int draws = 20_000;
     int hits = 0;
     for (int i = 0; i < draws; i++) {
-      hits += workload.step(random) == step ? 1 : 0;
+      hits += workload.mix().next(random) == step ? 1 : 0;
     }
     return hits / (double) draws;
   }

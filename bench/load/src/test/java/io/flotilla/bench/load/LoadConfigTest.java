@@ -23,7 +23,7 @@ class LoadConfigTest {
         rate,
         keys,
         keyBytes,
-        valueBytes,
+        ValueSizes.of(valueBytes),
         Optional.of(FILE),
         Duration.ofSeconds(1),
         List.of());
@@ -54,7 +54,7 @@ class LoadConfigTest {
   @Test
   void anUnknownWorkloadIsAnsweredWithTheKnownOnes() {
     assertRefused(() -> Workload.named("g"), "put, get, mixed, a, b, c, d, e, f");
-    for (Workload workload : Workload.values()) {
+    for (Workload workload : Workload.presets()) {
       assertThatCode(() -> Workload.named(workload.word())).doesNotThrowAnyException();
     }
   }

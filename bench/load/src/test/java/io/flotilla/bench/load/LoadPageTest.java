@@ -3,6 +3,8 @@ package io.flotilla.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.page.Origin;
+import io.flotilla.bench.stats.Ratio;
+import io.flotilla.bench.stats.Verdict;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LoadPageTest {
   @Test
   void selfContainedPageHasACurveThroughAllConcurrencies() throws IOException {
-    String page = page(1, 64, 256);
+    String page = page(List.of(), 1, 64, 256);
     assertThat(page)
         .contains("<svg", "<circle", ">256</text>", "--concurrency 1,64,256")
         .contains("1970-01-01", "flotilla 1.2.3", "cluster abc")
@@ -23,11 +25,22 @@ class LoadPageTest {
 
   @Test
   void loadWithoutResponsesStillRenders() throws IOException {
-    assertThat(page(0)).contains("<svg").doesNotContain("NaN", "Infinity");
+    assertThat(page(List.of(), 0)).contains("<svg").doesNotContain("NaN", "Infinity");
+  }
+
+  @Test
+  void theChartOfAComparisonHasRoomForTheBaseline() throws IOException {
+    Baseline.Means faster = new Baseline.Means(5, 8_000, 40, 700);
+    Baseline.Change change =
+        new Baseline.Change(
+            faster, new Ratio(0.1, 0.09, 0.11), Verdict.SLOWER, "slower", List.of());
+
+    assertThat(page(List.of(change), 8))
+        .contains(">baseline p50</b>", ">baseline p99</b>", ">8,000</text>", ">0.01</text>");
   }
 
   /** Throughput and latency both grow with concurrency. */
-  private static String page(int... outstanding) throws IOException {
+  private static String page(List<Baseline.Change> changes, int... outstanding) throws IOException {
     List<LoadReport> reports =
         IntStream.of(outstanding)
             .mapToObj(
@@ -45,7 +58,9 @@ class LoadPageTest {
                         0,
                         0,
                         new ProcessorTime(10, 80),
-                        LoadReport.Failures.NONE))
+                        LoadReport.Failures.NONE,
+                        0,
+                        List.of()))
             .toList();
     List<Trial> trials =
         reports.stream()
@@ -61,7 +76,7 @@ class LoadPageTest {
     StringWriter text = new StringWriter();
     LoadPage.write(
         new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla bench --concurrency 1,64,256"),
-        new Findings(trials, Optional.empty(), List.of()),
+        new Findings(trials, Optional.empty(), Optional.empty(), changes, List.of()),
         text);
     return text.toString();
   }

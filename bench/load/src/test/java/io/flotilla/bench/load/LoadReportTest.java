@@ -20,7 +20,9 @@ class LoadReportTest {
         1,
         missed,
         new ProcessorTime(5.25, serverMicros),
-        LoadReport.Failures.NONE);
+        LoadReport.Failures.NONE,
+        0,
+        List.of());
   }
 
   @Test

@@ -1,13 +1,18 @@
 package io.flotilla.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +22,17 @@ class LoadRunTest {
 
   private static LoadConfig config(Workload workload, double rate, Optional<Path> history) {
     return new LoadConfig(
-        workload, 2, SECONDS, 0.01, rate, 500, 16, 32, history, Duration.ofSeconds(1), List.of());
+        workload,
+        2,
+        SECONDS,
+        0.01,
+        rate,
+        500,
+        16,
+        ValueSizes.of(32),
+        history,
+        Duration.ofSeconds(1),
+        List.of());
   }
 
   private static LoadReport run(MemoryTarget target, LoadConfig config) throws Exception {
@@ -27,7 +42,7 @@ class LoadRunTest {
   @Test
   @Timeout(60)
   void loadsItsKeysThenMeasuresEveryWorkload() throws Exception {
-    for (Workload workload : Workload.values()) {
+    for (Workload workload : Workload.presets()) {
       LoadReport report;
       do { // A busy machine may give a run no time at all.
         MemoryTarget target = new MemoryTarget();
@@ -42,15 +57,59 @@ class LoadRunTest {
   void transactionsChooseTheirKeysByGroup() {
     MemoryTarget target = new MemoryTarget();
     SplittableRandom random = new SplittableRandom(1);
-    for (Workload workload : List.of(Workload.TXN_LOCAL, Workload.TXN_CROSS)) {
-      KeyPairs pairs = new KeyPairs(config(workload, 0, Optional.empty()), target);
+    for (Step step : List.of(Step.TXN_LOCAL, Step.TXN_CROSS)) {
+      LoadConfig config = config(Workload.named(step.word()), 0, Optional.empty());
+      KeyPairs pairs = new KeyPairs(step, config, any -> any.nextInt(config.keys()), target);
       for (int draw = 0; draw < 2_000; draw++) {
         KeyPairs.Pair pair = pairs.next(random);
         assertThat(pair.first()).isNotEqualTo(pair.second());
         assertThat(
                 target.groups().applyAsInt(pair.first())
                     == target.groups().applyAsInt(pair.second()))
-            .isEqualTo(workload == Workload.TXN_LOCAL);
+            .isEqualTo(step == Step.TXN_LOCAL);
+      }
+    }
+  }
+
+  @Test
+  void aTransactionGetsItsKeysEvenIfTheChosenOnesNeverSuit() {
+    LoadConfig config = config(Workload.named("txn-cross"), 0, Optional.empty());
+    KeyPairs pairs = new KeyPairs(Step.TXN_CROSS, config, any -> 7, new MemoryTarget());
+
+    KeyPairs.Pair pair = pairs.next(new SplittableRandom(1));
+
+    assertThat(pair.first()).isNotEqualTo(pair.second());
+  }
+
+  @Test
+  @Timeout(60)
+  void aCancelledRunStartsNothingMoreAndWaitsForWhatIsUnderWay() throws Exception {
+    LoadConfig config = config(Workload.PUT, 0, Optional.empty()).timed(0, 60, 0);
+    for (boolean isInPreload : List.of(true, false)) {
+      AtomicInteger pending = new AtomicInteger();
+      CompletableFuture<Void> begun = new CompletableFuture<>();
+      Target slow =
+          new Target() {
+            @Override
+            public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+              throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public CompletableFuture<Void> put(ByteString key, ByteString value) {
+              pending.incrementAndGet();
+              begun.complete(null);
+              return CompletableFuture.runAsync(
+                  pending::decrementAndGet,
+                  CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run));
+            }
+          };
+      try (LoadRun run = new LoadRun(List.of(slow), config, Progress.NONE)) {
+        begun.thenRun(run::cancel);
+
+        assertThatThrownBy(isInPreload ? () -> run.preload(config) : () -> run.measure(config))
+            .isInstanceOf(InterruptedException.class);
+        assertThat(pending).hasValue(0);
       }
     }
   }

@@ -30,6 +30,7 @@ final class MemoryTarget implements Target {
   private final ArrayDeque<Runnable> held = new ArrayDeque<>();
   private final ArrayDeque<Ending> endings = new ArrayDeque<>();
   private boolean isHolding;
+  private boolean wasPutLast;
 
   /** From now on calls wait for {@link #answerOne}. */
   MemoryTarget hold() {
@@ -47,6 +48,11 @@ final class MemoryTarget implements Target {
     return held.size();
   }
 
+  /** With one call waiting, whether that is a put. */
+  boolean isPutNext() {
+    return wasPutLast;
+  }
+
   int rows() {
     return rows.size();
   }
@@ -61,11 +67,13 @@ final class MemoryTarget implements Target {
 
   @Override
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+    wasPutLast = false;
     return call(() -> Optional.ofNullable(rows.get(key)));
   }
 
   @Override
   public CompletableFuture<Void> put(ByteString key, ByteString value) {
+    wasPutLast = true;
     return call(
         () -> {
           rows.put(key, value);

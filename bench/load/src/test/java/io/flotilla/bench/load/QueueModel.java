@@ -16,12 +16,12 @@ final class QueueModel implements Trials {
     long from = now + (long) (load.warmupSeconds() * 1e9);
     long end = from + (long) (load.seconds() * 1e9);
     Pace pace = new Pace(now, end, load.rate());
-    Tally tally = new Tally(from, end);
+    Tally tally = new Tally(from, end, load.rate());
     while (now < end) {
       long begun = now;
       long intended = pace.take(now);
       now += (long) (1e9 / rateAtSecond.applyAsDouble(now / 1e9));
-      tally.acknowledged(begun, now - intended);
+      tally.acknowledged(Step.UPDATE, intended, begun, now);
       now += pace.idleNanos(now);
     }
     tally.missed(pace.missed(), load.rate());

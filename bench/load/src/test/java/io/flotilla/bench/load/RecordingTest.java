@@ -3,6 +3,7 @@ package io.flotilla.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Sets;
 import io.flotilla.bench.load.MemoryTarget.Ending;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.HistoryReader;
@@ -18,7 +19,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -34,7 +34,17 @@ class RecordingTest {
 
   private LoadConfig config(Workload workload) {
     return new LoadConfig(
-        workload, 4, 1, 0, 0, KEYS, 8, 32, Optional.empty(), Duration.ofSeconds(1), List.of());
+        workload,
+        4,
+        1,
+        0,
+        0,
+        KEYS,
+        8,
+        ValueSizes.of(32),
+        Optional.empty(),
+        Duration.ofSeconds(1),
+        List.of());
   }
 
   private List<HistoryLine> lines() throws IOException {
@@ -58,7 +68,7 @@ class RecordingTest {
         List.of(target),
         recording,
         new Pace(0, END, 0),
-        new Tally(0, END),
+        new Tally(0, END, 0),
         () -> now++);
   }
 
@@ -68,7 +78,7 @@ class RecordingTest {
 
   @Test
   void theHistoryOfALinearizableStoreIsFoundLinearizable() throws IOException {
-    for (Workload workload : EnumSet.range(Workload.PUT, Workload.F)) {
+    for (Workload workload : Sets.filter(Workload.presets(), each -> !each.isTransactional())) {
       now = 0;
       sink.getBuffer().setLength(0);
       try (Recording recording = Recording.into(sink)) {

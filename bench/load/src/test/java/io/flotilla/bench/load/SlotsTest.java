@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.flotilla.bench.load.MemoryTarget.Ending;
 import java.time.Duration;
@@ -12,7 +13,7 @@ class SlotsTest {
   private static final long SECOND = 1_000_000_000;
 
   private final MemoryTarget target = new MemoryTarget();
-  private final Tally tally = new Tally(0, SECOND);
+  private final Tally tally = new Tally(0, SECOND, 0);
   private long now;
 
   private static LoadConfig config(Workload workload, int concurrency) {
@@ -24,7 +25,7 @@ class SlotsTest {
         0,
         100,
         8,
-        32,
+        ValueSizes.of(32),
         Optional.empty(),
         Duration.ofSeconds(1),
         List.of());
@@ -143,7 +144,7 @@ class SlotsTest {
   @Test
   void anInsertThatFailsIsTriedAgainWithTheSameKey() {
     target.hold();
-    slots(Workload.D, 1, 0).poke();
+    slots(Workload.named("d"), 1, 0).poke();
     while (target.rows() < 1) {
       target.endNext(Ending.REFUSED).answerOne();
       target.answerOne();
@@ -152,9 +153,50 @@ class SlotsTest {
   }
 
   @Test
+  void eachKindOfOperationHasItsOwnLatency() {
+    target.hold();
+    slots(Workload.of("get=80,put=20", Distribution.UNIFORM), 1, 0).poke();
+    while (target.waiting() > 0) {
+      now += target.isPutNext() ? 900_000 : 100_000;
+      target.answerOne();
+    }
+
+    assertThat(report().operations())
+        .extracting(LoadReport.Operation::name, LoadReport.Operation::p99Micros)
+        .containsExactly(tuple("get", 100L), tuple("put", 900L));
+    assertThat(report().operations().stream().mapToLong(LoadReport.Operation::ops).sum())
+        .isEqualTo(report().ops());
+  }
+
+  @Test
+  void everyOperationWorksWithEveryDistributionAndStaysBelowThePrefix() {
+    String all = "get=20,put=20,scan=10,insert=10,rmw=10,txn-local=10,txn-cross=10,transfer=10";
+    for (Distribution distribution : Distribution.values()) {
+      LoadConfig config = config(Workload.of(all, distribution), 1);
+      Tally counts = new Tally(0, SECOND, 0);
+      now = 0;
+      new Preload(target, config, Recording.off(), () -> now).start().join();
+
+      new Slots(
+              config,
+              List.of(target),
+              Recording.off(),
+              new Pace(0, SECOND, 0),
+              counts,
+              () -> now += 300_000)
+          .poke();
+
+      LoadReport report = counts.report(config, 0, new ProcessorTime(0, 0));
+      assertThat(report.failures().count()).isZero();
+      assertThat(report.operations()).hasSameSizeAs(Step.values());
+    }
+    assertThat(target.keys()).allMatch(key -> key.startsWith("_bench/"));
+  }
+
+  @Test
   void aReadModifyWriteIsOneOperation() {
     target.hold();
-    Slots slots = slots(Workload.F, 1, 0);
+    Slots slots = slots(Workload.named("f"), 1, 0);
     slots.poke();
     int calls = 0;
     while (target.rows() == 0) {

@@ -6,6 +6,7 @@ import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.LoadReport;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
+import io.flotilla.bench.load.ValueSizes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -245,7 +246,7 @@ final class Driver {
             load.rate(),
             keysOf(load),
             LoadConfig.KEY_BYTES_DEFAULT,
-            load.valueBytes(),
+            ValueSizes.of(load.valueBytes()),
             Optional.empty(),
             LoadConfig.TIMEOUT_DEFAULT,
             Linux.processes(store.pids()));

@@ -28,6 +28,9 @@ record JmhJar(Path file) {
   private static final String POM = "META-INF/maven/io.flotilla/flotilla-jmh/pom.properties";
   private static final Pattern LISTED = Pattern.compile("(\\w+\\.\\w+)\n((?: +param .*\n)*)");
 
+  /** Such a parameter changes nothing by default, so a jar without it is still comparable. */
+  private static final Pattern UNSET = Pattern.compile(" +param \"\\w+\" = \\{preset\\}\n");
+
   /** The operations a second of one fork, with half the width of JMH's interval. */
   record Score(double rate, double error, boolean isWarm) {
     @Override
@@ -64,8 +67,12 @@ record JmhJar(Path file) {
 
   /** The parameters of each benchmark with their defaults, such as {@code groups=1,300}. */
   Map<String, String> parameters(ProcessScope scope) throws IOException, InterruptedException {
+    return parameters(scope.output(ProcessScope.JAVA, "-jar", file.toString(), "-lp"));
+  }
+
+  static Map<String, String> parameters(String listing) {
     return LISTED
-        .matcher(scope.output(ProcessScope.JAVA, "-jar", file.toString(), "-lp") + "\n")
+        .matcher(UNSET.matcher(listing + "\n").replaceAll(""))
         .results()
         .collect(
             Collectors.toMap(

@@ -48,7 +48,7 @@ final class ScaleOutPart {
       List<Side> sides = stores.stream().map(store -> side(testbed, store, workload)).toList();
       List<Turns> all =
           testbed.driver.compare(
-              sides, new TurnSchedule(20, 1.5, workload == Workload.PUT ? 150 : 70));
+              sides, new TurnSchedule(20, 1.5, workload.equals(Workload.PUT) ? 150 : 70));
 
       for (int i = 0; i < SIZES.size(); i++) {
         Turns turns = all.get(i);

@@ -66,6 +66,8 @@ public final class Training {
             "bench",
             "--workload=" + workload,
             "--keys=10000",
+            // Reads would refuse to take the balances of transfers for their values.
+            "--key-bytes=" + (workload.equals("transfer") ? 17 : 16),
             "--concurrency=" + (workload.equals("mixed") ? 256 : 64),
             "--warmup=0",
             "--allow-errors",

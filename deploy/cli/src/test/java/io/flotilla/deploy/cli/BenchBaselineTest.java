@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code flotilla bench} against saved results, which are edited so that no noise decides. */
+/**
+ * {@code flotilla bench} against saved results and limits, which are so extreme that no noise
+ * decides.
+ */
 @Tag("process")
 final class BenchBaselineTest {
   @TempDir static Path temp;
@@ -73,7 +76,7 @@ final class BenchBaselineTest {
     bench("--report=" + temp.resolve("absent/file")).refused("cannot write --report");
     bench("--save=" + temp).refused("not a regular file");
     bench("--save=" + temp.resolve("absent/file")).refused("cannot write --save");
-    bench("--max-p99=5ms --rate=5").refused("no --rate");
+    bench("--max-p99=5ms --concurrency=2").refused("takes one --concurrency");
     bench("--max-p99=0s").refused("--max-p99");
   }
 
@@ -99,6 +102,32 @@ final class BenchBaselineTest {
   void absentKeysGiveAWarning() {
     assertThat(bench("--no-preload --key-bytes=20").succeeded().err()).contains("keys are absent");
     assertThat(bench("--no-preload").succeeded().err()).doesNotContain("keys are absent");
+  }
+
+  @Test
+  void valuesOfAnotherSizeAreNotReadUnderAWrongName() {
+    bench("--no-preload --value-bytes=64KiB --json")
+        .refused("the stored values have 128 bytes, but --value-bytes is 65536");
+  }
+
+  @Test
+  void theGateGivesTheExitCode() {
+    assertThat(bench("--rate=1 --max-p99=1m").succeeded().out()).contains("the gate passed");
+
+    CommandResult late = bench("--rate=1 --max-p99=0.001ms --json");
+    assertThat(late.exit()).isOne();
+    assertThat(late.out()).contains("\"keeps_p99\":false");
+    assertThat(late.err()).contains("above the limit");
+
+    CommandResult behind = bench("--rate=10000000 --max-p99=1m");
+    assertThat(behind.exit()).isOne();
+    assertThat(behind.out()).contains("the rate was not kept");
+
+    // The node does not speak this protocol, so every call fails.
+    CommandResult failing =
+        bench("--rate=1 --max-p99=1m --protocol=etcd --no-preload --allow-errors");
+    assertThat(failing.exit()).isOne();
+    assertThat(failing.out()).contains("operations failed");
   }
 
   private static String edited(String field, String value) throws IOException {

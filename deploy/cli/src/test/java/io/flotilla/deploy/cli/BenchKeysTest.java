@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code flotilla bench} in a cluster that holds other keys. */
@@ -24,11 +28,53 @@ final class BenchKeysTest {
       assertThat(node.run("count", "--prefix=_bench/").out()).isEqualTo("10\n");
       assertThat(bench(node, "--workload=e --key-bytes=1").succeeded().err())
           .contains("up to 8 bytes");
+      assertThat(
+              bench(
+                      node,
+                      "--mix=get=50,insert=25,scan=25 --distribution=latest --value-bytes=100-4KiB --json")
+                  .succeeded()
+                  .out())
+          .contains("\"mix\":\"get=50,scan=25,insert=25\"", "\"value_bytes\":\"100-4096\"");
       bench(node, "--workload=put --protocol=etcd --clean").refused("--clean");
       bench(node, "--workload=transfer --no-preload --clean").succeeded();
 
       assertThat(node.run("export").out()).isEqualTo(before);
     }
+  }
+
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.MINUTES)
+  void aTerminatedLoadRemovesItsKeys(@TempDir Path temp) throws Exception {
+    try (SingleNode node = new SingleNode(temp)) {
+      List<String> words =
+          new ArrayList<>(
+              List.of(
+                  ProcessHandle.current().info().command().orElse("java"),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  Flotilla.class.getName()));
+      String load = "bench --mix=insert=100 --concurrency=16 --seconds=600 --keys=10 --clean";
+      words.addAll(List.of((load + " --endpoints=" + node.endpoint()).split(" ")));
+      Path said = temp.resolve("said");
+      Process bench = new ProcessBuilder(words).redirectError(said.toFile()).start();
+      try {
+        while (bench.isAlive() && count(node) <= 10) {
+          Thread.sleep(100);
+        }
+        bench.destroy();
+
+        assertThat(bench.waitFor()).isEqualTo(4);
+        assertThat(said).content().contains("stopping, and cleaning up", "removed");
+        assertThat(count(node)).isZero();
+      } finally {
+        bench.destroyForcibly();
+      }
+    }
+  }
+
+  private static long count(SingleNode node) {
+    return Long.parseLong(node.run("count", "--prefix=_bench/").succeeded().out().strip());
   }
 
   private static CommandResult bench(SingleNode node, String options) {

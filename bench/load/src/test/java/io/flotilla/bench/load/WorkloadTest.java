@@ -1,0 +1,180 @@
+package io.flotilla.bench.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.within;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.io.Resources;
+import io.flotilla.bench.page.Origin;
+import io.flotilla.bench.stats.Verdict;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A load does what its description says, and is compared only with the same description. */
+final class WorkloadTest {
+  private static final ResultJson FORMAT = new ResultJson(Protocol.LIBRARY, 1);
+  private static final ValueSizes FIXED = ValueSizes.of(128);
+  private static final ValueSizes RANGE = new ValueSizes(100, 4_096);
+  private static final Workload B = Workload.named("b");
+  private static final Workload OWN = Workload.of("get=80,put=20", Distribution.ZIPFIAN);
+
+  @Test
+  void operationsComeInTheirShares() {
+    Mix mix = Mix.parse("get=80,put=19.5,scan=0.5,insert=0");
+    SplittableRandom random = new SplittableRandom(1);
+    Multiset<Step> drawn = EnumMultiset.create(Step.class);
+    IntStream.range(0, 100_000).forEach(any -> drawn.add(mix.next(random)));
+
+    assertThat(drawn.count(Step.READ)).isCloseTo(80_000, within(500));
+    assertThat(drawn.count(Step.SCAN)).isCloseTo(500, within(100));
+    assertThat(drawn.count(Step.INSERT)).isZero();
+  }
+
+  @Test
+  void aPresetKeepsItsNameInAnySpelling() {
+    assertThat(Workload.of(" Update = 5% + READ=95.0,scan=0", Distribution.ZIPFIAN).word())
+        .isEqualTo("b");
+    assertThat(Workload.of("get=95,put=5", Distribution.UNIFORM).word()).isEqualTo("custom");
+  }
+
+  @Test
+  void valueSizesFillTheirRange() {
+    Values values = new Values(new ValueSizes(100, 200));
+    IntSummaryStatistics sizes =
+        IntStream.range(0, 10_000).map(i -> values.value(i % 7, i).size()).summaryStatistics();
+
+    assertThat(sizes.getMin()).isEqualTo(100);
+    assertThat(sizes.getMax()).isEqualTo(200);
+    assertThat(sizes.getAverage()).isCloseTo(150, within(1.0));
+  }
+
+  @Test
+  void aResultOfRelease07IsStillABaselineAndItsFieldsAreStillWritten() throws IOException {
+    String released = released();
+    JsonNode result = result(load(B, FIXED));
+
+    Baseline.Change change = baseline(released, load(B, FIXED)).compare(result, 10);
+
+    assertThat(change.verdict()).isEqualTo(Verdict.SLOWER);
+    assertThat(change.baseline()).isEqualTo(new Baseline.Means(1, 2_018.5, 277, 4_686));
+    assertThat(change.warnings()).anyMatch(warning -> warning.startsWith("one baseline cannot"));
+    for (var field : new ObjectMapper().readTree(released).properties()) {
+      assertThat(result.path(field.getKey()).getNodeType())
+          .as(field.getKey())
+          .isEqualTo(field.getValue().getNodeType());
+    }
+  }
+
+  @Test
+  void aBaselineOfAnotherWorkloadIsRefused() throws IOException {
+    String own = result(load(OWN, RANGE)).toString();
+
+    baseline(own, load(OWN, RANGE));
+    assertUnfit(released(), load(OWN, FIXED), "its --workload is b, not custom");
+    assertUnfit(
+        released(), load(B, new ValueSizes(128, 256)), "its --value-bytes is 128, not 128-256");
+    assertUnfit(own, load(OWN, ValueSizes.of(100)), "its --value-bytes is 100-4096, not 100");
+    assertUnfit(
+        own,
+        load(new Workload(OWN.mix(), Distribution.LATEST), RANGE),
+        "its --distribution is zipfian, not latest");
+    assertUnfit(
+        own,
+        load(Workload.of("get=70,put=30", Distribution.ZIPFIAN), RANGE),
+        "its --mix is get=80,put=20, not get=70,put=30");
+  }
+
+  @Test
+  void theValuesOfAnEarlierRunMustHaveTheSizesThatReadsClaim() {
+    MemoryTarget fixed = preloaded(FIXED);
+    MemoryTarget ranged = preloaded(RANGE);
+
+    assertThat(StoredValues.check(fixed, load(B, FIXED), false)).isEmpty();
+    assertThat(StoredValues.check(ranged, load(B, RANGE), false)).isEmpty();
+    assertThat(StoredValues.check(fixed, load(Workload.PUT, RANGE), false)).isEmpty();
+    assertThat(StoredValues.check(fixed, load(B, RANGE), true)).isEmpty();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> StoredValues.check(fixed, load(B, RANGE), false))
+        .withMessageStartingWith("the stored values have 128 bytes, but --value-bytes is 100-4096");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> StoredValues.check(ranged, load(Workload.named("e"), FIXED), false));
+  }
+
+  @Test
+  void whatCannotBeCheckedOrMakesReadsCheaperGivesAWarning() {
+    MemoryTarget refusing = preloaded(FIXED).endNext(MemoryTarget.Ending.REFUSED);
+    Workload transfers = Workload.of("get=50,transfer=50", Distribution.UNIFORM);
+
+    assertThat(StoredValues.check(refusing, load(B, FIXED), false))
+        .singleElement()
+        .asString()
+        .contains("could not be checked");
+    assertThat(StoredValues.check(new MemoryTarget(), load(B, FIXED), false))
+        .singleElement()
+        .asString()
+        .contains("keys are absent");
+    assertThat(StoredValues.check(new MemoryTarget(), load(transfers, FIXED), true))
+        .singleElement()
+        .asString()
+        .contains("short balances");
+  }
+
+  private static MemoryTarget preloaded(ValueSizes sizes) {
+    MemoryTarget target = new MemoryTarget();
+    new Preload(target, load(B, sizes), Recording.off(), () -> 0).start().join();
+    return target;
+  }
+
+  private static void assertUnfit(String saved, LoadConfig load, String why) {
+    assertThatIllegalArgumentException().isThrownBy(() -> baseline(saved, load)).withMessage(why);
+  }
+
+  private static Baseline baseline(String saved, LoadConfig load) throws IOException {
+    Baseline baseline = new Baseline();
+    baseline.read(
+        new ByteArrayInputStream(saved.getBytes(StandardCharsets.UTF_8)),
+        List.of(FORMAT.load(load)));
+    return baseline;
+  }
+
+  /** Written by {@code bench --save} before workloads could be described. */
+  private static String released() throws IOException {
+    return Resources.toString(
+        Resources.getResource(WorkloadTest.class, "saved-by-0.7.jsonl"), StandardCharsets.UTF_8);
+  }
+
+  private static JsonNode result(LoadConfig load) {
+    Trial trial = new QueueModel(second -> 100).measure(load);
+    Findings findings =
+        new Findings(List.of(trial), Optional.empty(), Optional.empty(), List.of(), List.of());
+    return FORMAT.of(trial, findings, new Origin(Instant.EPOCH, "1.2.3", "abc", "bench"));
+  }
+
+  private static LoadConfig load(Workload workload, ValueSizes sizes) {
+    return new LoadConfig(
+        workload,
+        1,
+        10,
+        0,
+        0,
+        1_000,
+        16,
+        sizes,
+        Optional.empty(),
+        Duration.ofSeconds(1),
+        List.of());
+  }
+}
