@@ -35,6 +35,7 @@
     <module>deploy/cli</module>
     <module>bench/jmh</module>
     <module>bench/measure</module>
+    <module>bench/ycsb</module>
     <module>deploy/testkit</module>
     <module>deploy/telemetry</module>
     <module>deploy/spring-boot-starter</module>
@@ -96,6 +97,7 @@
     <tink.version>1.18.0</tink.version>
     <spring-boot.version>3.5.6</spring-boot.version>
     <spring-boot-4.version>4.0.0</spring-boot-4.version>
+    <ycsb.version>0.17.0</ycsb.version>
   </properties>
 
   <dependencyManagement>
@@ -273,6 +275,18 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <!-- YCSB's JSON exporters need only Jackson's core. -->
+      <dependency>
+        <groupId>site.ycsb</groupId>
+        <artifactId>core</artifactId>
+        <version>${ycsb.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.codehaus.jackson</groupId>
+            <artifactId>jackson-mapper-asl</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- The JDK's own HTTP client takes the place of the two large ones. -->
       <dependency>
@@ -755,7 +769,8 @@
                 io/flotilla/deploy/**,
                 io/flotilla/spring/**,
                 io/flotilla/telemetry/**,
-                io/flotilla/testkit/**
+                io/flotilla/testkit/**,
+                io/flotilla/ycsb/**
               </excludes>
             </configuration>
           </execution>

@@ -362,6 +362,10 @@
     <allow class="java.nio.file.Path"/>
   </subpackage>
 
+  <subpackage name="ycsb">
+    <allow class="java.nio.file.Path"/>
+  </subpackage>
+
   <!-- It runs beside the published client, and reaches the server only through a class loader. -->
   <subpackage name="testkit" strategyOnMismatch="disallowed">
     <allow pkg="java"/>

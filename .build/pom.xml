@@ -102,6 +102,10 @@
       <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>site.ycsb</groupId>
+      <artifactId>core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
@@ -172,6 +176,7 @@
                 <root>${project.basedir}/../bench/load/src/main/java</root>
                 <root>${project.basedir}/../bench/jmh/src/main/java</root>
                 <root>${project.basedir}/../bench/measure/src/main/java</root>
+                <root>${project.basedir}/../bench/ycsb/src/main/java</root>
               </compileSourceRoots>
               <proc>none</proc>
               <!-- Maven's JVM has no optimizing compiler, which pays off in a run of minutes. -->

@@ -14,7 +14,9 @@ final class NoticesTest {
   @Test
   void theNoticesNameExactlyTheShippedLibraries() throws IOException {
     List<String> lines = new ArrayList<>(Files.readAllLines(Path.of("libraries.sha256")));
-    lines.addAll(Files.readAllLines(Path.of("../../common/client/libraries.sha256")));
+    for (String module : List.of("common/client", "bench/jmh", "bench/ycsb")) {
+      lines.addAll(Files.readAllLines(Path.of("../..", module, "libraries.sha256")));
+    }
     List<String> jars = lines.stream().map(line -> line.split(" +")[1]).toList();
     List<String> prefixes =
         Pattern.compile("`([\\w.-]+)\\*`")
