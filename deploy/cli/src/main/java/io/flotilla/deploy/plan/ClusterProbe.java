@@ -1,5 +1,8 @@
 package io.flotilla.deploy.plan;
 
+import com.google.common.collect.Maps;
+import io.flotilla.base.call.Caller;
+import io.flotilla.base.call.InternalApi.Node;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
@@ -14,20 +17,28 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.NodeSettings;
-import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.internal.v1.CompactRequest;
+import io.flotilla.internal.v1.HelloRequest;
+import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.sim.plan.Step;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.PlacementResponse;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,17 +49,24 @@ import java.util.function.Supplier;
 final class ClusterProbe implements AutoCloseable {
   private static final long POLL_MILLIS = 100;
 
-  /** A leader that has just been cut off still reports that it leads. */
-  private static final long NOTICE_MILLIS = 3_000;
+  /** Waiting longer for a node that the plan has stopped would prolong every short fault. */
+  private static final Duration GLANCE = Duration.ofMillis(200);
 
   private final Tls tls;
   private final Consumer<String> progress;
   private final FlotillaClient client;
   private final GrpcRpc rpc;
-  private final MonitorClient monitor;
 
   /** The addresses are kept, because a step may need them while the controller is down. */
   private final Map<Integer, String> addresses = new TreeMap<>();
+
+  /** The first node of each node's process. */
+  private final Map<Integer, Integer> processes = new TreeMap<>();
+
+  private final Map<Integer, String> lastRuns = new TreeMap<>();
+
+  /** The nodes that the cluster needs, as far as known. A drained one may be switched off. */
+  private final Set<Integer> members = new TreeSet<>();
 
   ClusterProbe(List<String> endpoints, Tls tls, Consumer<String> progress) {
     this.tls = tls;
@@ -56,31 +74,24 @@ final class ClusterProbe implements AutoCloseable {
     this.client =
         FlotillaClient.connect(ClientConfig.of(endpoints).withTls(tls).withoutFollowing());
     this.rpc = new GrpcRpc(RpcLimits.DEFAULT, tls);
-    this.monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
   }
 
   /**
    * Reads the state from which a plan starts. {@code commands} names those that the plan defines.
    */
   PlanState.Start describe(Set<String> commands) {
-    List<Integer> processes =
+    List<Integer> firsts =
         learnNodes().stream()
             .filter(node -> node.getProcess() == 0)
             .map(node -> node.getNode().getNode())
             .toList();
     ShardMap map = map();
     Map<String, String> timing = new TreeMap<>();
-    report(processes.get(0)).ifPresent(report -> timing.putAll(report.getSettingsMap()));
+    report(firsts.get(0), MonitorClient.TIMEOUT)
+        .ifPresent(report -> timing.putAll(report.getSettingsMap()));
     timing.keySet().retainAll(List.of(Keys.HEARTBEAT.path(), Keys.ELECTION.path()));
-    int replicas =
-        map.groups().values().stream().mapToInt(group -> group.nodes().size()).max().orElse(0);
     return new PlanState.Start(
-        processes,
-        map.groups().keySet(),
-        map.shardCount(),
-        replicas,
-        timing,
-        Optional.of(commands));
+        firsts, map.groups().keySet(), map.shardCount(), timing, Optional.of(commands));
   }
 
   Tls tls() {
@@ -103,46 +114,137 @@ final class ClusterProbe implements AutoCloseable {
     return Await.end(client.admin().placement());
   }
 
-  /** A reservation of its stop shows that a node has not restarted yet. */
+  int processOf(int node) {
+    return processes.getOrDefault(node, node);
+  }
+
+  List<Integer> nodesOf(int process) {
+    return addresses.keySet().stream().filter(node -> processOf(node) == process).toList();
+  }
+
+  /** The first node of each process, except those that are drained and switched off. */
+  List<Integer> processes() {
+    return learnNodes().stream()
+        .filter(node -> node.getProcess() == 0 && (node.getReachable() || !node.getDrained()))
+        .map(node -> node.getNode().getNode())
+        .toList();
+  }
+
+  /** The ids that follow those of all nodes that were ever seen. */
+  List<Integer> nextNodes(int count) {
+    return PlanState.ids(Collections.max(addresses.keySet()) + 1, count);
+  }
+
+  /** Whether any of these processes has a replica, also of the controller. */
+  boolean holdReplicas(List<Integer> named) {
+    return learnNodes().stream()
+        .filter(node -> named.contains(processOf(node.getNode().getNode())))
+        .anyMatch(node -> node.getGroupsCount() > 0 || node.getController());
+  }
+
+  /** Asks every node for its health. It needs no leader. */
+  Survey survey(Faults faults) {
+    Map<String, NodeHealth> reports = new TreeMap<>();
+    Set<String> asked = new TreeSet<>();
+    while (true) {
+      Map<Integer, CompletableFuture<Optional<NodeHealth>>> calls = new TreeMap<>();
+      for (int node : members) {
+        if (asked.add(address(node))) {
+          calls.put(node, ask(node, faults.isStopped(node) ? GLANCE : MonitorClient.TIMEOUT));
+        }
+      }
+      if (calls.isEmpty()) {
+        break;
+      }
+      calls.forEach(
+          (node, call) -> Await.end(call).ifPresent(report -> reports.put(address(node), report)));
+      learn(new NodeReports(reports));
+    }
+    reports.values().removeIf(report -> !members.contains(report.getNode()));
+    NodeReports found = new NodeReports(reports);
+    return new Survey(members, found, runsOf(found.byNode().keySet()));
+  }
+
+  /**
+   * A text that differs between any two runs of a node's process, for the nodes that respond and
+   * have started. A directory counts its starts, and an emptied one gets a new store id.
+   */
+  Map<Integer, String> runsOf(Collection<Integer> nodes) {
+    Map<Integer, String> asked = Maps.toMap(nodes, this::address);
+    Caller caller = Caller.direct(rpc).whenConnected();
+    long timeout = MonitorClient.TIMEOUT.toNanos();
+    var hellos = caller.askAll(asked, Node.HELLO, HelloRequest.getDefaultInstance(), timeout);
+    // Without its field "start", this call only reads.
+    var lives = caller.askAll(asked, Node.COMPACT, CompactRequest.getDefaultInstance(), timeout);
+    Map<Integer, HelloResponse> stores = Caller.Result.responses(Await.end(hellos));
+    Map<Integer, String> runs = new TreeMap<>();
+    Caller.Result.responses(Await.end(lives))
+        .forEach(
+            (node, state) ->
+                Optional.ofNullable(stores.get(node))
+                    .ifPresent(hello -> runs.put(node, hello.getStore() + "/" + state.getLife())));
+    lastRuns.putAll(runs);
+    return runs;
+  }
+
+  /** The run of a node's process at the last time that it responded. It asks once more. */
+  Optional<String> lastRun(int node) {
+    var unused = runsOf(List.of(node));
+    return Optional.ofNullable(lastRuns.get(node));
+  }
+
+  boolean responds(int node) {
+    return responds(node, MonitorClient.TIMEOUT);
+  }
+
+  boolean responds(int node, Duration timeout) {
+    return report(node, timeout).isPresent();
+  }
+
+  void awaitResponse(int node) {
+    waitWhile(() -> responds(node) ? "" : silenceOf(node));
+  }
+
   void awaitReady(int node) {
     waitWhile(
-        () -> {
-          Optional<NodeHealth> report = report(node);
-          if (report.isEmpty()) {
-            // The node may be new, or have come back at another address.
-            var unused = learnNodes();
-            return "node " + node + " does not respond";
-          }
-          if (report.get().getStopReserved()) {
-            return "node " + node + " has not restarted";
-          }
-          String reason = report.get().getNotReady();
-          return reason.isEmpty() ? "" : "node " + node + " is not ready: " + reason;
-        });
+        () ->
+            report(node, MonitorClient.TIMEOUT)
+                .map(NodeHealth::getNotReady)
+                .map(reason -> reason.isEmpty() ? "" : "node " + node + " is not ready: " + reason)
+                .orElseGet(() -> silenceOf(node)));
   }
 
-  void awaitSilence(int node) {
-    waitWhile(() -> report(node).isPresent() ? "node " + node + " still responds" : "");
+  /** A supervisor may start a killed node so fast that only its new process shows the kill. */
+  void awaitSilence(int node, Optional<String> run) {
+    waitWhile(
+        () ->
+            responds(node) && lastRun(node).equals(run) ? "node " + node + " still responds" : "");
   }
 
-  /** Waits until the controller and every group have a leader and a majority. */
-  void awaitService() {
-    Await.pause(NOTICE_MILLIS);
+  void awaitOtherRun(int node, Optional<String> run) {
     waitWhile(
         () -> {
-          NodeReports reports = Await.end(monitor.reports(List.copyOf(endpoints())));
-          ClusterHealth health = new ClusterHealth(reports);
-          if (reports.byAddress().isEmpty()) {
-            return "no node responds";
+          if (!responds(node)) {
+            return silenceOf(node);
           }
-          return health.groupsUnavailable() > 0 ? health.summary() : "";
+          return lastRun(node).equals(run) ? "node " + node + " has not restarted" : "";
         });
+  }
+
+  /** Repeats a question until the controller answers it. */
+  boolean decide(BooleanSupplier question) {
+    AtomicBoolean answer = new AtomicBoolean();
+    waitWhile(
+        () -> {
+          answer.set(question.getAsBoolean());
+          return "";
+        });
+    return answer.get();
   }
 
   /** The settings with which a node runs. */
   NodeSettings settings(int node) {
-    String address = Objects.requireNonNull(addresses.get(node));
-    return Await.end(new MonitorClient(rpc, Step.DEFAULT_LIMIT).file(address, "config.txt"))
+    return Await.end(new MonitorClient(rpc, Step.DEFAULT_LIMIT).file(address(node), "config.txt"))
         .map(text -> NodeSettings.parse(text.toStringUtf8()))
         .orElseThrow(
             () -> CommandFailure.of(Exit.NO, "node %d does not report its settings", node));
@@ -156,17 +258,55 @@ final class ClusterProbe implements AutoCloseable {
 
   List<NodeStatus> learnNodes() {
     List<NodeStatus> nodes = Await.end(client.admin().nodes()).getNodesList();
-    nodes.forEach(each -> addresses.put(each.getNode().getNode(), each.getNode().getClient()));
+    for (NodeStatus each : nodes) {
+      int node = each.getNode().getNode();
+      addresses.put(node, each.getNode().getClient());
+      processes.put(node, each.getProcess() == 0 ? node : each.getProcess());
+      if (!each.getDrained()) {
+        members.add(node);
+      }
+    }
     return nodes;
   }
 
-  private Optional<NodeHealth> report(int node) {
-    return Optional.ofNullable(addresses.get(node))
-        .flatMap(address -> Await.end(monitor.report(address)));
+  /** Only a replica of the controller knows all nodes, and so can tell that one has left. */
+  private void learn(NodeReports reports) {
+    addresses.putAll(reports.addresses());
+    reports
+        .byNode()
+        .forEach(
+            (node, report) ->
+                processes.put(node, report.getProcess() == 0 ? node : report.getProcess()));
+    if (reports.byNode().values().stream()
+        .anyMatch(report -> report.getTopology().getControllerIndex() > 0)) {
+      members.clear();
+    }
+    members.addAll(reports.addresses().keySet());
+  }
+
+  private String address(int node) {
+    return Objects.requireNonNull(addresses.get(node));
+  }
+
+  /** The node may be new, or have come back at another address. */
+  private String silenceOf(int node) {
+    var unused = learnNodes();
+    return "node " + node + " does not respond";
+  }
+
+  private Optional<NodeHealth> report(int node, Duration timeout) {
+    return addresses.containsKey(node) ? Await.end(ask(node, timeout)) : Optional.empty();
+  }
+
+  /** The address of a lost node may belong to another by now. */
+  private CompletableFuture<Optional<NodeHealth>> ask(int node, Duration timeout) {
+    return new MonitorClient(rpc, timeout)
+        .report(address(node))
+        .thenApply(found -> found.filter(report -> report.getNode() == node));
   }
 
   /** Polls until there is no obstacle, and reports each new one. */
-  private void waitWhile(Supplier<String> obstacles) {
+  void waitWhile(Supplier<String> obstacles) {
     String said = "";
     while (true) {
       String obstacle;

@@ -1,15 +1,22 @@
 package io.flotilla.deploy.plan;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.base.Joiner;
+import com.google.common.collect.ObjectArrays;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
+import io.flotilla.deploy.health.Problem.Urgency;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,24 +27,62 @@ import picocli.CommandLine;
 
 /** Runs {@code flotilla ctl} in this process, so that a step does just what the runbook does. */
 record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<String> progress) {
-  /** Runs a command with {@code --wait}. A list stands for its items with commas between them. */
+  private static final JsonFactory JSON = new JsonFactory();
+
+  /** Runs a command with {@code --wait}. */
   void await(Object... words) {
+    run(ObjectArrays.concat(words, "--wait"));
+  }
+
+  /** Runs a command that must succeed. A list stands for its items with commas between them. */
+  void run(Object... words) {
+    Messages messages = new Messages(progress);
+    if (exitOf(OutputStream.nullOutputStream(), messages, words) != Exit.DONE) {
+      throw CommandFailure.of(Exit.NO, "%s", messages.failure);
+    }
+  }
+
+  /** All that {@code ctl health} reports, except its notes. */
+  List<String> healthProblems() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Messages messages = new Messages(progress);
+    var unused = exitOf(out, messages, "health", "--json");
+    if (out.size() == 0) {
+      return List.of("ctl health has no result: " + messages.failure);
+    }
+    List<String> problems = new ArrayList<>();
+    try (JsonParser json = JSON.createParser(out.toByteArray())) {
+      String urgency = "";
+      while (json.nextToken() != null) {
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+          continue;
+        }
+        if ("urgency".equals(json.currentName())) {
+          urgency = json.getText();
+        } else if ("text".equals(json.currentName()) && !urgency.equals(Urgency.NOTE.label())) {
+          problems.add(json.getText());
+        }
+      }
+    } catch (IOException malformed) {
+      throw new UncheckedIOException(malformed);
+    }
+    return problems;
+  }
+
+  private int exitOf(OutputStream out, Messages messages, Object... words) {
     List<String> arguments = new ArrayList<>(List.of("ctl"));
     for (Object word : words) {
       arguments.add(word instanceof List<?> items ? Joiner.on(',').join(items) : word.toString());
     }
-    arguments.addAll(List.of("--wait", "--endpoints", String.join(",", cluster.endpoints())));
-    Messages messages = new Messages(progress);
+    arguments.addAll(List.of("--endpoints", String.join(",", cluster.endpoints())));
     Shell shell =
         new Shell(
             InputStream.nullInputStream(),
-            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
+            new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(messages, true, StandardCharsets.UTF_8),
             Map.of(),
             false);
-    if (commands.apply(shell).run(this::logIn, arguments.toArray(String[]::new)) != Exit.DONE) {
-      throw CommandFailure.of(Exit.NO, "%s", messages.failure);
-    }
+    return commands.apply(shell).run(this::logIn, arguments.toArray(String[]::new));
   }
 
   private void logIn(CommandLine line) {

@@ -1,106 +1,175 @@
 package io.flotilla.deploy.plan;
 
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.config.Keys;
-import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Step;
 import io.flotilla.v1.PlacementResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
-/** Carries out one step as the runbook says, and returns when it has ended. */
+/** Carries out one step as the runbook says, and returns when the cluster shows its effect. */
 record Operator(
-    PlanState state, Machines machines, Ctl ctl, ClusterProbe cluster, UserShell shell) {
+    NodeOperator nodes,
+    Ctl ctl,
+    ClusterProbe cluster,
+    UserShell shell,
+    Faults faults,
+    Brake brake,
+    Consumer<String> notes) {
+  /** A node that should run counts as stopped after so long a silence. */
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+
   void perform(Step step) throws IOException {
     Action action = step.action();
+    Consumer<String> warn =
+        what -> notes.accept("warning: " + step.place() + ": '" + step.name() + "' " + what);
     if (action instanceof Action.AddNodes add) {
-      add(state.nextNodes(add.count()));
+      add(cluster.nextNodes(add.count()), warn);
     } else if (action instanceof Action.Drain drain) {
-      ctl.await("drain", drain.nodes());
+      change(warn, () -> !cluster.holdReplicas(drain.nodes()), "drain", drain.nodes());
     } else if (action instanceof Action.Replicas replicas) {
-      boolean isFewer = replicas.count() < cluster.placement().getReplicas();
-      ctl.await("placement", isFewer ? "shrink" : "enable", "--replicas", replicas.count());
+      replicate(replicas.count(), warn);
     } else if (action instanceof Action.Join join) {
-      ctl.await("join", join.group(), join.nodes());
+      change(warn, () -> hasGroup(join.group()), "join", join.group(), join.nodes());
     } else if (action instanceof Action.Leave leave) {
-      ctl.await("leave", leave.group());
+      change(warn, () -> !hasGroup(leave.group()), "leave", leave.group());
     } else if (action instanceof Action.Move move) {
-      ctl.await("move", move.shard(), move.group());
+      BooleanSupplier hasArrived = () -> cluster.map().shard(move.shard()).owner() == move.group();
+      change(warn, hasArrived, "move", move.shard(), move.group());
     } else if (action instanceof Action.Roll roll) {
-      roll(roll.settings(), state.effectOf(step, roll.settings()));
+      nodes.roll(step, roll.settings(), warn);
     } else if (action instanceof Action.Control control) {
-      control(control.verb(), control.nodes());
+      nodes.control(control.verb(), control.nodes(), warn);
     } else if (action instanceof Action.Heal) {
-      machines.heal(state.cutOff());
+      nodes.heal();
     } else if (action instanceof Action.Wait wait) {
       Await.pause(wait.time().toMillis());
     } else if (action instanceof Action.Run run) {
       for (String command : run.commands()) {
-        shell.run(command, List.of(Map.of()));
+        brake.act(() -> shell.run(command, List.of(Map.of())));
       }
     }
-    state.apply(step);
   }
 
-  private void add(List<Integer> nodes) throws IOException {
-    machines.add(nodes);
-    nodes.forEach(cluster::awaitReady);
+  /** The same after the steps, which may have ended anywhere. It leaves out what is so already. */
+  void performWhatIsLeft(Step step) throws IOException {
+    Optional<Action> rest = whatIsLeft(step.action());
+    if (rest.isPresent()) {
+      perform(new Step(step.place(), step.name(), rest.get(), step.limit()));
+    } else {
+      ctl.progress().accept("there is nothing to do");
+    }
+  }
+
+  private Optional<Action> whatIsLeft(Action action) {
+    if (action instanceof Action.Control control) {
+      List<Integer> left =
+          existing(control.nodes()).stream().filter(node -> needs(control.verb(), node)).toList();
+      return left.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Action.Control(control.verb(), left));
+    }
+    if (action instanceof Action.Drain drain) {
+      List<Integer> left = existing(drain.nodes());
+      return left.isEmpty() ? Optional.empty() : Optional.of(new Action.Drain(left));
+    }
+    boolean isSo =
+        (action instanceof Action.Heal && faults.cutOff().isEmpty())
+            || (action instanceof Action.Join join && hasGroup(join.group()))
+            || (action instanceof Action.Leave leave && !hasGroup(leave.group()));
+    return isSo ? Optional.empty() : Optional.of(action);
+  }
+
+  private List<Integer> existing(List<Integer> named) {
+    return named.stream().filter(node -> cluster.host(node).isPresent()).toList();
+  }
+
+  private boolean needs(Verb verb, int node) {
+    boolean isFrozen = faults.frozen().contains(node);
+    return switch (verb) {
+      case START -> !isFrozen && !responds(node);
+      case THAW -> isFrozen || (!faults.isStopped(node) && !responds(node));
+      case KILL -> isFrozen || responds(node);
+      case STOP, RESTART, FREEZE -> responds(node);
+      case PARTITION -> true;
+    };
+  }
+
+  private boolean responds(int node) {
+    return faults.isStopped(node) ? cluster.responds(node) : cluster.responds(node, SILENCE);
+  }
+
+  private boolean hasGroup(int group) {
+    return cluster.map().groups().containsKey(group);
+  }
+
+  /** Runs a command of ctl, and asks the controller before and after it whether the goal is met. */
+  private void change(Consumer<String> warn, BooleanSupplier isMet, Object... words) {
+    if (cluster.decide(isMet)) {
+      warn.accept("rehearses nothing, because the cluster was like that already");
+    }
+    try {
+      ctl.await(words);
+    } catch (CommandFailure failure) {
+      if (Thread.currentThread().isInterrupted()) {
+        warn.accept("was cut short, but the cluster goes on with the change");
+      }
+      throw failure;
+    }
+    if (!cluster.decide(isMet)) {
+      throw CommandFailure.of(
+          Exit.NO, "'ctl %s' has ended, but the controller does not show the change", words[0]);
+    }
+  }
+
+  private void replicate(int count, Consumer<String> warn) {
+    boolean isFewer = cluster.decide(() -> count < cluster.placement().getReplicas());
+    change(
+        warn,
+        () -> cluster.placement().getReplicas() == count,
+        "placement",
+        isFewer ? "shrink" : "enable",
+        "--replicas",
+        count);
+    cluster.waitWhile(
+        () -> {
+          List<Integer> manual = cluster.placement().getManualGroupsList();
+          ShardMap map = cluster.map();
+          return map.groups().values().stream()
+              .filter(group -> !manual.contains(group.gid()) && group.nodes().size() != count)
+              .map(group -> "group " + group.gid() + " is on nodes " + group.nodeIds())
+              .findFirst()
+              .orElse("");
+        });
+  }
+
+  private void add(List<Integer> added, Consumer<String> warn) throws IOException {
+    nodes.add(added);
     PlacementResponse placement = cluster.placement();
     boolean isOn =
         placement.getEnabled() && !placement.getPaused() && placement.getPausedByCount() == 0;
-    if (isOn && state.missing().isEmpty()) {
-      ctl.await("placement", "--node", nodes);
+    Survey now = cluster.survey(faults);
+    if (isOn
+        && faults.cutOff().isEmpty()
+        && now.members().stream().noneMatch(n -> isAway(n, now))) {
+      ctl.await("placement", "--node", added);
     } else {
-      ctl.progress()
-          .accept(
-              "the new nodes get no share yet, because "
-                  + (isOn ? "a node is unresponsive" : "placement is off or paused"));
+      warn.accept(
+          "has given the new nodes no share yet, because "
+              + (isOn ? "a node is unresponsive" : "placement is off or paused"));
     }
   }
 
-  private void control(Verb verb, List<Integer> nodes) throws IOException {
-    if (verb == Verb.RESTART) {
-      for (int node : nodes) {
-        restart(node);
-      }
-      return;
-    }
-    machines.control(verb, nodes);
-    if (verb == Verb.START) {
-      nodes.forEach(cluster::awaitReady);
-    }
-  }
-
-  private void roll(Map<String, String> settings, NodeSettings expected) throws IOException {
-    for (int node : state.running()) {
-      machines.set(node, settings);
-      restart(node);
-      NodeSettings found = cluster.settings(node);
-      for (Keys key : Keys.values()) {
-        if (settings.containsKey(key.path()) && !found.get(key).equals(expected.get(key))) {
-          throw CommandFailure.of(
-              Exit.NO,
-              "node %d has restarted with %s %s, not %s",
-              node,
-              key.path(),
-              found.get(key),
-              expected.get(key));
-        }
-      }
-    }
-  }
-
-  private void restart(int node) throws IOException {
-    if (state.canSpareNode()) {
-      // Each of its questions waits this long for a node that is down.
-      ctl.await("may-stop", node, "--timeout=3s");
-    }
-    machines.control(Verb.RESTART, List.of(node));
-    cluster.awaitReady(node);
+  private boolean isAway(int node, Survey now) {
+    return !now.responds(node) && !responds(node);
   }
 }

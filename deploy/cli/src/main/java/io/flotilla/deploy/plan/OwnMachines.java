@@ -9,6 +9,16 @@ import java.util.Map;
 /** The local processes of a drill's own cluster. */
 record OwnMachines(DrillGround ground) implements Machines {
   @Override
+  public boolean isOwn() {
+    return true;
+  }
+
+  @Override
+  public boolean can(String word) {
+    return true;
+  }
+
+  @Override
   public void control(Verb verb, List<Integer> nodes) throws IOException {
     for (int node : nodes) {
       switch (verb) {
@@ -24,9 +34,6 @@ record OwnMachines(DrillGround ground) implements Machines {
         case PARTITION -> cutOff(node, nodes);
       }
     }
-    if (verb == Verb.START || verb == Verb.RESTART) {
-      await(nodes);
-    }
   }
 
   @Override
@@ -34,7 +41,11 @@ record OwnMachines(DrillGround ground) implements Machines {
     for (int i = 0; i < nodes.size(); i++) {
       ground.launchNewNode();
     }
-    await(nodes);
+  }
+
+  @Override
+  public void await(int node) throws IOException {
+    ground.await(node);
   }
 
   @Override
@@ -51,13 +62,6 @@ record OwnMachines(DrillGround ground) implements Machines {
   @Override
   public void finish() throws IOException {
     ground.revive();
-  }
-
-  /** Unlike a wait for its answer, this fails at once if a server refuses to start. */
-  private void await(List<Integer> nodes) throws IOException {
-    for (int node : nodes) {
-      ground.await(node);
-    }
   }
 
   /** Nodes that are added later belong to the other side. */

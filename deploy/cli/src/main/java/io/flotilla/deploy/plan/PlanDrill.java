@@ -7,14 +7,18 @@ import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ClientVariables;
 import io.flotilla.deploy.playground.DrillGround;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Makes a drill of a plan, for its own cluster or for a running one. */
 public final class PlanDrill {
@@ -82,7 +86,8 @@ public final class PlanDrill {
     try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
       start = cluster.describe(plan.commands().keySet());
     }
-    new PlanState(start).checkAll(plan.steps());
+    new PlanState(start).checkPlan(plan);
+    warnOfMissingUndo();
     UserShell shell = shell(endpoints, login);
     return DrillScript.ofPlan(
         plan.name(),
@@ -100,8 +105,42 @@ public final class PlanDrill {
       Machines machines,
       ClusterProbe cluster,
       UserShell shell) {
-    Operator operator = new Operator(new PlanState(start), machines, ctl(cluster), cluster, shell);
-    new PlanRun(operator, budget, report, progress).play(plan.steps());
+    Ctl ctl = ctl(cluster);
+    Faults faults = new Faults(cluster::processOf);
+    Brake brake = new Brake(report::exceeded);
+    ClusterWatch watch = new ClusterWatch(cluster, ctl, faults, report, budget.allowsOutage());
+    NodeOperator nodes = new NodeOperator(machines, ctl, faults, watch, brake, start.settings());
+    Operator operator = new Operator(nodes, ctl, cluster, shell, faults, brake, report.notes());
+    new PlanRun(operator, machines, watch, budget.abort(), report, progress).play(plan);
+  }
+
+  /** The plan is not refused, because it may stop a node for good. */
+  private void warnOfMissingUndo() {
+    plan.allSteps().stream()
+        .flatMap(
+            step ->
+                budget.abort() && step.action() instanceof Action.Control control
+                    ? undoOf(control.verb()).stream()
+                    : Stream.empty())
+        .distinct()
+        .filter(word -> !plan.commands().containsKey(word))
+        .forEach(
+            word ->
+                progress.accept(
+                    "warning: after an abort, the drill cannot "
+                        + word
+                        + " nodes, because 'commands' has no '"
+                        + word
+                        + "'"));
+  }
+
+  private static Optional<String> undoOf(Verb verb) {
+    return switch (verb) {
+      case KILL, STOP -> Optional.of(Verb.START.word());
+      case FREEZE -> Optional.of(Verb.THAW.word());
+      case PARTITION -> Optional.of(StepReader.HEAL);
+      case START, RESTART, THAW -> Optional.empty();
+    };
   }
 
   private Ctl ctl(ClusterProbe cluster) {

@@ -1,6 +1,6 @@
 package io.flotilla.deploy.plan;
 
-import com.google.common.collect.Iterables;
+import com.google.common.base.Joiner;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
@@ -10,15 +10,14 @@ import io.flotilla.bench.drill.history.StepOutcome;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.Durations;
+import io.flotilla.deploy.plan.Brake.Work;
 import io.flotilla.sim.plan.Action;
-import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Action.Verb;
+import io.flotilla.sim.plan.Plan;
 import io.flotilla.sim.plan.Step;
-import io.flotilla.v1.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -26,61 +25,147 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Plays the steps of a plan in order, each within its time limit, until one fails. One thread. */
+/**
+ * Plays the steps of a plan in order, each within its time limit, until one fails, the budget
+ * aborts them or a signal interrupts this thread. With abort, it then undoes their faults. The
+ * final steps follow in any case. One thread.
+ */
 final class PlanRun {
-  /** The groups of a lost node elect new leaders in far less time. */
-  private static final Duration ELECTIONS_MAX = Duration.ofSeconds(20);
-
-  private static final List<Action.Verb> SILENCING =
-      List.of(Action.Verb.KILL, Action.Verb.STOP, Action.Verb.FREEZE, Action.Verb.PARTITION);
+  private static final long BUDGET_POLL_MILLIS = 100;
 
   private final Operator operator;
-  private final Budget budget;
+  private final Machines machines;
+  private final ClusterWatch watch;
+  private final boolean aborts;
   private final DrillScript.PlanLog log;
   private final StepProgress progress;
-  private boolean hasLostMajority;
 
-  private interface Work {
-    void run() throws IOException;
-  }
+  /** Whether the steps have ended, so that only cleaning up is left. */
+  private boolean isClosing;
 
-  PlanRun(Operator operator, Budget budget, DrillScript.PlanLog log, StepProgress progress) {
+  private boolean hasFailed;
+  private boolean isCancelled;
+
+  PlanRun(
+      Operator operator,
+      Machines machines,
+      ClusterWatch watch,
+      boolean aborts,
+      DrillScript.PlanLog log,
+      StepProgress progress) {
     this.operator = operator;
-    this.budget = budget;
+    this.machines = machines;
+    this.watch = watch;
+    this.aborts = aborts;
     this.log = log;
     this.progress = progress;
   }
 
-  void play(List<Step> steps) {
+  void play(Plan plan) {
+    boolean isWhole = false;
     try {
-      playToEnd(steps);
+      within(Step.DEFAULT_LIMIT, false, watch::begin)
+          .filter(any -> !isCancelled)
+          .ifPresent(why -> log.notes().accept("warning: the first health check failed: " + why));
+      operator.brake().arm(aborts);
+      isWhole = passAll(plan.steps()) && mayGoOn();
     } finally {
-      operator.state().leftovers().forEach(log.notes());
+      hasFailed = !isWhole;
+      close(plan.finalSteps());
+    }
+    if (!isCancelled) {
+      checkEnd();
+    }
+    if (!machines.isOwn()) {
+      within(Step.DEFAULT_LIMIT, true, watch::warnOfLeftovers).ifPresent(progress);
+    } else if (!isCancelled) {
+      within(Step.DEFAULT_LIMIT, false, machines::finish).ifPresent(progress);
+    }
+    if (isCancelled) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the drill was interrupted");
     }
   }
 
-  private void playToEnd(List<Step> steps) {
-    if (passAll(steps) && !operator.state().missing().isEmpty()) {
-      // An outage that begins with the last step has not cost the clients anything yet.
-      var unused =
-          passes(
-              Objects.requireNonNull(Iterables.getLast(steps)).place(),
-              "serve without nodes " + operator.state().missing(),
-              ELECTIONS_MAX,
-              operator.cluster()::awaitService);
+  private void close(List<Step> finalSteps) {
+    isClosing = true;
+    operator.brake().arm(false);
+    if (hasFailed) {
+      within(Step.DEFAULT_LIMIT, !machines.isOwn(), operator.nodes()::releaseReservation)
+          .ifPresent(progress);
+      undo();
     }
-    within(Step.DEFAULT_LIMIT, operator.machines()::finish).ifPresent(progress);
+    // Each may clean up something else.
+    for (Step step : finalSteps) {
+      hasFailed |= !passAll(List.of(step));
+    }
+  }
+
+  /** The faults that a plan leaves on purpose can exceed its budget, too. */
+  private void checkEnd() {
+    boolean isWhole = !hasFailed;
+    progress.begin("checking the cluster");
+    operator.brake().arm(aborts && isWhole && !operator.faults().isEmpty());
+    Optional<String> failure =
+        within(Step.DEFAULT_LIMIT, false, () -> hasFailed |= !watch.end(isWhole));
+    operator.brake().arm(false);
+    if (failure.isPresent() && !isCancelled) {
+      log.problems().accept(failure.get());
+      hasFailed = true;
+    }
+    if (isWhole && hasFailed) {
+      undo();
+    }
+  }
+
+  /** Nodes start last, because they become ready only when they reach the others. */
+  private void undo() {
+    Faults faults = operator.faults();
+    if (aborts) {
+      undo(Verb.THAW, faults.frozen());
+      if (!faults.cutOff().isEmpty()) {
+        undo(StepReader.HEAL, StepReader.HEAL, new Action.Heal());
+      }
+      undo(Verb.START, faults.down());
+    }
+  }
+
+  private void undo(Verb verb, List<Integer> nodes) {
+    if (!nodes.isEmpty()) {
+      String name = verb.word() + ": " + Joiner.on(", ").join(nodes);
+      undo(verb.word(), name, new Action.Control(verb, nodes));
+    }
+  }
+
+  private void undo(String word, String name, Action action) {
+    if (machines.can(word)) {
+      var unused = passAll(List.of(new Step("abort", "undo, " + name, action, Step.DEFAULT_LIMIT)));
+    }
   }
 
   private boolean passAll(List<Step> steps) {
-    for (Iterator<Step> rest = steps.iterator(); rest.hasNext(); ) {
-      if (!passes(rest.next())) {
-        rest.forEachRemaining(
-            step -> log.notes().accept(step.place() + ": '" + step.name() + "' was skipped"));
-        return false;
+    boolean hasPassed = true;
+    for (Step step : steps) {
+      if (hasPassed && (outlastsSignal(step) || mayGoOn())) {
+        hasPassed = passes(step);
+      } else {
+        hasPassed = false;
+        log.notes().accept(step.place() + ": '" + step.name() + "' was skipped");
       }
     }
-    return true;
+    return hasPassed;
+  }
+
+  private boolean mayGoOn() {
+    isCancelled |= Thread.interrupted();
+    Optional<String> abort = operator.brake().reason();
+    abort.ifPresent(log.notes());
+    return abort.isEmpty() && !isCancelled;
+  }
+
+  /** Ctrl-C also ends the drill's own servers, so only a user's command can still do any good. */
+  private boolean outlastsSignal(Step step) {
+    return isClosing && (!machines.isOwn() || step.action() instanceof Action.Run);
   }
 
   private boolean passes(Step step) {
@@ -95,64 +180,70 @@ final class PlanRun {
       }
       return true;
     }
-    Duration limit =
-        step.action() instanceof Action.Wait wait ? wait.time().plus(step.limit()) : step.limit();
-    return passes(step.place(), step.name(), limit, () -> perform(step));
-  }
-
-  /** A lost majority does not end the plan, because its next steps may bring the nodes back. */
-  private void perform(Step step) throws IOException {
-    boolean isChecked =
-        !hasLostMajority
-            && step.action() instanceof Action.Control control
-            && SILENCING.contains(control.verb());
-    // The controller may be unable to answer after the step.
-    List<NodeStatus> before = isChecked ? operator.cluster().learnNodes() : List.of();
-    operator.perform(step);
-    if (operator.state().lacksMajority(before)) {
-      hasLostMajority = true;
-      String loss = step.place() + ": '" + step.name() + "' leaves a group without a majority";
-      if (budget.allowsOutage()) {
-        log.notes().accept("warning: " + loss);
-      } else {
-        log.problems().accept(loss + "; a budget with max-pause would allow that");
-      }
-    }
-  }
-
-  private boolean passes(String place, String name, Duration limit, Work work) {
-    progress.begin(name);
+    progress.begin(step.name());
     long outputStart = operator.shell().outputEnd();
-    RecordedLoad.Fault step = log.load().fault(name);
-    Optional<String> failure = within(limit, work).map(why -> place + ": " + why);
-    step.over(new StepOutcome(failure, operator.shell().outputSince(outputStart)));
+    RecordedLoad.Fault record = log.load().fault(step.name());
+    Optional<String> failure = failureOf(step).map(why -> step.place() + ": " + why);
+    // A step that a signal has cut short has neither passed nor failed.
+    if (failure.isEmpty() || !isCancelled || outlastsSignal(step)) {
+      record.over(new StepOutcome(failure, operator.shell().outputSince(outputStart)));
+    }
     return failure.isEmpty();
   }
 
+  private Optional<String> failureOf(Step step) {
+    watch.expect(step);
+    Duration limit =
+        step.action() instanceof Action.Wait wait ? wait.time().plus(step.limit()) : step.limit();
+    Work work = isClosing ? () -> operator.performWhatIsLeft(step) : () -> operator.perform(step);
+    Optional<String> failure = within(limit, outlastsSignal(step), work);
+    if (failure.isPresent() || hasFailed || isCancelled) {
+      return failure;
+    }
+    return within(Step.DEFAULT_LIMIT, outlastsSignal(step), () -> watch.after(step));
+  }
+
   /** Returns why the work has failed. It has ended by then, also if the drill is interrupted. */
-  private Optional<String> within(Duration limit, Work work) {
-    FutureTask<Optional<String>> task = new FutureTask<>(() -> failureOf(work));
+  private Optional<String> within(Duration limit, boolean outlastsSignal, Work work) {
+    FutureTask<Optional<String>> task = new FutureTask<>(() -> attempt(work));
     Thread worker = new Thread(task, "flotilla-drill-step");
     worker.start();
     try {
-      return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
-      return Optional.of(
-          "it did not end within "
-              + Durations.exact(limit.toNanos())
-              + progress.last().map(line -> "; " + line).orElse(""));
+      return outcomeOf(task, limit, outlastsSignal);
     } catch (ExecutionException defect) {
       throw new IllegalStateException(defect.getCause());
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("the drill was interrupted", stop);
     } finally {
       worker.interrupt();
       Uninterruptibles.joinUninterruptibly(worker);
     }
   }
 
-  private static Optional<String> failureOf(Work work) {
+  private Optional<String> outcomeOf(
+      FutureTask<Optional<String>> task, Duration limit, boolean outlastsSignal)
+      throws ExecutionException {
+    long begun = System.nanoTime();
+    while (outlastsSignal || !isCancelled) {
+      try {
+        return task.get(BUDGET_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (InterruptedException signal) {
+        isCancelled = true;
+      } catch (TimeoutException running) {
+        if (System.nanoTime() - begun >= limit.toNanos()) {
+          return Optional.of(
+              "it did not end within "
+                  + Durations.exact(limit.toNanos())
+                  + progress.last().map(line -> "; " + line).orElse(""));
+        }
+        Optional<String> abort = operator.brake().reasonToInterrupt();
+        if (abort.isPresent()) {
+          return abort;
+        }
+      }
+    }
+    return Optional.of("the drill was interrupted");
+  }
+
+  private static Optional<String> attempt(Work work) {
     try {
       work.run();
       return Optional.empty();

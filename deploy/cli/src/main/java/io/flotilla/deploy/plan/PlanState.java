@@ -1,8 +1,5 @@
 package io.flotilla.deploy.plan;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
@@ -13,7 +10,6 @@ import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Plan;
 import io.flotilla.sim.plan.Step;
-import io.flotilla.v1.NodeStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -28,20 +24,23 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * What the steps so far have made of a cluster. It refuses a step that cannot follow them. The
- * check of a plan and its run both go through this class. One thread at a time.
+ * Follows the steps of a plan on paper, before any of them runs, and refuses one that cannot follow
+ * the others. One thread.
  */
 public final class PlanState {
   private static final int STEPS_MAX = 100_000;
 
   private final Start start;
   private final NavigableMap<Integer, Condition> nodes = new TreeMap<>();
-  private final NavigableSet<Integer> cutOff = new TreeSet<>();
   private final NavigableSet<Integer> drained = new TreeSet<>();
   private final NavigableSet<Integer> groups;
+  private final NavigableSet<Integer> formerGroups = new TreeSet<>();
   private final Map<String, String> settings;
-  private int replicas;
+  private boolean isPartitioned;
   private int stepsChecked;
+
+  /** The final steps may begin after any step, and leave out what is so already. */
+  private boolean isFinal;
 
   /** The condition of a node's process. */
   private enum Condition {
@@ -61,7 +60,6 @@ public final class PlanState {
       List<Integer> nodes,
       Collection<Integer> groups,
       int shards,
-      int replicas,
       Map<String, String> settings,
       Optional<Set<String>> commands) {
     static Start of(Plan.Cluster own) {
@@ -69,8 +67,7 @@ public final class PlanState {
           ids(1, own.nodes()),
           ids(1, own.groups()),
           own.shards(),
-          own.replicas(),
-          Map.of(),
+          own.settings(),
           Optional.empty());
     }
   }
@@ -79,18 +76,23 @@ public final class PlanState {
     this.start = start;
     this.groups = new TreeSet<>(start.groups());
     this.settings = new TreeMap<>(start.settings());
-    this.replicas = start.replicas();
     start.nodes().forEach(node -> nodes.put(node, Condition.RUNNING));
   }
 
   /** Checks a plan against its own cluster, and returns how many nodes that has in the end. */
   public static int check(Plan plan) {
     PlanState state = new PlanState(Start.of(plan.cluster()));
-    state.checkAll(plan.steps());
+    state.checkPlan(plan);
     return state.nodes.size();
   }
 
-  void checkAll(List<Step> steps) {
+  void checkPlan(Plan plan) {
+    checkAll(plan.steps());
+    isFinal = true;
+    checkAll(plan.finalSteps());
+  }
+
+  private void checkAll(List<Step> steps) {
     for (Step step : steps) {
       require(
           step,
@@ -114,11 +116,11 @@ public final class PlanState {
     }
   }
 
-  void apply(Step step) {
+  private void apply(Step step) {
     Action action = step.action();
     if (action instanceof Action.AddNodes add) {
       requireCommand(step, StepReader.ADD_NODES);
-      nextNodes(add.count()).forEach(node -> nodes.put(node, Condition.RUNNING));
+      ids(nodes.lastKey() + 1, add.count()).forEach(node -> nodes.put(node, Condition.RUNNING));
       require(
           step,
           start.commands().isPresent() || nodes.size() <= PlanFile.NODES_MAX,
@@ -128,7 +130,7 @@ public final class PlanState {
       requireNodes(step, drain.nodes());
       drained.addAll(drain.nodes());
     } else if (action instanceof Action.Replicas change) {
-      replicas = change.count();
+      int replicas = change.count();
       int left = nodes.size() - drained.size();
       require(
           step,
@@ -140,12 +142,13 @@ public final class PlanState {
       requireNodes(step, join.nodes());
       require(
           step,
-          join.group() > 0 && groups.add(join.group()),
+          join.group() > 0 && (groups.add(join.group()) || isFinal),
           "group %d exists already",
           join.group());
     } else if (action instanceof Action.Leave leave) {
       requireGroup(step, leave.group());
       groups.remove(leave.group());
+      formerGroups.add(leave.group());
     } else if (action instanceof Action.Move move) {
       requireGroup(step, move.group());
       require(
@@ -157,15 +160,16 @@ public final class PlanState {
     } else if (action instanceof Action.Roll roll) {
       requireCommand(step, StepReader.SET);
       requireCommand(step, Verb.RESTART.word());
+      NodeSettings before = effectOf(step, settings);
+      settings.putAll(roll.settings());
       require(
           step,
-          effectOf(step, roll.settings()).fitsTimingOf(effectOf(step, Map.of())),
+          effectOf(step, settings).fitsTimingOf(before),
           "a node with this timing cannot run beside the others; first set the shorter heartbeat and the longer election timeout");
-      settings.putAll(roll.settings());
     } else if (action instanceof Action.Heal) {
       requireCommand(step, StepReader.HEAL);
-      require(step, !cutOff.isEmpty(), "there is no partition to heal");
-      cutOff.clear();
+      require(step, isPartitioned || isFinal, "there is no partition to heal");
+      isPartitioned = false;
     } else if (action instanceof Action.Control control) {
       requireNodes(step, control.nodes());
       requireCommand(step, control.verb().word());
@@ -173,81 +177,10 @@ public final class PlanState {
     }
   }
 
-  List<Integer> nextNodes(int count) {
-    return ids(nodes.lastKey() + 1, count);
-  }
-
-  List<Integer> running() {
-    return List.copyOf(Maps.filterValues(nodes, now -> now == Condition.RUNNING).keySet());
-  }
-
-  List<Integer> cutOff() {
-    return List.copyOf(cutOff);
-  }
-
-  /** The nodes that may have replicas, and are down, frozen or cut off. */
-  List<Integer> missing() {
-    return nodes.keySet().stream()
-        .filter(node -> nodes.get(node) != Condition.RUNNING || cutOff.contains(node))
-        .filter(node -> !drained.contains(node))
-        .toList();
-  }
-
-  /** What the steps have left of a running cluster, where nobody undoes them. */
-  List<String> leftovers() {
-    if (start.commands().isEmpty()) {
-      return List.of();
-    }
-    return missing().stream()
-        .map(
-            node ->
-                "warning: the plan leaves node "
-                    + node
-                    + switch (Objects.requireNonNull(nodes.get(node))) {
-                      case DOWN -> " down; start it yourself";
-                      case FROZEN -> " frozen; thaw it yourself";
-                      case RUNNING -> " cut off; heal that yourself";
-                    })
-        .toList();
-  }
-
-  /**
-   * Whether a group on these nodes has less than half of its replicas on each side of a partition.
-   * Half may be enough, because a new replica is listed before it votes.
-   */
-  boolean lacksMajority(List<NodeStatus> cluster) {
-    ListMultimap<Integer, Integer> processes = ArrayListMultimap.create();
-    for (NodeStatus node : cluster) {
-      int process = node.getProcess() == 0 ? node.getNode().getNode() : node.getProcess();
-      node.getGroupsList().forEach(gid -> processes.put(gid, process));
-      if (node.getController()) {
-        processes.put(0, process);
-      }
-    }
-    return processes.asMap().values().stream()
-        .anyMatch(group -> 2 * largerSide(group) < group.size());
-  }
-
-  private long largerSide(Collection<Integer> group) {
-    List<Integer> up =
-        group.stream()
-            .filter(node -> nodes.getOrDefault(node, Condition.RUNNING) == Condition.RUNNING)
-            .toList();
-    long apart = up.stream().filter(cutOff::contains).count();
-    return Math.max(apart, up.size() - apart);
-  }
-
-  /** Whether a group can keep its majority while one of its nodes restarts. */
-  boolean canSpareNode() {
-    return replicas > 2;
-  }
-
-  /** The settings after a change, as a node would report them. */
-  NodeSettings effectOf(Step step, Map<String, String> change) {
-    Map<String, String> changed = new TreeMap<>(settings);
-    changed.putAll(change);
+  /** These settings as a node would report them. */
+  static NodeSettings effectOf(Step step, Map<String, String> settings) {
     try {
-      return ConfigReader.effectOf(step.place(), changed);
+      return ConfigReader.effectOf(step.place(), settings);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", Reasons.of(wrong));
     }
@@ -265,7 +198,7 @@ public final class PlanState {
         };
     require(
         step,
-        isPossible,
+        isPossible || isFinal,
         "cannot %s node %d, because it is %s by then",
         verb.word(),
         node,
@@ -274,7 +207,7 @@ public final class PlanState {
       case KILL, STOP -> nodes.put(node, Condition.DOWN);
       case FREEZE -> nodes.put(node, Condition.FROZEN);
       case START, RESTART, THAW -> nodes.put(node, Condition.RUNNING);
-      case PARTITION -> cutOff.add(node);
+      case PARTITION -> isPartitioned = true;
     }
   }
 
@@ -292,7 +225,7 @@ public final class PlanState {
   private void requireGroup(Step step, int group) {
     require(
         step,
-        groups.contains(group),
+        groups.contains(group) || (isFinal && formerGroups.contains(group)),
         "there is no group %d; the groups by then are %s",
         group,
         groups);
@@ -314,7 +247,7 @@ public final class PlanState {
     }
   }
 
-  private static List<Integer> ids(int first, int count) {
+  static List<Integer> ids(int first, int count) {
     return IntStream.range(first, first + count).boxed().toList();
   }
 }

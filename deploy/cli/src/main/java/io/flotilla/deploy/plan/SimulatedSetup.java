@@ -69,12 +69,7 @@ public final class SimulatedSetup {
       check(
           plan,
           new PlanState.Start(
-              ids,
-              map.groups().keySet(),
-              map.shardCount(),
-              placement.getReplicas(),
-              settings,
-              Optional.empty()));
+              ids, map.groups().keySet(), map.shardCount(), settings, Optional.empty()));
       return new Setup(
           nodes.stream().map(NodeStatus::getZone).toList(),
           placement.getReplicas(),
@@ -119,7 +114,7 @@ public final class SimulatedSetup {
   }
 
   private static void check(Plan plan, PlanState.Start start) {
-    new PlanState(start).checkAll(plan.steps());
+    new PlanState(start).checkPlan(plan);
     Map<String, String> changed = new TreeMap<>();
     for (Step step : plan.allSteps()) {
       if (step.action() instanceof Action.Run) {

@@ -17,18 +17,27 @@ import java.util.TreeMap;
 record UserMachines(Map<String, String> commands, UserShell shell, ClusterProbe cluster)
     implements Machines {
   @Override
+  public boolean isOwn() {
+    return false;
+  }
+
+  @Override
+  public boolean can(String word) {
+    return commands.containsKey(word);
+  }
+
+  @Override
   public void control(Verb verb, List<Integer> nodes) throws IOException {
     run(verb.word(), nodes, Map.of());
-    if (verb == Verb.KILL || verb == Verb.STOP || verb == Verb.FREEZE) {
-      // A command that has missed its node must not make a drill pass.
-      nodes.forEach(cluster::awaitSilence);
-    }
   }
 
   @Override
   public void add(List<Integer> nodes) throws IOException {
     run(StepReader.ADD_NODES, nodes, Map.of());
   }
+
+  @Override
+  public void await(int node) {}
 
   @Override
   public void set(int node, Map<String, String> settings) throws IOException {
@@ -45,7 +54,7 @@ record UserMachines(Map<String, String> commands, UserShell shell, ClusterProbe 
     run(StepReader.HEAL, nodes, Map.of());
   }
 
-  /** A user's own steps are never undone. */
+  /** The cluster stays as the plan has left it. */
   @Override
   public void finish() {}
 

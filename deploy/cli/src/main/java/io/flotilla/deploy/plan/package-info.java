@@ -3,13 +3,16 @@
  *
  * <pre>
  * PlanFile, StepReader, BuiltInPlans  read a plan; its steps; the plans that ship
- * PlanState                           follows the steps, and refuses an impossible one
+ * PlanState                           follows the steps on paper, and refuses an impossible one
  * PlanDrill                           makes a drill of a plan
- * └ PlanRun                           the order of the steps, and their time limits
- *   └ Operator                        carries out one step
- *     ├ Ctl, ClusterProbe             changes the cluster; asks it
- *     ├ Machines                      controls processes: OwnMachines or UserMachines
- *     └ UserShell                     runs the user's commands
+ * └ PlanRun                           the order of the steps, their time limits, undo and finally
+ *   ├ Brake                           ends the steps at an exceeded budget
+ *   ├ Operator, NodeOperator          carry out one step, and wait for its effect
+ *   │ ├ Ctl, ClusterProbe             changes the cluster; asks it
+ *   │ ├ Machines                      controls processes: OwnMachines or UserMachines
+ *   │ └ UserShell                     runs the user's commands
+ *   └ ClusterWatch                    checks the cluster after each step and at the end
+ *     └ Survey, Faults                what the nodes report; what the plan has done on purpose
  * PlanSimulation                      plays a plan in the simulator, seed by seed
  * ├ SimulatedSetup                    its cluster; refuses what cannot be played
  * └ SeedVerdict, SimulationReport     judges one run; prints all

@@ -59,7 +59,7 @@ final class PlanDrillTest {
 
     assertThat(result.out())
         .as(result.err())
-        .contains("serve without nodes [2, 3]", "lost 0, duplicated 0");
+        .contains("at the end, the controller has no majority", "lost 0, duplicated 0");
     assertThat(result.exit()).isEqualTo(1);
   }
 
@@ -123,11 +123,15 @@ final class PlanDrillTest {
             steps:
               - partition: 1
               - set: {log.slow-operation: 1s}
+                timeout: 5s
             """);
 
     assertThat(result.out())
         .as(result.err())
-        .contains("log.slow-operation 100ms, not 1s", "leaves node 1 cut off");
+        .contains(
+            "'partition: 1' could not be checked for node 1",
+            "node 1 has not restarted",
+            "leaves node 1 cut off");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(temp.resolve("reports/change/junit.xml"))
         .content()

@@ -1,0 +1,308 @@
+package io.flotilla.deploy.plan;
+
+import io.flotilla.bench.drill.DrillScript;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.plan.Survey.Finding;
+import io.flotilla.deploy.plan.Survey.Kind;
+import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Compares the cluster with what the plan has done to it: before the first step, after each step
+ * and at the end. One thread at a time.
+ *
+ * <p>Clients do not notice a dead node while its groups keep their majority, so only the cluster
+ * can tell. But it cannot simply be required to be healthy after each step. An election follows
+ * every kill, and waiting for it would change the plan's timing. And a {@code run} step may stop a
+ * node that a later one starts. So a step fails only for what nothing can explain: a node that has
+ * gone silent or restarted before any {@code run} step. All else must be over at the end.
+ */
+final class ClusterWatch {
+  /** A busy node responds within this time. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+  /** A command may return before the node that it restarts is back. Clients retry for so long. */
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
+
+  /** How long a finding may last at the end. */
+  private static final Duration SETTLING_MAX = Duration.ofSeconds(60);
+
+  /** The same if the drill has failed anyway. */
+  private static final Duration SETTLING_AFTER_FAILURE_MAX = Duration.ofSeconds(5);
+
+  /** The last step's effect may not show at once, and has not cost the clients anything yet. */
+  private static final Duration NOTICE = Duration.ofSeconds(3);
+
+  private static final long POLL_MILLIS = 200;
+  private static final int FINDINGS_SHOWN_MAX = 4;
+
+  private final ClusterProbe cluster;
+  private final Ctl ctl;
+  private final Faults faults;
+  private final DrillScript.PlanLog log;
+  private final boolean allowsOutage;
+
+  /** The findings that every survey has had since before the first step. */
+  private final Set<Finding> inherited = new LinkedHashSet<>();
+
+  /** The other present findings, and the step after which each has appeared. */
+  private final Map<Finding, String> since = new LinkedHashMap<>();
+
+  private final Map<Integer, String> runs = new TreeMap<>();
+
+  /** The nodes whose process a step has ended, and whose next one has not been seen yet. */
+  private final Set<Integer> ended = new TreeSet<>();
+
+  private final Set<String> said = new TreeSet<>();
+  private List<String> earlierHealth = List.of();
+  private boolean hasRunCommand;
+  private boolean hasLostMajority;
+
+  ClusterWatch(
+      ClusterProbe cluster, Ctl ctl, Faults faults, DrillScript.PlanLog log, boolean allowsOutage) {
+    this.cluster = cluster;
+    this.ctl = ctl;
+    this.faults = faults;
+    this.log = log;
+    this.allowsOutage = allowsOutage;
+  }
+
+  void begin() {
+    earlierHealth = ctl.healthProblems();
+    Survey first = cluster.survey(faults);
+    inherited.addAll(first.findings(faults));
+    runs.putAll(first.runs());
+    for (String text : earlierHealth.isEmpty() ? texts(inherited) : earlierHealth) {
+      log.notes().accept("before the drill: " + text);
+    }
+  }
+
+  /** A step is about to end the process of this node. */
+  void expectEnd(int process) {
+    ended.addAll(cluster.nodesOf(process));
+  }
+
+  /** A step is about to begin. */
+  void expect(Step step) {
+    hasRunCommand |= step.action() instanceof Action.Run;
+  }
+
+  /** Fails the step if the cluster has changed in a way that no step explains. */
+  void after(Step step) {
+    String label = step.place() + " '" + step.name() + "'";
+    Survey now = cluster.survey(faults);
+    if (!hasRunCommand) {
+      now = await(now, SILENCE_MAX, survey -> findings(survey, Kind.SILENCE).isEmpty());
+      require(texts(findings(now, Kind.SILENCE)), ", although no step has stopped it");
+    }
+    if (!allowsOutage && !hasLostMajority) {
+      now = await(now, OUTAGE_MAX, this::isMajorityDecided);
+    }
+    for (int node : faults.frozen()) {
+      if (now.responds(node)) {
+        warn("node " + node + " responds after " + label + ", although no step has thawed it");
+      }
+    }
+    record(now, "after " + label);
+    checkMajority(now, step);
+    require(survivors(now), " still runs the process that a step should have ended");
+    List<String> restarted = restarts(now);
+    if (!hasRunCommand) {
+      require(restarted, " has restarted, although no step has asked for that");
+    }
+    restarted.forEach(node -> note(node + " has restarted, as seen after " + label));
+  }
+
+  /**
+   * Waits until only the plan's own faults are left.
+   *
+   * @param isWhole whether all steps have passed
+   * @return whether the cluster has got there
+   */
+  boolean end(boolean isWhole) {
+    if (isWhole && (hasRunCommand || !faults.isEmpty())) {
+      Await.pause(NOTICE.toMillis());
+    }
+    Survey now =
+        await(
+            cluster.survey(faults),
+            isWhole ? SETTLING_MAX : SETTLING_AFTER_FAILURE_MAX,
+            survey -> findings(survey).isEmpty() || isHopeless(survey));
+    Set<Finding> left = findings(now);
+    if (!left.isEmpty()) {
+      String text = "at the end, " + summary(left.stream().map(this::withOrigin).toList());
+      if (isWhole) {
+        log.problems().accept(text);
+      } else {
+        warn(text);
+      }
+      return false;
+    }
+    if (isWhole) {
+      restarts(now).forEach(node -> note(node + " has restarted, as seen at the end"));
+    }
+    // With a fault of the plan, health would list all of its effects.
+    if (faults.isEmpty()) {
+      ctl.healthProblems().stream()
+          .filter(text -> !earlierHealth.contains(text))
+          .forEach(text -> warn("at the end, health reports: " + text));
+    }
+    return true;
+  }
+
+  /** Names what the steps have left of a running cluster. A drained node may be switched off. */
+  void warnOfLeftovers() {
+    Survey now = cluster.survey(faults);
+    for (int node : now.members()) {
+      if (faults.down().contains(node) && !now.responds(node)) {
+        warn("the plan leaves node " + node + " down; start it yourself");
+      } else if (faults.frozen().contains(node) && !now.responds(node)) {
+        warn("the plan leaves node " + node + " frozen; thaw it yourself");
+      }
+    }
+    faults
+        .cutOff()
+        .forEach(n -> warn("the plan leaves node " + n + " cut off; heal that yourself"));
+  }
+
+  private Survey await(Survey first, Duration patience, Predicate<Survey> isFinal) {
+    long begun = System.nanoTime();
+    Survey now = first;
+    String shown = "";
+    while (!isFinal.test(now) && System.nanoTime() - begun < patience.toNanos()) {
+      String obstacle = summary(texts(findings(now)));
+      if (!obstacle.equals(shown)) {
+        ctl.progress().accept("still waiting: " + obstacle);
+        shown = obstacle;
+      }
+      Await.pause(POLL_MILLIS);
+      now = cluster.survey(faults);
+    }
+    return now;
+  }
+
+  private boolean isMajorityDecided(Survey survey) {
+    return survey.withoutMajority(faults).isEmpty() || !survey.missesNode(faults);
+  }
+
+  /** The plan's own faults keep a majority away, so waiting would not help. */
+  private boolean isHopeless(Survey survey) {
+    return !faults.isEmpty()
+        && !survey.withoutMajority(faults).isEmpty()
+        && !survey.missesNode(faults);
+  }
+
+  private Set<Finding> findings(Survey survey) {
+    Set<Finding> found = survey.findings(faults);
+    inherited.retainAll(found);
+    found.removeAll(inherited);
+    return found;
+  }
+
+  private List<Finding> findings(Survey survey, Kind kind) {
+    return findings(survey).stream().filter(each -> each.kind() == kind).toList();
+  }
+
+  private void record(Survey now, String when) {
+    // A supervisor or a user's command may have brought a node back.
+    now.runs().keySet().forEach(faults::runs);
+    Set<Finding> found = findings(now);
+    since.keySet().retainAll(found);
+    found.removeAll(since.keySet());
+    if (!found.isEmpty()) {
+      ctl.progress().accept("now " + summary(texts(found)));
+    }
+    for (Finding each : found) {
+      since.put(each, when);
+      if (each.kind() == Kind.DIVERGENCE) {
+        log.problems().accept(when + ", " + each.text());
+      } else if (each.kind() != Kind.UNSETTLED) {
+        warn(when + ", " + each.text());
+      }
+    }
+  }
+
+  /** A lost majority does not end the plan, because its next steps may bring the nodes back. */
+  private void checkMajority(Survey now, Step step) {
+    if (hasLostMajority || now.withoutMajority(faults).isEmpty()) {
+      return;
+    }
+    hasLostMajority = true;
+    String loss = step.place() + ": '" + step.name() + "' leaves a group without a majority";
+    if (allowsOutage) {
+      warn(loss);
+    } else {
+      log.problems().accept(loss + "; a budget with max-pause would allow that");
+    }
+  }
+
+  /** A node that was only slow to respond looks like a dead one for a while. */
+  private List<String> survivors(Survey now) {
+    return ended.stream()
+        .filter(node -> runs.containsKey(node) && runs.get(node).equals(now.runs().get(node)))
+        .map(node -> "node " + node)
+        .toList();
+  }
+
+  /** Remembers the nodes' processes, and returns the nodes whose new one no step has started. */
+  private List<String> restarts(Survey now) {
+    List<String> restarted = new ArrayList<>();
+    now.runs()
+        .forEach(
+            (node, run) -> {
+              String earlier = runs.put(node, run);
+              if (!ended.remove(node) && earlier != null && !earlier.equals(run)) {
+                restarted.add("node " + node);
+              }
+            });
+    return restarted;
+  }
+
+  private String withOrigin(Finding finding) {
+    return since.containsKey(finding) && finding.kind() != Kind.UNSETTLED
+        ? finding.text() + " (first seen " + since.get(finding) + ")"
+        : finding.text();
+  }
+
+  private static void require(List<String> offenders, String offence) {
+    if (!offenders.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO, "%s", summary(offenders.stream().map(each -> each + offence).toList()));
+    }
+  }
+
+  private void warn(String text) {
+    note("warning: " + text);
+  }
+
+  /** A repeat would say the same in every round. */
+  private void note(String text) {
+    if (said.add(text)) {
+      log.notes().accept(text);
+    }
+  }
+
+  private static List<String> texts(Collection<Finding> findings) {
+    return findings.stream().map(Finding::text).toList();
+  }
+
+  private static String summary(List<String> texts) {
+    int more = texts.size() - FINDINGS_SHOWN_MAX;
+    return more > 0
+        ? String.join("; ", texts.subList(0, FINDINGS_SHOWN_MAX)) + "; and " + more + " more"
+        : String.join("; ", texts);
+  }
+}

@@ -1,0 +1,198 @@
+package io.flotilla.deploy.plan;
+
+import io.flotilla.deploy.events.Event;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Fitness.Verdict;
+import io.flotilla.raft.fitness.GroupHealth;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What the nodes have reported at one moment, and how that differs from what the plan has done.
+ * Pure.
+ *
+ * <p>A finding has no figure in its text, so that two surveys can be compared. Slowness and
+ * frequent restarts are no findings, because a drill's load and steps cause them.
+ */
+final class Survey {
+  private final List<Integer> members;
+  private final Map<Integer, NodeHealth> nodes;
+  private final Map<Integer, String> runs;
+  private final List<GroupHealth> groups;
+
+  /** Something that is wrong with the cluster, and that no fault of the plan explains. */
+  record Finding(Kind kind, String text) {}
+
+  enum Kind {
+    /** A node does not respond. */
+    SILENCE,
+    /** Replicas differ. The cluster repairs that, but it must never happen. */
+    DIVERGENCE,
+    /** A fault of a node's storage. */
+    STORAGE,
+    /** It is normal for a moment after a step, as an election is. */
+    UNSETTLED
+  }
+
+  /** One direction of the connection between two nodes. */
+  record Link(int from, int to) {}
+
+  /**
+   * @param members the nodes that the cluster needs
+   * @param runs tells the runs of a node's process apart, for the nodes that have started
+   */
+  Survey(Collection<Integer> members, NodeReports reports, Map<Integer, String> runs) {
+    this.members = List.copyOf(members);
+    this.nodes = reports.byNode();
+    this.runs = runs;
+    this.groups = new ClusterHealth(reports).groups();
+  }
+
+  Map<Integer, String> runs() {
+    return runs;
+  }
+
+  List<Integer> members() {
+    return members;
+  }
+
+  boolean responds(int node) {
+    return nodes.containsKey(node);
+  }
+
+  /** Whether a data group can keep its majority while one of its nodes restarts. */
+  boolean canSpareNode() {
+    return groups.stream().anyMatch(group -> group.gid() != 0 && group.voters().size() > 2);
+  }
+
+  /** The groups that have no majority of running voters on one side of the partitions. */
+  List<String> withoutMajority(Faults faults) {
+    return groups.stream()
+        .filter(group -> !hasMajority(group, faults))
+        .map(group -> Event.groupName(group.gid()))
+        .toList();
+  }
+
+  /** Whether a node should run, but does not yet or no longer. */
+  boolean missesNode(Faults faults) {
+    return members.stream().anyMatch(node -> !hasStarted(node) && !faults.excusesSilence(node));
+  }
+
+  /** The links that a responding node watches: those to the nodes that share a group with it. */
+  Set<Link> links() {
+    Set<Link> links = new LinkedHashSet<>();
+    for (GroupHealth group : groups) {
+      List<Integer> voters = group.voters();
+      for (int from : voters.stream().filter(this::responds).toList()) {
+        voters.stream().filter(to -> to != from).forEach(to -> links.add(new Link(from, to)));
+      }
+    }
+    return links;
+  }
+
+  boolean isDown(Link link) {
+    return nodes
+        .getOrDefault(link.from(), NodeHealth.getDefaultInstance())
+        .getLinksDownList()
+        .contains(link.to());
+  }
+
+  /** Causes come before their effects. */
+  Set<Finding> findings(Faults faults) {
+    Set<Finding> found = new LinkedHashSet<>();
+    for (int node : members) {
+      if (!responds(node) && !faults.excusesSilence(node)) {
+        found.add(new Finding(Kind.SILENCE, "node " + node + " does not respond"));
+      }
+    }
+    nodes.values().forEach(report -> found.addAll(ofStorage(report)));
+    for (Link link : links()) {
+      if (isDown(link) && responds(link.to()) && !faults.separates(link.from(), link.to())) {
+        found.add(
+            unsettled("the link from node " + link.from() + " to node " + link.to() + " is down"));
+      }
+    }
+    // A partition leaves nodes unready and replicas behind, on whichever side is the smaller.
+    if (faults.cutOff().isEmpty()) {
+      found.addAll(ofReplicas());
+    }
+    groups.forEach(group -> found.addAll(ofGroup(group, faults)));
+    return found;
+  }
+
+  private static List<Finding> ofStorage(NodeHealth report) {
+    List<String> faults = new ArrayList<>();
+    if (report.getDiskFull() || !report.getNoSpace().isEmpty()) {
+      faults.add("has no space left");
+    }
+    if (report.getDamagedRecently()) {
+      faults.add("has found a damaged log or checkpoint");
+    }
+    if (report.getReplicasFailing()) {
+      faults.add("has a replica that has failed");
+    }
+    if (report.getCheckpointsFailing()) {
+      faults.add("cannot write checkpoints");
+    }
+    return faults.stream()
+        .map(fault -> new Finding(Kind.STORAGE, "node " + report.getNode() + " " + fault))
+        .toList();
+  }
+
+  private List<Finding> ofReplicas() {
+    List<Finding> found = new ArrayList<>();
+    nodes.forEach(
+        (node, report) -> {
+          if (!report.getNotReady().isEmpty()) {
+            found.add(unsettled("node " + node + " is not ready"));
+          } else if (groups.stream().anyMatch(group -> isUnwell(group, node))) {
+            found.add(unsettled("node " + node + " has a replica that is behind or does not work"));
+          }
+        });
+    return found;
+  }
+
+  private static boolean isUnwell(GroupHealth group, int node) {
+    return group.missing().contains(node) || group.votersThatAre(Verdict.LAGGING).contains(node);
+  }
+
+  private List<Finding> ofGroup(GroupHealth group, Faults faults) {
+    String name = Event.groupName(group.gid());
+    List<Finding> found = new ArrayList<>();
+    if (!hasMajority(group, faults)) {
+      found.add(unsettled(name + " has no majority"));
+    } else if (!group.isAvailable()) {
+      found.add(unsettled(name + " does not serve"));
+    }
+    if (!group.diverged().isEmpty()) {
+      found.add(new Finding(Kind.DIVERGENCE, name + " has replicas that differ"));
+    }
+    return found;
+  }
+
+  /** The nodes need seconds to report a link as down, and to report it as up again. */
+  private boolean hasMajority(GroupHealth group, Faults faults) {
+    for (int voter : group.voters()) {
+      Predicate<Integer> isOnItsSide = node -> hasStarted(node) && !faults.separates(voter, node);
+      if (group.hasMajorityOn(isOnItsSide)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasStarted(int node) {
+    return !nodes.getOrDefault(node, NodeHealth.getDefaultInstance()).getCluster().isEmpty();
+  }
+
+  private static Finding unsettled(String text) {
+    return new Finding(Kind.UNSETTLED, text);
+  }
+}
