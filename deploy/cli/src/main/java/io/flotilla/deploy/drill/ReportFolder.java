@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.DrillRun;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.plan.preserve.Preservation;
 import io.flotilla.deploy.server.log.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ record ReportFolder(Optional<Path> named) {
 
   /** Without junit.xml, which a build server would take for a result of the next run. */
   private static final List<String> EVIDENCE =
-      List.of(CLUSTER, JSON, "report.html", "history.jsonl", "commands.log");
+      List.of(CLUSTER, JSON, "report.html", "history.jsonl", "commands.log", Preservation.LIST);
 
   /** Creates the folder. Each call makes another temporary one. */
   Path create() throws IOException {

@@ -9,7 +9,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.View;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -17,12 +16,16 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -32,47 +35,50 @@ import java.util.stream.Collectors;
  * holds it, and plans stop nodes. So the first snapshot is written to a file, as one hash for each
  * key. The file and the second snapshot are both sorted by key, and one pass compares them.
  */
-public final class PreservedKeys implements Closeable {
-  /** The file in the report's directory that lists every key that differs. */
-  public static final String LIST = "changed-keys.txt";
-
+final class PreservedKeys implements Closeable {
   private static final int ATTEMPTS = 3;
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
   private final List<ByteString> prefixes;
-  private final Path before;
+  private final FileChannel before;
   private final Path list;
   private long keys;
 
-  /** The result of a comparison, and one line that describes it. */
-  public record Comparison(boolean isSame, String text) {}
+  /**
+   * @param scope which keys were compared
+   * @param differences counts and names the keys that differ; empty if none does
+   */
+  record Comparison(String scope, Optional<String> differences) {}
 
   private interface Reading<T> {
     T read(View view) throws IOException;
   }
 
-  /** Keeps its files in {@code directory}. */
-  public PreservedKeys(List<String> prefixes, Path directory) {
+  /**
+   * @param list receives every key that differs; its directory also has room for the first snapshot
+   */
+  PreservedKeys(List<String> prefixes, Path list) throws IOException {
     this.prefixes = disjoint(prefixes);
-    this.before = directory.resolve("preserved-keys.tmp");
-    this.list = directory.resolve(LIST);
+    this.list = list;
+    // The file has no name while it is open, so the user's keys stay in no report after a kill.
+    this.before =
+        FileChannel.open(
+            Files.createTempFile(list.getParent(), "preserved-", ".tmp"),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE);
   }
 
-  /**
-   * Reads the keys for the first time.
-   *
-   * @throws CommandFailure if a prefix has no key, because a misspelt one could never fail
-   */
-  public void remember(FlotillaClient client) throws IOException {
-    Files.createDirectories(list.getParent());
+  /** Reads the keys for the first time. */
+  void remember(FlotillaClient client) throws IOException {
     keys = inSnapshot(client, this::save);
   }
 
   /** Reads the keys again. A key that has reached its expiry time may be gone. */
-  public Comparison compare(FlotillaClient client) throws IOException {
+  Comparison compare(FlotillaClient client) throws IOException {
     Comparison comparison = inSnapshot(client, this::merge);
-    if (comparison.isSame()) {
+    if (comparison.differences().isEmpty()) {
       Files.delete(list);
     }
     return comparison;
@@ -80,7 +86,7 @@ public final class PreservedKeys implements Closeable {
 
   @Override
   public void close() throws IOException {
-    Files.deleteIfExists(before);
+    before.close();
   }
 
   /** Sorts the prefixes and drops those that another covers, so that each key comes once. */
@@ -112,32 +118,27 @@ public final class PreservedKeys implements Closeable {
   }
 
   private long save(View view) throws IOException {
+    DataOutputStream out =
+        new DataOutputStream(
+            new BufferedOutputStream(Channels.newOutputStream(before.truncate(0))));
     long saved = 0;
-    try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(before)))) {
-      for (ByteString prefix : prefixes) {
-        Iterator<Fingerprint> rows = new SnapshotRows(view, prefix);
-        if (!rows.hasNext()) {
-          throw CommandFailure.usage(
-              "preserve: no key begins with %s, so there is nothing to compare",
-              KeyText.quoted(prefix));
-        }
-        for (; rows.hasNext(); saved++) {
-          rows.next().write(out);
-        }
-      }
+    for (Iterator<Fingerprint> rows = rows(view); rows.hasNext(); saved++) {
+      rows.next().write(out);
     }
+    out.flush();
     return saved;
   }
 
+  private Iterator<Fingerprint> rows(View view) {
+    return Iterators.concat(
+        Iterators.transform(prefixes.iterator(), prefix -> new SnapshotRows(view, prefix)));
+  }
+
   private Comparison merge(View view) throws IOException {
-    PeekingIterator<Fingerprint> now =
-        Iterators.peekingIterator(
-            Iterators.concat(
-                Iterators.transform(prefixes.iterator(), each -> new SnapshotRows(view, each))));
-    try (DataInputStream in =
-            new DataInputStream(new BufferedInputStream(Files.newInputStream(before)));
-        Writer listed = Files.newBufferedWriter(list)) {
+    PeekingIterator<Fingerprint> now = Iterators.peekingIterator(rows(view));
+    DataInputStream in =
+        new DataInputStream(new BufferedInputStream(Channels.newInputStream(before.position(0))));
+    try (Writer listed = Files.newBufferedWriter(list)) {
       Differences differences = new Differences(listed);
       long expired = 0;
       for (long index = 0; index < keys; index++) {
@@ -170,18 +171,22 @@ public final class PreservedKeys implements Closeable {
   }
 
   private Comparison describe(Differences differences, long expired) {
-    String compared =
-        Plural.of(keys, "key")
-            + " below "
-            + prefixes.stream().map(KeyText::quoted).collect(Collectors.joining(", "));
-    String result =
-        differences.isEmpty() ? "none differs" : differences.summary() + "; see " + LIST;
-    return new Comparison(
-        differences.isEmpty(),
+    String scope =
         "preserve compared "
-            + compared
-            + (expired > 0 ? " (" + expired + " expired)" : "")
-            + ": "
-            + result);
+            + Plural.of(keys, "key")
+            + " below "
+            + prefixes.stream().map(KeyText::quoted).collect(Collectors.joining(", "))
+            + (expired > 0 ? ", of which " + expired + " expired on time" : "");
+    if (differences.isEmpty()) {
+      return new Comparison(scope + ": no difference", Optional.empty());
+    }
+    return new Comparison(
+        scope,
+        Optional.of(
+            "preserved keys differ: "
+                + differences.summary()
+                + "; "
+                + list.getFileName()
+                + " lists all"));
   }
 }

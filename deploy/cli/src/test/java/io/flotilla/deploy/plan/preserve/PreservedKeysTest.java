@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
@@ -65,16 +66,15 @@ final class PreservedKeysTest {
               client.put("orders/9", "last").join();
             });
 
-    assertThat(comparison.isSame()).isFalse();
-    assertThat(comparison.text())
+    assertThat(comparison.scope()).endsWith("2501 keys below 'accounts/', 'orders/'");
+    assertThat(comparison.differences().orElseThrow())
         .contains(
-            "2501 keys below 'accounts/', 'orders/':",
             "100 missing ('orders/3400', 'orders/3401', 'orders/3402', ...)",
             "1 changed ('orders/2000')",
             "1 with another expiry ('accounts/ada')",
             "2 added (")
         .hasLineCount(1);
-    assertThat(Files.readAllLines(report.resolve(PreservedKeys.LIST)))
+    assertThat(Files.readAllLines(report.resolve(Preservation.LIST)))
         .hasSize(104)
         .contains("added\taccounts/a\\x0a", "missing\torders/3499", "added\torders/9");
   }
@@ -100,8 +100,7 @@ final class PreservedKeysTest {
               client.put("elsewhere", "new").join();
             });
 
-    assertThat(comparison.text()).endsWith("none differs");
-    assertThat(comparison.isSame()).isTrue();
+    assertThat(comparison.differences()).isEmpty();
     assertThat(report).isEmptyDirectory();
   }
 
@@ -109,20 +108,30 @@ final class PreservedKeysTest {
   void keyThatGoesBeforeItsExpiryTimeIsMissing() throws IOException {
     client.put(copyFromUtf8("carts/1"), VALUE, PutOptions.ttl(Duration.ofHours(1))).join();
 
-    assertThat(around(List.of("carts/"), () -> client.delete("carts/1").join()).text())
+    assertThat(
+            around(List.of("carts/"), () -> client.delete("carts/1").join())
+                .differences()
+                .orElseThrow())
         .contains("1 missing ('carts/1')");
   }
 
   @Test
   void prefixWithoutKeysIsRefused() {
-    assertThatThrownBy(() -> around(List.of("ordres/"), () -> {}))
-        .hasMessageContaining("no key begins with 'ordres/'");
+    client.put("stock/1", "7").join();
+    Preservation misspelt =
+        new Preservation(
+            List.of("stock/", "stokc/"),
+            ClientConfig.of(List.of(node.endpoint())),
+            report,
+            line -> {});
+
+    assertThatThrownBy(misspelt::remember).hasMessageContaining("no key begins with 'stokc/'");
     assertThat(report).isEmptyDirectory();
   }
 
   private PreservedKeys.Comparison around(List<String> prefixes, Runnable steps)
       throws IOException {
-    try (PreservedKeys keys = new PreservedKeys(prefixes, report)) {
+    try (PreservedKeys keys = new PreservedKeys(prefixes, report.resolve(Preservation.LIST))) {
       keys.remember(client);
       steps.run();
       return keys.compare(client);
