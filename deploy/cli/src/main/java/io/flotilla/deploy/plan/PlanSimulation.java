@@ -9,7 +9,9 @@ import io.flotilla.bench.drill.report.JunitXml;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.bench.simulation.plan.Outcome;
 import io.flotilla.bench.simulation.plan.PlanSeeds;
+import io.flotilla.bench.simulation.plan.Script;
 import io.flotilla.bench.simulation.plan.Setup;
+import io.flotilla.bench.simulation.workload.ShardProbes;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Origins;
 import io.flotilla.deploy.command.Progress;
@@ -18,22 +20,21 @@ import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
-import io.flotilla.sim.plan.Step;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -76,7 +77,7 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
         String.format(
             Locale.ROOT,
             "a simulated cluster (nodes: %d, replicas: %d, groups: %d, shards: %d)",
-            setup.zones().size(),
+            setup.nodes(),
             setup.replicas(),
             setup.groups().size(),
             setup.shards());
@@ -84,14 +85,16 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
     Path junit =
         Files.createDirectories(home.resolve(plan.name() + SUFFIX)).resolve(DrillRun.JUNIT);
     shell.say("drill %s: playing the plan as written on %s", plan.name(), cluster);
-    PlanSeeds seeds = new PlanSeeds(setup, plan.steps());
+    PlanSeeds seeds = new PlanSeeds(setup, script());
     SeedVerdict asWritten = judge(seeds.asWritten(), "--simulate 0", count == 0);
     SimulationReport report =
         new SimulationReport(
             asWritten,
             count == 0 || asWritten.complaint().isPresent()
-                ? Map.of()
+                ? List.of()
                 : play(seeds, firstSeed, count, isCancelled),
+            seeds.seedsNeeded(),
+            SimulatedSetup.unplayed(plan, setup),
             isCancelled.get());
     report.print(shell);
     try (Writer sink = Files.newBufferedWriter(junit)) {
@@ -112,16 +115,30 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
     return report.exit();
   }
 
-  private Map<Step, List<SeedVerdict>> play(
+  private Script script() {
+    Function<ShardProbes.Cost, Optional<String>> brake =
+        cost ->
+            SeedVerdict.excess(
+                budget,
+                cost.pauseNanos() / 1e6,
+                "shard " + cost.shard(),
+                cost.failedInTurn(),
+                plan.clients());
+    return new Script(
+        plan.steps(), plan.finalSteps(), budget.abort() ? Optional.of(brake) : Optional.empty());
+  }
+
+  private List<SimulationReport.StepRuns> play(
       PlanSeeds seeds, long first, int count, AtomicBoolean isCancelled) {
     shell.say(
         "drill %s: playing %s, in which one more node fails for %s",
         plan.name(), Plural.of(count, "seed", "seeds"), Durations.exact(seeds.failureNanos()));
     boolean isReplay = count == 1;
-    Map<Step, List<SeedVerdict>> byStep = new LinkedHashMap<>();
-    if (!isReplay) {
-      seeds.steps().forEach(step -> byStep.put(step, new ArrayList<>()));
-    }
+    List<SimulationReport.StepRuns> byStep =
+        seeds.steps().stream()
+            .map(
+                each -> new SimulationReport.StepRuns(each.step(), each.nodes(), new ArrayList<>()))
+            .toList();
     ExecutorService threads =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     Progress progress = new Progress(shell, "seeds");
@@ -137,9 +154,7 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
       for (int done = 0; done < count && !isCancelled.get(); done++) {
         String line = done + " of " + count + " seeds have been played";
         progress.report(() -> line);
-        byStep
-            .computeIfAbsent(seeds.stepOf(first + done), step -> new ArrayList<>())
-            .add(Futures.getUnchecked(runs.get(done)));
+        byStep.get(seeds.stepOf(first + done)).runs().add(Futures.getUnchecked(runs.get(done)));
       }
     } finally {
       threads.shutdownNow();
@@ -156,6 +171,6 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
     }
     // A replay must not overwrite the report of all seeds.
     String command = Origins.commandWithout(spec, List.of("--simulate", "--seed", "--report"));
-    return SeedVerdict.of(run, setup.shards(), budget, command + " " + options);
+    return SeedVerdict.of(run, setup.shards(), plan.clients(), budget, command + " " + options);
   }
 }

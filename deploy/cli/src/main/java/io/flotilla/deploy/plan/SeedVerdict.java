@@ -5,15 +5,16 @@ import io.flotilla.bench.drill.report.OperationTiming;
 import io.flotilla.bench.drill.report.Pause;
 import io.flotilla.bench.drill.report.TestCase;
 import io.flotilla.bench.simulation.plan.Outcome;
-import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.plan.Budget;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What is kept of one simulated run.
  *
  * @param replay the command that tells its story
+ * @param victim the node that the added failure has struck
  * @param hasEnded whether the plan has ended, and no judge has objected
  * @param hasLostMajority whether some group was without a majority for a while
  * @param hasStopped whether the added failure has stopped the service
@@ -21,6 +22,7 @@ import java.util.Optional;
  */
 record SeedVerdict(
     String replay,
+    OptionalInt victim,
     boolean hasEnded,
     boolean hasLostMajority,
     boolean hasStopped,
@@ -33,41 +35,50 @@ record SeedVerdict(
           .thenComparing(run -> run.complaint.isPresent())
           .thenComparingDouble(SeedVerdict::pauseMillis);
 
-  static SeedVerdict of(Outcome run, int shards, Budget budget, String replay) {
+  static SeedVerdict of(Outcome run, int shards, int clients, Budget budget, String replay) {
     Pause pause =
         Pause.longest(
             run.history().stream().map(call -> OperationTiming.of(call, shards)).toList());
-    long failed = run.history().stream().filter(call -> call.status() != OpStatus.OK).count();
-    // Simulated latencies say nothing about a real machine, so no p99 is judged.
-    Optional<String> excess =
-        Budgets.check(budget, pause.millis(), "shard " + pause.shard(), failed, 0).stream()
-            .filter(TestCase::hasFailed)
-            .map(TestCase::message)
-            .findFirst();
-    Optional<String> complaint =
-        run.problem()
-            .or(
-                () ->
-                    run.hasStopped()
-                        ? Optional.of("the service stops until that node returns")
-                        : excess)
-            .or(
-                () ->
-                    Optional.of(
-                            "the plan leaves a group without a majority; a budget with"
-                                + " max-pause would allow that")
-                        .filter(
-                            any ->
-                                run.failure().isEmpty()
-                                    && run.hasLostMajority()
-                                    && !budget.allowsOutage()))
-            .map(why -> run.failure().isEmpty() ? why : "if " + run.failure() + ", " + why);
+    Optional<String> complaint = run.problem();
+    if (complaint.isEmpty() && run.hasStopped()) {
+      complaint = Optional.of("the service stops until that node returns");
+    }
+    if (complaint.isEmpty()) {
+      complaint = excess(budget, pause.millis(), pause.subject(), run.failedInTurn(), clients);
+    }
+    if (complaint.isEmpty() && !budget.allowsOutage()) {
+      complaint =
+          run.outage()
+              .map(
+                  step ->
+                      step.place()
+                          + ": '"
+                          + step.name()
+                          + "' leaves a group without a majority;"
+                          + " a budget with max-pause would allow that");
+    }
     return new SeedVerdict(
         replay,
+        run.victim(),
         run.problem().isEmpty(),
         run.hasLostMajority(),
         run.hasStopped(),
         pause.millis(),
-        complaint);
+        complaint.map(why -> run.failure().isEmpty() ? why : "if " + run.failure() + ", " + why));
+  }
+
+  /**
+   * The first limit that is exceeded. Simulated latencies say nothing about a real machine, so no
+   * p99 is judged.
+   *
+   * <p>The simulation has one client for each shard. A real drill's clients choose their keys at
+   * random, so within moments all of them wait for the shard that is down, and fail together.
+   */
+  static Optional<String> excess(
+      Budget budget, double pauseMillis, String where, long failedInTurn, int clients) {
+    return Budgets.check(budget, pauseMillis, where, failedInTurn * clients, 0).stream()
+        .filter(TestCase::hasFailed)
+        .map(TestCase::message)
+        .findFirst();
   }
 }

@@ -10,6 +10,8 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.Keys;
+import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Plan;
@@ -19,6 +21,7 @@ import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +42,12 @@ public final class SimulatedSetup {
           .map(Keys::path)
           .toList();
 
+  /** The simulated nodes also obey these, but only from their first start. */
+  private static final List<String> STARTING_SETTINGS =
+      Stream.concat(
+              SETTINGS.stream(), Stream.of(Keys.REPLACE_AFTER.path(), Keys.PLACEMENT_AUTO.path()))
+          .toList();
+
   // Beyond these limits, a single seed would compute for minutes.
   private static final Duration PLAN_MAX = Duration.ofHours(1);
   private static final Duration HEARTBEAT_MIN = Duration.ofMillis(10);
@@ -51,8 +60,32 @@ public final class SimulatedSetup {
 
   /** The cluster that the plan describes. */
   public static Setup ofOwn(Plan plan) {
-    check(plan, PlanState.Start.of(plan.cluster()));
-    return Setup.of(plan.cluster(), changed -> timing(Map.of(), changed));
+    Map<String, String> settings =
+        Maps.filterKeys(plan.cluster().settings(), STARTING_SETTINGS::contains);
+    requireTiming("cluster.settings", timing(settings, Map.of()));
+    check(plan, PlanState.Start.of(plan.cluster()), false);
+    return Setup.of(
+        plan.cluster(), configOf(settings).placement(), changed -> timing(settings, changed));
+  }
+
+  /** The keys of a plan that its simulation leaves out, or plays only in part. */
+  static List<String> unplayed(Plan plan, Setup setup) {
+    List<String> keys = new ArrayList<>();
+    if (setup.dataBytes() > 0 && setup.dataBytes() < plan.cluster().dataBytes()) {
+      keys.add("cluster.data beyond " + Sizes.text(setup.dataBytes()));
+    }
+    plan.cluster().settings().keySet().stream()
+        .filter(key -> !STARTING_SETTINGS.contains(key))
+        .forEach(key -> keys.add("the setting " + key));
+    plan.load().rate().ifPresent(rate -> keys.add("load.rate"));
+    if (plan.load().transactions()) {
+      keys.add("load.transactions");
+    }
+    plan.load().valueBytes().ifPresent(bytes -> keys.add("load.value-bytes"));
+    if (!plan.preserve().isEmpty()) {
+      keys.add("preserve");
+    }
+    return keys;
   }
 
   /** The nodes, zones, groups and timing of a running cluster, which is only read. */
@@ -63,15 +96,17 @@ public final class SimulatedSetup {
       requireUsual(nodes, placement);
       ShardMap map = cluster.map();
       Map<String, String> settings =
-          Maps.filterKeys(cluster.settings(1).shared().values(), SETTINGS::contains);
+          Maps.filterKeys(cluster.settings(1).shared().values(), STARTING_SETTINGS::contains);
       requireTiming("--endpoints", timing(settings, Map.of()));
       List<Integer> ids = nodes.stream().map(node -> node.getNode().getNode()).toList();
       check(
           plan,
           new PlanState.Start(
-              ids, map.groups().keySet(), map.shardCount(), settings, Optional.empty()));
+              ids, map.groups().keySet(), map.shardCount(), settings, Optional.empty()),
+          true);
       return new Setup(
           nodes.stream().map(NodeStatus::getZone).toList(),
+          nodes.size(),
           placement.getReplicas(),
           map.shardCount(),
           map.groups().values().stream()
@@ -82,6 +117,8 @@ public final class SimulatedSetup {
                           .addAllNodes(group.nodeIds())
                           .build())
               .toList(),
+          0,
+          configOf(settings).placement(),
           changed -> timing(settings, changed));
     }
   }
@@ -113,7 +150,7 @@ public final class SimulatedSetup {
     }
   }
 
-  private static void check(Plan plan, PlanState.Start start) {
+  private static void check(Plan plan, PlanState.Start start, boolean isGiven) {
     new PlanState(start).checkPlan(plan);
     Map<String, String> changed = new TreeMap<>();
     for (Step step : plan.allSteps()) {
@@ -129,7 +166,7 @@ public final class SimulatedSetup {
               step.place(), String.join(", ", SETTINGS));
         }
         // A running node does not tell whether its file overrides the profile.
-        if (!start.settings().isEmpty() && roll.settings().containsKey(Keys.PROFILE.path())) {
+        if (isGiven && roll.settings().containsKey(Keys.PROFILE.path())) {
           throw CommandFailure.usage(
               "%s: with --endpoints, a simulation needs raft.heartbeat and raft.election in place of the profile",
               step.place());
@@ -138,7 +175,8 @@ public final class SimulatedSetup {
         requireTiming(step.place(), timing(start.settings(), changed));
       }
     }
-    var unused = checkedLength(plan.steps());
+    var unused =
+        checkedLength(Stream.concat(plan.steps().stream(), plan.finalSteps().stream()).toList());
   }
 
   /** The time that the waits and repeats take at least. */
@@ -172,8 +210,12 @@ public final class SimulatedSetup {
   private static RaftConfig timing(Map<String, String> initial, Map<String, String> changed) {
     Map<String, String> settings = new TreeMap<>(initial);
     settings.putAll(changed);
+    return configOf(settings).raft();
+  }
+
+  private static ServerConfig configOf(Map<String, String> settings) {
     try {
-      return ConfigReader.configOf("--simulate", settings).raft();
+      return ConfigReader.configOf("--simulate", settings);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", Reasons.of(wrong));
     }

@@ -13,21 +13,44 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
  * What the seeds of a plan have shown, for a terminal and for a build server.
  *
  * @param asWritten the run without a further failure
- * @param byStep the runs whose failure came during each step
+ * @param byStep the runs whose failure came during each step; empty if no seeds were asked for
+ * @param seedsNeeded so many seeds make each node fail in each step
+ * @param unplayed what the plan says, and the simulation has left out
  */
 record SimulationReport(
-    SeedVerdict asWritten, Map<Step, List<SeedVerdict>> byStep, boolean isCancelled) {
+    SeedVerdict asWritten,
+    List<StepRuns> byStep,
+    int seedsNeeded,
+    List<String> unplayed,
+    boolean isCancelled) {
+  /**
+   * The runs whose failure came during one step.
+   *
+   * @param nodes those that run during it
+   */
+  record StepRuns(Step step, List<Integer> nodes, List<SeedVerdict> runs) {
+    /** The nodes that no run has really struck. */
+    List<Integer> spared() {
+      return nodes.stream()
+          .filter(node -> runs.stream().noneMatch(run -> run.victim().equals(OptionalInt.of(node))))
+          .toList();
+    }
+  }
+
   List<TestCase> cases() {
     List<TestCase> cases = new ArrayList<>();
-    cases.add(caseOf("the plan as written", List.of(asWritten)));
-    byStep.forEach((step, runs) -> cases.add(caseOf("one failure during " + nameOf(step), runs)));
+    cases.add(caseOf("the plan as written", List.of(asWritten), List.of()));
+    for (StepRuns each : byStep) {
+      cases.add(caseOf("one failure during " + nameOf(each.step()), each.runs(), each.spared()));
+    }
     if (isCancelled) {
       cases.add(
           new TestCase("all seeds", 0, TestCase.Result.UNDECIDED, "the run was cancelled", ""));
@@ -39,7 +62,7 @@ record SimulationReport(
     if (cases().stream().anyMatch(TestCase::hasFailed)) {
       return Exit.NO;
     }
-    return isCancelled || byStep.containsValue(List.of()) ? Exit.UNDECIDED : Exit.DONE;
+    return isCancelled || spared() > 0 ? Exit.UNDECIDED : Exit.DONE;
   }
 
   void print(Shell shell) throws IOException {
@@ -52,10 +75,10 @@ record SimulationReport(
             "service stopped",
             "longest pause");
     addRow(table, "(no failure)", List.of(asWritten));
-    byStep.forEach((step, runs) -> addRow(table, nameOf(step), runs));
+    byStep.forEach(each -> addRow(table, nameOf(each.step()), each.runs()));
     table.print(shell.out(), Table.Format.TABLE);
     List<SeedVerdict> all =
-        Stream.concat(Stream.of(asWritten), byStep.values().stream().flatMap(List::stream))
+        Stream.concat(Stream.of(asWritten), byStep.stream().flatMap(each -> each.runs().stream()))
             .toList();
     SeedVerdict slowest =
         Collections.max(all, Comparator.comparingDouble(SeedVerdict::pauseMillis));
@@ -66,10 +89,14 @@ record SimulationReport(
         longestPause(all),
         Printable.of(slowest.replay()));
     for (TestCase each : cases()) {
-      if (each.result() != TestCase.Result.PASSED) {
+      if (each.hasFailed()) {
         shell.print("%s: %s", each.result(), Printable.of(each.name() + ": " + each.message()));
         each.output().lines().forEach(line -> shell.print("  %s", Printable.of(line)));
       }
+    }
+    printCoverage(shell);
+    if (!unplayed.isEmpty()) {
+      shell.print("Not simulated: %s.", Printable.of(String.join(", ", unplayed)));
     }
     shell.print(
         "A simulation has few keys and a light load. It cannot show how long your data takes"
@@ -77,22 +104,49 @@ record SimulationReport(
             + " mistake in your commands.");
   }
 
-  private static TestCase caseOf(String name, List<SeedVerdict> runs) {
-    if (runs.isEmpty()) {
-      return new TestCase(
-          name,
-          0,
-          TestCase.Result.UNDECIDED,
-          "no seed was left for this step; raise --simulate",
-          "");
+  private void printCoverage(Shell shell) {
+    if (isCancelled) {
+      shell.print("UNDECIDED: the run was cancelled");
+    } else if (spared() > 0) {
+      shell.print(
+          "%s the seeds cover %d of the %d pairs of a step and a node; this plan needs %d seeds (--simulate %d)",
+          exit() == Exit.NO ? "So far," : "UNDECIDED:",
+          seedsNeeded - spared(),
+          seedsNeeded,
+          seedsNeeded,
+          seedsNeeded);
+    } else if (!byStep.isEmpty()) {
+      shell.print("Each running node has failed in each step.");
+    } else if (asWritten.complaint().isEmpty()) {
+      shell.print(
+          "No failure was added. With --simulate %d, each running node fails in each step.",
+          seedsNeeded);
     }
-    SeedVerdict worst = Collections.max(runs, SeedVerdict.BY_GRAVITY);
-    return new TestCase(
-        name,
-        0,
-        worst.complaint().isPresent() ? TestCase.Result.FAILED : TestCase.Result.PASSED,
-        worst.complaint().orElse(""),
-        "replay: " + worst.replay());
+  }
+
+  private int spared() {
+    return byStep.stream().mapToInt(each -> each.spared().size()).sum();
+  }
+
+  private TestCase caseOf(String name, List<SeedVerdict> runs, List<Integer> spared) {
+    Optional<SeedVerdict> worst = runs.stream().max(SeedVerdict.BY_GRAVITY);
+    String replay = worst.map(run -> "replay: " + run.replay()).orElse("");
+    Optional<String> complaint = worst.flatMap(SeedVerdict::complaint);
+    if (complaint.isPresent()) {
+      return new TestCase(name, 0, TestCase.Result.FAILED, complaint.get(), replay);
+    }
+    return spared.isEmpty()
+        ? new TestCase(name, 0, TestCase.Result.PASSED, "", replay)
+        : new TestCase(
+            name,
+            0,
+            TestCase.Result.UNDECIDED,
+            "no seed has struck the nodes "
+                + spared
+                + "; this plan needs "
+                + seedsNeeded
+                + " seeds",
+            replay);
   }
 
   private static void addRow(Table table, String name, List<SeedVerdict> runs) {

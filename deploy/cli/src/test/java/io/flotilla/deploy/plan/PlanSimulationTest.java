@@ -25,11 +25,11 @@ final class PlanSimulationTest {
   @Test
   @Tag("seeds")
   void addingBeforeDrainingSurvivesEveryFailure() throws IOException {
-    String out = simulate("[add-nodes: 1, drain: 1, stop: 1]", "--simulate=9").succeeded().out();
+    String out = simulate("[add-nodes: 1, drain: 1, stop: 1]", "--simulate=11").succeeded().out();
 
     assertThat(out)
-        .contains("has ended in 10 of 10 runs", "cannot show", "passed in simulation")
-        .containsPattern("'add-nodes: 1' \\S+ +3 +3 +0 +0 ")
+        .contains("has ended in 12 of 12 runs", "cannot show", "passed in simulation")
+        .containsPattern("'add-nodes: 1' \\S+ +4 +4 +0 +0 ")
         .containsPattern("'stop: 1' \\S+ +3 +3 +0 +0 ");
     assertThat(junit()).contains("tests=\"4\" failures=\"0\"");
   }
@@ -100,7 +100,9 @@ final class PlanSimulationTest {
     String steps =
         "[join: {group: 7, nodes: [1, 2, 3]}, move: {shard: 0, group: 7}, leave: 7, add-nodes: 2, replicas: 5, replicas: 3]";
 
-    assertThat(simulate(steps, "--simulate=6").succeeded().out()).contains("7 of 7 runs");
+    assertThat(simulate(steps, "--simulate=6").out())
+        .contains("7 of 7 runs")
+        .doesNotContain("FAILED");
   }
 
   @Test
@@ -112,9 +114,85 @@ final class PlanSimulationTest {
 
   @Test
   @Tag("seeds")
-  void stepWithoutSeedLeavesTheVerdictUndecided() throws IOException {
-    assertThat(simulate("[wait: 1ms, wait: 2ms, wait: 3ms]", "--simulate=2").exit())
-        .isEqualTo(Exit.UNDECIDED);
+  void verdictIsUndecidedUntilEachNodeHasFailedInEachStep() throws IOException {
+    CommandResult few = simulate("[partition: 1]", "--simulate=1");
+    assertThat(few.exit()).isEqualTo(Exit.UNDECIDED);
+    assertThat(few.out()).contains("cover 1 of the 3 pairs", "needs 3 seeds");
+    assertThat(junit()).contains("no seed has struck the nodes [2, 3]");
+
+    assertThat(simulate("[partition: 1]", "--simulate=3").exit()).isEqualTo(Exit.NO);
+  }
+
+  @Test
+  @Tag("seeds")
+  void equalStepsAndFinalStepsNeedSeedsOfTheirOwn() throws IOException {
+    String steps = "[wait: 1ms, kill: 3, wait: 1ms, {repeat: 2, steps: [wait: 1ms]}]";
+
+    assertThat(simulate(steps + "\nfinally: [start: 3]", "--simulate=0").succeeded().out())
+        .contains("With --simulate 12,");
+  }
+
+  @Test
+  @Tag("seeds")
+  void abortEndsThePlanUndoesItsFaultsAndPlaysTheFinalSteps() throws IOException {
+    String plan =
+        """
+        [freeze: 1, kill: 2, wait: 1m, leave: 1]
+        budget: {max-pause: 2s, abort: true}
+        finally: [thaw: 1, start: 2, drain: 3, restart: 3]
+        """;
+
+    CommandResult result = simulate(plan, "--simulate=0");
+
+    assertThat(result.exit()).isEqualTo(Exit.NO);
+    assertThat(result.out())
+        .containsSubsequence(
+            "aborted during",
+            "'wait: 1m': budget max-pause is exceeded",
+            "thaws [1], heals, and starts [2]",
+            "'drain: 3' was refused",
+            "node 3 restarts")
+        .containsPattern("longest pause was [2-4]\\.")
+        .doesNotContain("'leave: 1' begins");
+  }
+
+  @Test
+  @Tag("seeds")
+  void abortStopsARollingStepBetweenItsNodes() throws IOException {
+    String plan =
+        "cluster: {replicas: 1, groups: 3, shards: 8}\nbudget: {max-pause: 1s, abort: true}\nsteps: [restart: [1, 2, 3]]";
+
+    assertThat(simulateFile(plan, "--simulate=0").out())
+        .contains("node 1 restarts", "aborted")
+        .doesNotContain("node 2 restarts");
+  }
+
+  @Test
+  @Tag("seeds")
+  void failedRequestsAreCountedForTheClientsOfThePlan() throws IOException {
+    String plan = "[freeze: [1, 2], wait: 12s, thaw: [1, 2]]\nload: {clients: 20}";
+
+    assertThat(simulate(plan, "--simulate=0", "--max-failed=10").out())
+        .contains("20 requests failed");
+  }
+
+  @Test
+  @Tag("seeds")
+  void zonesAndSettingsAreSimulatedAndTheRestIsNamed() throws IOException {
+    String plan =
+        """
+        cluster:
+          {nodes: 4, groups: 2, shards: 4, zones: [a, a, b, c], data: 200MiB,
+           settings: {raft.election: 1s-2s, placement.replace-after: 10s, limits.disk: 1GiB}}
+        load: {rate: 500, transactions: true}
+        steps: [kill: 1, wait: 20s, kill: 3]
+        """;
+
+    assertThat(simulateFile(plan, "--simulate=0").succeeded().out())
+        .contains("group 2 is on the nodes [2, 3, 4]")
+        .contains(
+            "Not simulated: cluster.data beyond 1.0 MiB, the setting limits.disk, load.rate,"
+                + " load.transactions.");
   }
 
   @Test
@@ -197,9 +275,11 @@ final class PlanSimulationTest {
   }
 
   private CommandResult simulate(String steps, String... options) throws IOException {
-    Path file =
-        Files.writeString(
-            temp.resolve("change.yaml"), "cluster: {groups: 3, shards: 8}\nsteps: " + steps);
+    return simulateFile("cluster: {groups: 3, shards: 8}\nsteps: " + steps, options);
+  }
+
+  private CommandResult simulateFile(String plan, String... options) throws IOException {
+    Path file = Files.writeString(temp.resolve("change.yaml"), plan);
     return CommandResult.run(
         Stream.concat(
                 Stream.of("drill", "plan", file.toString(), "--report=" + temp), Stream.of(options))

@@ -6,10 +6,10 @@ package io.flotilla.bench.simulation.plan;
  * @param turn the index of that step among the played ones
  * @param decisions it first lets the controller decide so often during the step
  * @param delayNanos and then it waits so long
- * @param victim chooses among the nodes that run at that moment
+ * @param victim the node; if its process does not run at that moment, the failure waits for it
  * @param nanos how long it lasts
  */
-record ExtraFailure(int turn, long decisions, long delayNanos, long victim, Kind kind, long nanos) {
+record ExtraFailure(int turn, long decisions, long delayNanos, int victim, Kind kind, long nanos) {
   /** What happens to the node. */
   enum Kind {
     KILL("is killed"),

@@ -4,17 +4,24 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Step;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
- * A plan that has been played as written. That run shows how long each step takes, so that a seed
- * can aim its failure at one. Several threads may play seeds at once.
+ * A plan that has been played as written. That run shows how long each step takes and which nodes
+ * run during it, so that a seed can aim its failure. Several threads may play seeds at once.
+ *
+ * <p>Chance must not choose the node. With node 1 cut off, the failure of node 2 or 3 stops the
+ * service and that of node 1 is harmless, so one seed for each step would pass a fatal step every
+ * third time. The seeds therefore take the pairs of a step and a node in turn, and chance chooses
+ * only the moment, the kind of failure and the round of a repeat.
  */
 public final class PlanSeeds {
   /** A move or a copy of the simulation's few keys ends about so long after it was decided. */
@@ -22,15 +29,33 @@ public final class PlanSeeds {
 
   private final Setup setup;
   private final Outcome asWritten;
-  private final List<Step> turns;
-  private final List<Step> steps;
+  private final Script played;
+  private final List<PlayedStep> steps = new ArrayList<>();
+  private final List<Target> targets = new ArrayList<>();
 
-  /** Plays the steps without a further failure. None of them may run a command. */
-  public PlanSeeds(Setup setup, List<Step> plan) {
+  /**
+   * A step of the file.
+   *
+   * @param turns the indexes of its rounds among all played steps
+   * @param nodes those that run in some round
+   */
+  public record PlayedStep(Step step, List<Integer> turns, List<Integer> nodes) {}
+
+  /** The node that fails during the step with this index, and its rank among that step's nodes. */
+  private record Target(int step, int node, int rank) {}
+
+  /** Plays the script without a further failure. */
+  public PlanSeeds(Setup setup, Script script) {
     this.setup = setup;
-    this.asWritten = new SimulatedRun(setup, 0, Optional.empty()).run(plan);
-    this.turns = asWritten.turns().stream().map(Outcome.Turn::step).toList();
-    this.steps = turns.stream().distinct().toList();
+    this.asWritten = new SimulatedRun(setup, 0, Optional.empty()).run(script);
+    this.played = new Script(playedSteps(false), playedSteps(true), script.brake());
+    List<Outcome.Turn> turns = asWritten.turns();
+    Map<List<Integer>, List<Integer>> rounds = new LinkedHashMap<>();
+    for (int at = 0; at < turns.size(); at++) {
+      rounds.computeIfAbsent(turns.get(at).position(), any -> new ArrayList<>()).add(at);
+    }
+    rounds.values().forEach(each -> add(turns.get(each.get(0)).step(), each));
+    targets.sort(Comparator.comparingInt(Target::rank));
   }
 
   public Outcome asWritten() {
@@ -38,26 +63,31 @@ public final class PlanSeeds {
   }
 
   /** Each step that was played, once. */
-  public List<Step> steps() {
+  public List<PlayedStep> steps() {
     return steps;
   }
 
-  /** The seeds take the steps in turn, so that a short step gets as many as a long one. */
-  public Step stepOf(long seed) {
-    return steps.get(Math.floorMod(seed - 1, steps.size()));
+  /** So many consecutive seeds make each node fail in each step. */
+  public int seedsNeeded() {
+    return targets.size();
+  }
+
+  /** The index in {@link #steps} of the step during which this seed's failure comes. */
+  public int stepOf(long seed) {
+    return targetOf(seed).step();
   }
 
   /** Plays the plan with this seed's failure. The plan must have ended as written. */
   public Outcome play(long seed) {
-    return new SimulatedRun(setup, seed, Optional.of(draw(seed))).run(turns);
+    return new SimulatedRun(setup, seed, Optional.of(draw(seed))).run(played);
   }
 
   /** How long a failure lasts. A group that keeps its majority serves again well before its end. */
   public long failureNanos() {
     Map<String, String> settings = new TreeMap<>();
     long election = setup.timing().apply(settings).electionMaxNanos();
-    for (Step step : steps) {
-      if (step.action() instanceof Action.Roll roll) {
+    for (PlayedStep each : steps) {
+      if (each.step().action() instanceof Action.Roll roll) {
         settings.putAll(roll.settings());
         election = Math.max(election, setup.timing().apply(settings).electionMaxNanos());
       }
@@ -66,11 +96,38 @@ public final class PlanSeeds {
     return Liveness.SERVED_TIMEOUTS * Math.max(election, RaftConfig.DEFAULT.electionMaxNanos());
   }
 
+  private List<Step> playedSteps(boolean areFinal) {
+    return asWritten.turns().stream()
+        .filter(turn -> turn.isFinal() == areFinal)
+        .map(Outcome.Turn::step)
+        .toList();
+  }
+
+  private void add(Step step, List<Integer> turns) {
+    List<Integer> nodes =
+        turns.stream().flatMap(at -> runningIn(at).stream()).distinct().sorted().toList();
+    for (int rank = 0; rank < nodes.size(); rank++) {
+      targets.add(new Target(steps.size(), nodes.get(rank), rank));
+    }
+    steps.add(new PlayedStep(step, turns, nodes));
+  }
+
+  private List<Integer> runningIn(int turn) {
+    return asWritten.turns().get(turn).running();
+  }
+
+  private Target targetOf(long seed) {
+    return targets.get(Math.floorMod(seed - 1, targets.size()));
+  }
+
   private ExtraFailure draw(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
-    int[] rounds =
-        IntStream.range(0, turns.size()).filter(at -> turns.get(at).equals(stepOf(seed))).toArray();
-    int index = rounds[random.nextInt(rounds.length)];
+    Target target = targetOf(seed);
+    List<Integer> rounds =
+        steps.get(target.step()).turns().stream()
+            .filter(at -> runningIn(at).contains(target.node()))
+            .toList();
+    int index = rounds.get(random.nextInt(rounds.size()));
     Outcome.Turn turn = asWritten.turns().get(index);
     // A step mostly waits, so half of the failures follow a decision of the controller closely.
     boolean isAimed = turn.decisions() > 0 && random.nextBoolean();
@@ -79,7 +136,7 @@ public final class PlanSeeds {
         index,
         isAimed ? 1 + random.nextLong(turn.decisions()) : 0,
         random.nextLong(isAimed ? CHANGE_NANOS : turn.nanos()),
-        (seed - 1) / steps.size(),
+        target.node(),
         kinds[random.nextInt(kinds.length)],
         failureNanos());
   }

@@ -116,6 +116,24 @@ final class SimMachines {
     List.copyOf(stopped).forEach(this::start);
   }
 
+  /** The nodes that the plan has ended. */
+  List<Integer> stopped() {
+    return List.copyOf(stopped);
+  }
+
+  List<Integer> frozen() {
+    return List.copyOf(frozen);
+  }
+
+  /** The nodes that the plan has neither ended nor frozen. */
+  List<Integer> running() {
+    return ids().stream().filter(this::shouldRun).toList();
+  }
+
+  boolean isPartitioned() {
+    return !partitions.isEmpty();
+  }
+
   boolean hasFailure() {
     return !failed.isEmpty();
   }

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** One run of a plan under load, from the birth of the cluster to the check of its history. */
 final class SimulatedRun implements Truth.Listener {
@@ -24,6 +26,9 @@ final class SimulatedRun implements Truth.Listener {
 
   /** The clients run so long before the first step and after the last. */
   private static final long MARGIN_NANOS = 500_000_000L;
+
+  /** They run so long against the faults that the plan leaves, as in a real drill. */
+  private static final long NOTICE_NANOS = 3_000_000_000L;
 
   private static final long LIMIT_NANOS = Step.DEFAULT_LIMIT.toNanos();
 
@@ -36,11 +41,14 @@ final class SimulatedRun implements Truth.Listener {
   private final ShardProbes probes;
   private final Optional<ExtraFailure> extra;
   private final List<Outcome.Turn> turns = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
 
   /** The failure, from the start of its step until it strikes. */
   private Optional<ExtraFailure> due = Optional.empty();
 
   private long decisions;
+  private OptionalInt victim = OptionalInt.empty();
+  private Optional<Step> outage = Optional.empty();
   private String failure = "";
   private boolean hasLostMajority;
   private boolean hasStopped;
@@ -60,27 +68,30 @@ final class SimulatedRun implements Truth.Listener {
     scene.truth().listen(this);
   }
 
-  Outcome run(List<Step> steps) {
-    Optional<String> problem = Optional.empty();
+  Outcome run(Script script) {
     try {
-      player.begin("the start of the cluster", LIMIT_NANOS);
-      player.createCluster();
-      story.begin(player.groups());
-      probe(0);
-      scene.pass(MARGIN_NANOS);
-      steps.forEach(this::play);
-      scene.pass(MARGIN_NANOS);
-      finish();
-    } catch (StepPlayer.Unfinished unfinished) {
-      problem = Optional.of(Reasons.of(unfinished));
+      if (attempt(this::start)) {
+        playAll(script);
+      }
     } catch (AssertionError broken) {
       Failure found = Failure.of(simulation.seed(), simulation.now(), simulation.trace(), broken);
       story.tell(found.text());
-      problem = Optional.of("Flotilla has broken one of its own rules: " + found.rule());
+      fail("Flotilla has broken one of its own rules: " + found.rule());
     }
-    story.tell(problem.orElse("the plan has ended, and the history is linearizable"));
+    if (problems.isEmpty()) {
+      story.tell("the plan has ended, and the history is linearizable");
+    }
     return new Outcome(
-        turns, failure, hasLostMajority, hasStopped, problem, calls(), story.lines());
+        turns,
+        victim,
+        failure,
+        hasLostMajority,
+        outage,
+        hasStopped,
+        problems.stream().reduce((first, next) -> first + "; " + next),
+        calls(),
+        probes.cost().failedInTurn(),
+        story.lines());
   }
 
   @Override
@@ -89,30 +100,95 @@ final class SimulatedRun implements Truth.Listener {
     armFailure();
   }
 
-  private void play(Step step) {
+  private void start() {
+    player.begin("the start of the cluster", LIMIT_NANOS);
+    player.createCluster();
+    story.begin(player.groups());
+    probe(0);
+    scene.pass(MARGIN_NANOS);
+  }
+
+  /** The order is that of a real drill. */
+  private void playAll(Script script) {
+    script.brake().ifPresent(brake -> player.abortAt(() -> brake.apply(probes.cost())));
+    boolean isWhole = attempt(() -> playEach(script.steps(), List.of(), false));
+    player.abortAt(Optional::empty);
+    if (!isWhole && script.brake().isPresent()) {
+      player.begin("the abort", LIMIT_NANOS);
+      attempt(player::undoFaults);
+    }
+    int index = script.steps().size();
+    for (Step step : script.finalSteps()) {
+      List<Integer> position = List.of(index++);
+      attempt(() -> play(step, position, true));
+    }
+    if (problems.isEmpty()) {
+      attempt(this::finish);
+    }
+  }
+
+  /** Returns whether the work has ended. */
+  private boolean attempt(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (StepPlayer.Unfinished unfinished) {
+      due = Optional.empty();
+      fail(Reasons.of(unfinished));
+      return false;
+    }
+  }
+
+  private void fail(String problem) {
+    story.tell(problem);
+    problems.add(problem);
+  }
+
+  private void playEach(List<Step> steps, List<Integer> parent, boolean areFinal) {
+    for (int index = 0; index < steps.size(); index++) {
+      play(steps.get(index), Stream.concat(parent.stream(), Stream.of(index)).toList(), areFinal);
+    }
+  }
+
+  private void play(Step step, List<Integer> position, boolean isFinal) {
     long startNanos = simulation.now();
     if (step.action() instanceof Action.Repeat repeat) {
       long endNanos = startNanos + repeat.atLeast().toNanos();
       for (int round = 0; round < repeat.times() || simulation.now() < endNanos; round++) {
-        repeat.steps().forEach(this::play);
+        playEach(repeat.steps(), position, isFinal);
       }
       return;
     }
     String name = step.place() + ": '" + step.name() + "'";
     story.tell(name + " begins");
     decisions = 0;
-    due = extra.filter(drawn -> drawn.turn() == turns.size());
+    due = extra.filter(drawn -> drawn.turn() == turns.size() && problems.isEmpty());
     armFailure();
     player.begin(name, step.limit().toNanos() + due.map(ExtraFailure::nanos).orElse(0L));
-    player.play(step);
+    if (isFinal) {
+      player.playWhatIsLeft(step.action());
+    } else {
+      player.play(step.action());
+    }
     // Every step takes some time, or a repeat might never end.
     scene.pass(StepPlayer.POLL_NANOS);
+    if (outage.isEmpty() && withoutMajority().isPresent()) {
+      outage = Optional.of(step);
+    }
     strike();
     // The next step waits for the repair, so that each step answers only for its own risk.
-    player.begin("the recovery after " + name, LIMIT_NANOS);
+    player.begin(name, LIMIT_NANOS);
     player.until("the failure lasts", () -> !machines.hasFailure());
-    machines.ids().stream().filter(machines::shouldRun).forEach(player::awaitReady);
-    turns.add(new Outcome.Turn(step, simulation.now() - startNanos, decisions));
+    machines.running().forEach(player::awaitReady);
+    player.requireBudget();
+    turns.add(
+        new Outcome.Turn(
+            step, position, isFinal, simulation.now() - startNanos, decisions, machines.running()));
+  }
+
+  /** A group that the plan's own faults leave without a majority. */
+  private Optional<GroupMembers> withoutMajority() {
+    return player.groups().filter(group -> !player.hasMajority(group, any -> true)).findFirst();
   }
 
   /** A call that is still open has waited until now. */
@@ -129,27 +205,28 @@ final class SimulatedRun implements Truth.Listener {
   }
 
   private void strike() {
-    List<Integer> running =
-        machines.ids().stream()
-            .filter(id -> machines.shouldRun(id) && scene.node(id).isAlive())
-            .toList();
-    if (due.isEmpty() || running.isEmpty()) {
+    if (due.isEmpty()) {
       return;
     }
     ExtraFailure drawn = due.get();
+    int node = drawn.victim();
+    if (!machines.running().contains(node) || !scene.node(node).isAlive()) {
+      simulation.at(StepPlayer.POLL_NANOS, "the failure waits for its node", this::strike);
+      return;
+    }
     due = Optional.empty();
-    int victim = running.get(Math.floorMod(drawn.victim(), running.size()));
-    failure = "node " + victim + " " + drawn.kind().text;
+    victim = OptionalInt.of(node);
+    failure = "node " + node + " " + drawn.kind().text;
     story.tell("FAILURE: " + failure);
-    machines.fail(victim, drawn.kind());
-    simulation.at(drawn.nanos(), "the failure ends", () -> repair(victim, drawn));
+    machines.fail(node, drawn.kind());
+    simulation.at(drawn.nanos(), "the failure ends", () -> repair(node, drawn));
   }
 
-  private void repair(int victim, ExtraFailure drawn) {
+  private void repair(int node, ExtraFailure drawn) {
     hasStopped = probes.hasWaited(drawn.nanos() / 2);
     story.tell(
-        "REPAIR: node " + victim + " returns" + (hasStopped ? "; clients are still waiting" : ""));
-    machines.repair(victim);
+        "REPAIR: node " + node + " returns" + (hasStopped ? "; clients are still waiting" : ""));
+    machines.repair(node);
   }
 
   /** Calls the next shard of each group, and every moving one. It also counts the voters. */
@@ -170,12 +247,15 @@ final class SimulatedRun implements Truth.Listener {
   }
 
   private void finish() {
-    for (GroupMembers group : player.groups().toList()) {
-      if (!player.hasMajority(group, any -> true)) {
-        throw new StepPlayer.Unfinished(
-            "the plan leaves " + Story.nameOf(group.gid()) + " without a majority");
-      }
+    boolean hasFault = machines.isPartitioned() || !machines.running().equals(machines.ids());
+    scene.pass(hasFault ? NOTICE_NANOS : MARGIN_NANOS);
+    Optional<GroupMembers> lost = withoutMajority();
+    if (lost.isPresent()) {
+      throw new StepPlayer.Unfinished(
+          "the plan leaves " + Story.nameOf(lost.get().gid()) + " without a majority");
     }
+    player.begin("the end of the plan", Scene.LONG_NANOS);
+    player.until("a shard does not serve", () -> !probes.hasWaited(PROBE_NANOS));
     machines.restore();
     isLoaded = false;
     player.begin("the final check", LIMIT_NANOS);

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.plan;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.text.Reasons;
@@ -12,22 +13,24 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.plan.Action;
-import io.flotilla.sim.plan.Step;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ResizeRequest;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Plays one step as an operator would: it gives the orders, and waits for their end. */
@@ -37,8 +40,10 @@ final class StepPlayer {
   /** The commands ask the controller as often. */
   private static final long ASK_NANOS = 500_000_000L;
 
-  /** A smaller group can never spare a node, so a restart does not wait for that. */
+  /** Smaller groups can never spare a node, so a restart does not wait if there are only such. */
   private static final int SPARING_REPLICAS_MIN = 3;
+
+  private static final int VALUE_BYTES = 4 << 10;
 
   private final Scene scene;
   private final SimMachines machines;
@@ -48,8 +53,9 @@ final class StepPlayer {
   private final Map<String, String> settings = new TreeMap<>();
   private String name = "";
   private long deadlineNanos;
+  private Supplier<Optional<String>> excess = Optional::empty;
 
-  /** A step was refused, or has not ended in time. */
+  /** A step was refused, has not ended in time, or was aborted. */
   static final class Unfinished extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -72,16 +78,57 @@ final class StepPlayer {
     deadlineNanos = scene.simulation().now() + limitNanos;
   }
 
+  /** From now on, the first exceeded limit that this reports ends the step. */
+  void abortAt(Supplier<Optional<String>> exceeded) {
+    excess = exceeded;
+  }
+
+  void requireBudget() {
+    Optional<String> found = excess.get();
+    if (found.isPresent()) {
+      throw new Unfinished("the plan was aborted during " + name + ": " + found.get());
+    }
+  }
+
   void createCluster() {
     scene.cluster().bootstrap();
     scene.cluster().awaitLatestLevel();
     ask(() -> admin.join(JoinRequest.newBuilder().addAllGroups(setup.groups()).build()));
+    writeData();
     resize(ResizeRequest.newBuilder().setEnableReplicas(setup.replicas()));
     awaitBalance(List.of());
   }
 
-  void play(Step step) {
-    Action action = step.action();
+  /** The same as {@link #play} for a final step, which leaves out what is so already. */
+  void playWhatIsLeft(Action action) {
+    if (action instanceof Action.Control control) {
+      List<Integer> left =
+          existing(control.nodes()).filter(id -> needs(control.verb(), id)).toList();
+      if (!left.isEmpty()) {
+        control(control.verb(), left);
+      }
+    } else if (action instanceof Action.Drain drain) {
+      List<Integer> left = existing(drain.nodes()).toList();
+      if (!left.isEmpty()) {
+        play(new Action.Drain(left));
+      }
+    } else if (!(action instanceof Action.Join join && hasGroup(join.group()))
+        && !(action instanceof Action.Leave leave && !hasGroup(leave.group()))) {
+      play(action);
+    }
+  }
+
+  /** Ends the plan's faults. Nodes start last, because they must reach the others. */
+  void undoFaults() {
+    List<Integer> stopped = machines.stopped();
+    story.tell("the abort thaws " + machines.frozen() + ", heals, and starts " + stopped);
+    control(Action.Verb.THAW, machines.frozen());
+    machines.heal();
+    awaitExit(stopped);
+    control(Action.Verb.START, stopped);
+  }
+
+  void play(Action action) {
     if (action instanceof Action.AddNodes add) {
       addNodes(add.count());
     } else if (action instanceof Action.Drain drain) {
@@ -107,9 +154,9 @@ final class StepPlayer {
     } else if (action instanceof Action.Control control) {
       control(control.verb(), control.nodes());
     } else if (action instanceof Action.Wait wait) {
-      scene.pass(wait.time().toNanos());
+      idle(wait.time().toNanos());
     } else {
-      Check.that(action instanceof Action.Heal, "%s cannot be simulated", step.name());
+      Check.that(action instanceof Action.Heal, "%s cannot be simulated", name);
       machines.heal();
     }
   }
@@ -147,6 +194,49 @@ final class StepPlayer {
                       int other = ReplicaNumber.node(replica);
                       return counts.test(other) && machines.areLinked(one, other);
                     }));
+  }
+
+  private void writeData() {
+    RandomGenerator random = scene.simulation().random("data");
+    List<CompletableFuture<?>> puts = new ArrayList<>();
+    for (long written = 0; written < setup.dataBytes(); written += VALUE_BYTES) {
+      byte[] value = new byte[VALUE_BYTES];
+      random.nextBytes(value);
+      puts.add(
+          scene
+              .operator()
+              .put(ByteString.copyFromUtf8("data/" + puts.size()), ByteString.copyFrom(value)));
+    }
+    puts.forEach(scene::await);
+  }
+
+  private void idle(long nanos) {
+    for (long left = nanos; left > 0; left -= POLL_NANOS) {
+      requireBudget();
+      scene.pass(Math.min(left, POLL_NANOS));
+    }
+  }
+
+  private Stream<Integer> existing(List<Integer> named) {
+    return named.stream().filter(machines.ids()::contains);
+  }
+
+  private boolean needs(Action.Verb verb, int id) {
+    return switch (verb) {
+      case START -> machines.stopped().contains(id);
+      case THAW -> machines.frozen().contains(id);
+      case KILL -> !machines.stopped().contains(id);
+      case STOP, RESTART, FREEZE -> machines.shouldRun(id);
+      case PARTITION -> true;
+    };
+  }
+
+  private boolean hasGroup(int gid) {
+    return state().map().groups().containsKey(gid);
+  }
+
+  private void awaitExit(List<Integer> nodes) {
+    nodes.forEach(id -> until("node " + id + " still runs", () -> !scene.node(id).isAlive()));
   }
 
   private void addNodes(int count) {
@@ -193,7 +283,7 @@ final class StepPlayer {
       case KILL -> nodes.forEach(machines::kill);
       case STOP -> {
         nodes.forEach(machines::stop);
-        nodes.forEach(id -> until("node " + id + " still runs", () -> !scene.node(id).isAlive()));
+        awaitExit(nodes);
       }
       case START -> {
         nodes.forEach(machines::start);
@@ -208,6 +298,7 @@ final class StepPlayer {
 
   private void restart(int id) {
     until("node " + id + " may not stop", () -> machines.isReady(id) && mayStop(id));
+    requireBudget();
     story.tell("  node " + id + " restarts");
     control(Action.Verb.STOP, List.of(id));
     control(Action.Verb.START, List.of(id));
@@ -215,8 +306,10 @@ final class StepPlayer {
 
   private boolean mayStop(int id) {
     return groups()
-        .filter(group -> group.isOn(id) && group.nodes().size() >= SPARING_REPLICAS_MIN)
-        .allMatch(group -> hasMajority(group, other -> other != id && machines.isReady(other)));
+            .noneMatch(group -> group.gid() != 0 && group.nodes().size() >= SPARING_REPLICAS_MIN)
+        || groups()
+            .filter(group -> group.isOn(id))
+            .allMatch(group -> hasMajority(group, other -> other != id && machines.isReady(other)));
   }
 
   private boolean holdsReplicas(int id) {
@@ -263,6 +356,7 @@ final class StepPlayer {
   }
 
   private void pass(long nanos, String obstacle) {
+    requireBudget();
     if (scene.simulation().now() >= deadlineNanos) {
       throw new Unfinished(name + " did not end in time: " + obstacle);
     }

@@ -4,8 +4,9 @@
  * <pre>
  * PlanSeeds       plays a plan as written, and then draws one more failure for each seed
  * ├ Setup         the cluster at the start, and what its settings mean
+ * ├ Script        the steps, the final steps, and the budget that aborts
  * ├ ExtraFailure  what fails, and when
- * └ SimulatedRun  one run: the load, the order of the steps and the final checks
+ * └ SimulatedRun  one run: the load, the order of the steps, the abort and the final checks
  *   ├ StepPlayer  gives the orders of one step, and waits for its end
  *   ├ SimMachines the processes and links, as the plan and the failure leave them
  *   ├ Story       the run in sentences

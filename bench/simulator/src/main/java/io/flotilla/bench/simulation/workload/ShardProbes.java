@@ -7,6 +7,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -25,6 +26,22 @@ public final class ShardProbes {
 
   /** The shards that owe an answer, and since when. */
   private final TreeMap<Integer, Long> waitingSince = new TreeMap<>();
+
+  private Cost ended = new Cost(0, 0, 0);
+  private long lastFailureNanos;
+
+  /**
+   * What the clients have suffered so far.
+   *
+   * @param pauseNanos the longest wait for a shard, over all retries
+   * @param failedInTurn how many calls have failed one after the other. Of calls that overlap, only
+   *     one counts, so the number does not depend on that of the shards.
+   */
+  public record Cost(long pauseNanos, int shard, long failedInTurn) {
+    private Cost withPause(long nanos, int of) {
+      return nanos > pauseNanos ? new Cost(nanos, of, failedInTurn) : this;
+    }
+  }
 
   private record Probe(Keys.Key key, WorkloadClient client) {}
 
@@ -70,6 +87,15 @@ public final class ShardProbes {
     return waitingSince.values().stream().anyMatch(begun -> simulation.now() - begun >= nanos);
   }
 
+  /** The cost up to now, with the calls that are still waiting. */
+  public Cost cost() {
+    Cost cost = ended;
+    for (Map.Entry<Integer, Long> each : waitingSince.entrySet()) {
+      cost = cost.withPause(simulation.now() - each.getValue(), each.getKey());
+    }
+    return cost;
+  }
+
   public boolean isIdle() {
     return waitingSince.isEmpty();
   }
@@ -78,19 +104,29 @@ public final class ShardProbes {
   private void callUntilServed(int shard, boolean isRead) {
     Probe probe = probes.get(shard);
     waitingSince.putIfAbsent(shard, simulation.now());
-    Runnable ended =
+    long begun = simulation.now();
+    Runnable then =
         () -> {
           if (probe.client.hasFailed()) {
+            countFailure(begun);
             simulation.at(
                 RETRY_NANOS, "a client tries again", () -> callUntilServed(shard, isRead));
           } else {
+            ended = cost();
             waitingSince.remove(shard);
           }
         };
     if (isRead) {
-      probe.client.read(probe.key.name(), ended);
+      probe.client.read(probe.key.name(), then);
     } else {
-      probe.client.write(probe.key, ended);
+      probe.client.write(probe.key, then);
+    }
+  }
+
+  private void countFailure(long begunNanos) {
+    if (begunNanos >= lastFailureNanos) {
+      lastFailureNanos = simulation.now();
+      ended = new Cost(ended.pauseNanos(), ended.shard(), ended.failedInTurn() + 1);
     }
   }
 }
