@@ -7,6 +7,8 @@ import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.LoadFacts;
@@ -36,6 +38,7 @@ final class FactsBuilder {
   private final ControllerState state;
   private final SurveyReports reports;
   private final Optional<NodeObservations> history;
+  private final Fitness fitness;
   private final int self;
   private final long busyLoad;
   private final Sizes sizes;
@@ -57,6 +60,7 @@ final class FactsBuilder {
     this.state = state;
     this.reports = reports;
     this.history = history;
+    this.fitness = Fitness.ofLinks(reports.links());
     this.self = self;
     TreeMap<Integer, Long> shardBytes = new TreeMap<>();
     reports.replicas().values().stream()
@@ -111,6 +115,7 @@ final class FactsBuilder {
         .forEach(fixed::add);
     return new LoadFacts(
         state.map().shards().stream().map(ShardEntry::target).toList(),
+        state.map().shards().stream().map(ShardEntry::owner).toList(),
         fixed,
         state.placement().followLoad(),
         busyLoad,
@@ -137,7 +142,8 @@ final class FactsBuilder {
         free == ProfileService.UNMEASURED ? AMPLE_BYTES : Math.min(free, AMPLE_BYTES),
         history.map(known -> known.backoff(id)).orElse(""),
         history.filter(known -> known.hasFailedCopy(id)).isPresent(),
-        reports.links().getOrDefault(id, LinksResponse.getDefaultInstance()).getSlow());
+        reports.links().getOrDefault(id, LinksResponse.getDefaultInstance()).getSlow(),
+        fitness.isUnstable(id));
   }
 
   private Health health(NodeAddress node) {
@@ -168,6 +174,7 @@ final class FactsBuilder {
 
   private GroupFacts group(GroupMembers group) {
     int gid = group.gid();
+    GroupId id = new GroupId(gid, group.incarnation());
     SortedMap<Integer, ReplicaStatus> replicas = reports.replicasOf(group);
     int leader = gid == Seats.GID ? self : leader(replicas);
     Optional<Replacement> change = Optional.ofNullable(state.replacements().live().get(gid));
@@ -178,6 +185,8 @@ final class FactsBuilder {
         group.nodeIds().stream()
             .filter(node -> works(gid, node, replicas) && reports.reaches(leader, node))
             .toList(),
+        group.nodeIds().stream().filter(node -> !fitness.hasCaughtUp(id, node)).toList(),
+        group.nodeIds().stream().filter(node -> isLagging(id, leader, node)).toList(),
         replicas.values().stream().mapToInt(ReplicaStatus::getDivergedCount).max().orElse(0),
         leader,
         change.map(live -> new GroupFacts.Change(live.from(), live.to())),
@@ -187,6 +196,11 @@ final class FactsBuilder {
         state.placement().isManual(gid) || state.leaving().contains(gid),
         state.leaving().contains(gid),
         state.placement().isManualLeader(gid, leader));
+  }
+
+  private boolean isLagging(GroupId group, int leader, int node) {
+    return fitness.of(group, leader, node, ReplicaStatus.getDefaultInstance())
+        == Fitness.Verdict.LAGGING;
   }
 
   /** A node up to release 0.6 does not say how many of its rows are only in its log. */

@@ -152,13 +152,19 @@ public final class PlacementDriver {
       WarmUp.groupsToHold(facts, plan.steps()).forEach(this::hold);
     }
     loads.record(facts, plan, loop.nanoTime());
-    List<PlacementStep> next =
-        Planner.next(facts, plan, node.host().distanceNanos()).stream()
-            .takeWhile(step -> isAllowed(step, facts))
+    List<PlacementStep> next = Planner.next(facts, plan, node.host().distanceNanos());
+    List<PlacementStep> transfers =
+        next.stream()
+            .takeWhile(
+                step ->
+                    step.isTransfer()
+                        && leaders.allows(step, WarmUp.gapNanos(facts), loop.nanoTime()))
             .toList();
-    if (!next.isEmpty()) {
-      facts.receiversOfShards(next).forEach(this::hold);
-      begin(next);
+    List<PlacementStep> changes = next.stream().filter(step -> !step.isTransfer()).toList();
+    if (!transfers.isEmpty() || !changes.isEmpty()) {
+      facts.receiversOfShards(changes).forEach(this::hold);
+      // A group refuses a transfer once its copy has begun.
+      Countdown.forEach(transfers, this::transfer, () -> begin(changes));
     } else if (plan.isBalanced()
         || (plan.steps().isEmpty() && state.get().placement().groupsMade() > 0)) {
       idle.ringIn(Math.min(IDLE_ROUND_NANOS, config.sampleNanos()));
@@ -195,15 +201,20 @@ public final class PlacementDriver {
     }
   }
 
-  private boolean isAllowed(PlacementStep step, ClusterFacts facts) {
-    return step.action() != Action.MOVE_LEADER
-        || leaders.allows(step, WarmUp.gapNanos(facts), loop.nanoTime());
+  private void transfer(PlacementStep step, Runnable ended) {
+    node.listener().decided(step.text());
+    leaders.started(step, loop.nanoTime());
+    cluster.transfer(step.gid(), step.target(), ended);
   }
 
   private void begin(List<PlacementStep> steps) {
-    steps.forEach(step -> node.listener().decided(step.text()));
     // The next round must see the effect of all these steps.
     Runnable nextRound = () -> loop.schedule(BUSY_ROUND_NANOS, this::round);
+    if (steps.isEmpty() || loop.isClosed()) {
+      nextRound.run();
+      return;
+    }
+    steps.forEach(step -> node.listener().decided(step.text()));
     if (steps.get(0).action() == Action.CREATE_GROUP) {
       List<CtrlCommand.NewGroup> groups =
           steps.stream().map(step -> new CtrlCommand.NewGroup(step.gid(), step.to())).toList();
@@ -213,17 +224,12 @@ public final class PlacementDriver {
           steps.stream().map(step -> new CtrlCommand.Assign(step.shard(), step.target())).toList();
       proposer.propose(new CtrlCommand.AssignAll(assigns), isApplied -> nextRound.run());
     } else {
-      Countdown.forEach(steps, this::begin, nextRound);
+      Countdown.forEach(steps, this::place, nextRound);
     }
   }
 
-  private void begin(PlacementStep step, Runnable ended) {
-    if (step.action() == Action.MOVE_LEADER) {
-      leaders.started(step, loop.nanoTime());
-      cluster.transfer(step.gid(), step.target(), ended);
-    } else {
-      propose(new PlacementCommand.PlaceReplica(step.gid(), step.from(), step.target()), ended);
-    }
+  private void place(PlacementStep step, Runnable ended) {
+    propose(new PlacementCommand.PlaceReplica(step.gid(), step.from(), step.target()), ended);
   }
 
   private void propose(PlacementCommand command, Runnable ended) {

@@ -73,6 +73,10 @@ final class RecentLeaders {
    * @param gapNanos see {@link WarmUp#gapNanos}
    */
   boolean allows(PlacementStep transfer, long gapNanos, long nowNanos) {
+    if (transfer.cause() == PlacementStep.Cause.LEADER_DRAIN) {
+      // Its copy would not wait.
+      return true;
+    }
     if (nowNanos - changedNanos < QUIET_NANOS) {
       return false;
     }

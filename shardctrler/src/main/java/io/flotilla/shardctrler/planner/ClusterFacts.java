@@ -101,11 +101,40 @@ public record ClusterFacts(
         >= processes(nodes.values().stream().filter(NodeFacts::responds).map(NodeFacts::id));
   }
 
-  /** Whether it is healthy, and nothing is being copied. */
-  boolean isSettled() {
-    return isHealthy()
-        && movingShards == 0
-        && groups.stream().allMatch(group -> group.change().isEmpty());
+  boolean isCopying() {
+    return movingShards > 0 || groups.stream().anyMatch(group -> group.change().isPresent());
+  }
+
+  /** What is balanced around a node that only restarts would be undone when it returns. */
+  boolean hasNewOutage() {
+    return !isHealthy() && !load.lasting().isOutageLong();
+  }
+
+  /** Whether balancing may move the group's replicas and shards. */
+  boolean isSound(GroupFacts group) {
+    return group.isHealthy()
+        && group.lagging().isEmpty()
+        && group.nodes().stream().allMatch(id -> node(id).responds());
+  }
+
+  /** Whether the group could rely on this replica after the loss of another. */
+  boolean isFit(GroupFacts group, int id) {
+    return group.isLive(id) && !group.lagging().contains(id) && !node(id).isUnstable();
+  }
+
+  /** The placement that serves now: no running copy has taken effect yet. */
+  ClusterFacts asServed() {
+    return new ClusterFacts(
+        nodes,
+        groups.stream().map(GroupFacts::asServed).toList(),
+        goals,
+        shards,
+        groupsMade,
+        nextGid,
+        movingShards,
+        sizes,
+        leaderZones,
+        load.asServed());
   }
 
   boolean isHealthy() {

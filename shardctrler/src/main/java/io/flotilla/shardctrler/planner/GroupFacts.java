@@ -3,12 +3,15 @@ package io.flotilla.shardctrler.planner;
 import io.flotilla.shardctrler.state.Seats;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the planner knows about one group; gid 0 is the controller.
  *
  * @param nodes where its replicas are once {@code change} has ended
  * @param live the nodes whose replicas work. A node that only the group's leader reaches is one.
+ * @param behind the nodes whose replicas have not caught up, so that they must not take over
+ * @param lagging those of them that are so far behind that they are unfit
  * @param differing how many of its replicas an alarm names: the outvoted ones, or without a
  *     majority all that were compared
  * @param leader 0 if there is none
@@ -22,6 +25,8 @@ public record GroupFacts(
     int gid,
     List<Integer> nodes,
     List<Integer> live,
+    List<Integer> behind,
+    List<Integer> lagging,
     int differing,
     int leader,
     Optional<Change> change,
@@ -37,6 +42,35 @@ public record GroupFacts(
   /** The space that a merge of its files needs beside them. It writes only the live rows. */
   long mergeBytes() {
     return Math.min(bytes, fileBytes);
+  }
+
+  /** With the old replica of a running change in place of the new one. */
+  GroupFacts asServed() {
+    if (change.isEmpty()) {
+      return this;
+    }
+    Change running = change.get();
+    List<Integer> voters =
+        Stream.concat(
+                nodes.stream().filter(node -> node != running.to()), Stream.of(running.from()))
+            .filter(node -> node != 0)
+            .distinct()
+            .toList();
+    return new GroupFacts(
+        gid,
+        voters,
+        live,
+        behind,
+        lagging,
+        differing,
+        leader,
+        change,
+        bytes,
+        fileBytes,
+        operations,
+        isManual,
+        isLeaving,
+        isLeaderManual);
   }
 
   boolean isController() {

@@ -10,12 +10,19 @@ import java.util.TreeSet;
 
 /** Spreads the leaders of data groups by count, as far as the load allows. */
 final class LeaderBalance {
+  private final ClusterFacts facts;
   private final PlannedPlacement layout;
+  private final PlannedPlacement future;
   private final List<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
-  LeaderBalance(ClusterFacts facts, PlannedPlacement layout) {
-    this.layout = layout;
+  /**
+   * @param future after the planned copies; a replica that they remove gets no leadership
+   */
+  LeaderBalance(ClusterFacts facts, PlannedPlacement future) {
+    this.facts = facts;
+    this.layout = new PlannedPlacement(facts);
+    this.future = future;
     this.nodes = facts.dataNodes().stream().filter(layout::canLead).toList();
     // Busy groups go first, so that a node that returns takes load, and has work to warm up on.
     facts.dataGroups().stream()
@@ -24,11 +31,12 @@ final class LeaderBalance {
         .forEach(group -> ledBy(group.leader()).add(group));
   }
 
-  void plan() {
+  List<PlacementStep> plan() {
     boolean hasMoved = true;
     while (hasMoved && !layout.isFull()) {
       hasMoved = moveOne();
     }
+    return layout.steps();
   }
 
   private boolean moveOne() {
@@ -70,6 +78,7 @@ final class LeaderBalance {
   private List<Integer> successors(GroupFacts group, int from) {
     return layout
         .successors(group)
+        .filter(to -> facts.isSound(group) && future.nodesOf(group).contains(to))
         .filter(to -> layout.loadAllows(transfer(group, from, to)))
         .sorted(Comparator.comparingInt(this::count))
         .toList();

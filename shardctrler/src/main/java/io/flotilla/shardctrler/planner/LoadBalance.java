@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
@@ -37,6 +38,7 @@ final class LoadBalance {
   private final PlannedPlacement layout;
   private final ShardBalance shards;
   private final NodeLoads loads;
+  private final Map<Integer, Long> lasted = new TreeMap<>();
   private final int limitingShard;
   private final long limitingLoad;
   private final double enough;
@@ -46,6 +48,7 @@ final class LoadBalance {
     this.layout = new PlannedPlacement(facts);
     this.shards = new ShardBalance(facts, layout);
     this.loads = new NodeLoads(facts, load);
+    loads.busiestFirst().forEach(node -> lasted.put(node, loads.on(node)));
     this.limitingShard = loads.limitingShard().orElse(PlacementStep.NO_SHARD);
     this.limitingLoad = loads.limitingShard().map(loads::ofShard).orElse(0L);
     this.enough = Math.max(TOLERANCE * loads.mean(), LIMIT_PART * limitingLoad);
@@ -75,6 +78,16 @@ final class LoadBalance {
     return begun == FollowLoad.ALL || gains(withoutCopies, ranking()::get)
         ? layout.steps()
         : transfers;
+  }
+
+  /**
+   * Whether the busiest node of {@code recent} has clearly less in the load that was planned for.
+   */
+  boolean overlooks(ClusterLoad recent) {
+    NodeLoads now = new NodeLoads(facts, recent);
+    return now.busiestFirst().stream()
+        .limit(1)
+        .anyMatch(node -> LoadSkew.SKEW * lasted.getOrDefault(node, 0L) < now.on(node));
   }
 
   private List<Long> ranking() {

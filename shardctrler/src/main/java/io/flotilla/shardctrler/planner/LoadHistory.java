@@ -6,13 +6,16 @@ import io.flotilla.shardctrler.state.FollowLoad;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Tells lasting load from bursts and noise, for one term of the controller's leader. A new leader
- * starts with an empty history, so an election can only delay a step for load.
+ * Tells lasting load from bursts and noise, and long outages and moves from brief ones, for one
+ * term of the controller's leader. A new leader starts with an empty history, so an election can
+ * only delay a step for load.
  */
 public final class LoadHistory {
   private static final int SAMPLES = 12;
@@ -34,6 +37,12 @@ public final class LoadHistory {
   private final long sampleNanos;
   private final ArrayDeque<ClusterLoad> samples = new ArrayDeque<>();
   private long sampledNanos;
+  private long samplesOfMoves;
+  private long samplesOfOutage;
+
+  /** The nodes of this outage. One that keeps coming and going does not begin a new one. */
+  private final Set<Integer> silent = new TreeSet<>();
+
   private ClusterLoad load = LoadFacts.Lasting.NONE.load();
   private FollowLoad justifies = FollowLoad.OFF;
   private FollowLoad begun = FollowLoad.OFF;
@@ -44,32 +53,63 @@ public final class LoadHistory {
 
   /** The conclusion from the rounds so far. */
   public LoadFacts.Lasting lasting() {
-    return new LoadFacts.Lasting(load, justifies, begun);
+    return new LoadFacts.Lasting(
+        load, justifies, begun, samplesOfMoves >= SAMPLES, samplesOfOutage >= SAMPLES);
   }
 
   /** Records one round of placement. */
   public void record(ClusterFacts facts, Plan plan, long nowNanos) {
     List<Cause> causes = plan.steps().stream().map(PlacementStep::cause).toList();
-    if (causes.contains(Cause.SHARD_LOAD) || causes.contains(Cause.REPLICA_LOAD)) {
+    if (plan.steps().stream().anyMatch(PlacementStep::isCopyForLoad)) {
       begun = FollowLoad.ALL;
     } else if (causes.contains(Cause.LEADER_LOAD) && begun == FollowLoad.OFF) {
       begun = FollowLoad.LEADERS;
-    } else if (!facts.silentHolders().isEmpty() || (causes.isEmpty() && facts.isSettled())) {
+    } else if (causes.isEmpty() && !facts.isCopying()) {
       begun = FollowLoad.OFF;
     }
-    boolean isDue = samples.isEmpty() || nowNanos - sampledNanos >= sampleNanos;
-    // A group that cannot serve would look idle.
-    if (isDue && facts.groups().stream().allMatch(GroupFacts::isServing)) {
+    if (facts.movingShards() == 0) {
+      samplesOfMoves = 0;
+    }
+    if (facts.isHealthy()) {
+      silent.clear();
+    }
+    if (silent.addAll(facts.silentHolders().stream().map(NodeFacts::id).toList())
+        || facts.isHealthy()) {
+      samplesOfOutage = 0;
+    }
+
+    if (samples.isEmpty() || nowNanos - sampledNanos >= sampleNanos) {
       sampledNanos = nowNanos;
-      samples.add(facts.load().recent());
+      samplesOfMoves += facts.movingShards() > 0 ? 1 : 0;
+      samplesOfOutage += facts.isHealthy() ? 0 : 1;
+      samples.add(sample(facts));
       if (samples.size() == SAMPLES) {
-        conclude(facts);
+        conclude(facts, plan);
         samples.remove();
       }
     }
   }
 
-  private void conclude(ClusterFacts facts) {
+  /** A group that cannot serve would look idle, so its shards keep their last load. */
+  private ClusterLoad sample(ClusterFacts facts) {
+    ClusterLoad recent = facts.load().recent();
+    Set<Integer> stopped = new TreeSet<>();
+    facts.groups().stream()
+        .filter(group -> !group.isServing())
+        .forEach(group -> stopped.add(group.gid()));
+    if (stopped.isEmpty() || samples.isEmpty()) {
+      return recent;
+    }
+    List<ClusterLoad.Shard> shards = new ArrayList<>(recent.shards());
+    for (int shard = 0; shard < shards.size(); shard++) {
+      if (stopped.contains(facts.load().servers().get(shard))) {
+        shards.set(shard, samples.getLast().shards().get(shard));
+      }
+    }
+    return new ClusterLoad(shards, recent.local(), recent.measured());
+  }
+
+  private void conclude(ClusterFacts facts, Plan plan) {
     TreeMap<Integer, Long> local = new TreeMap<>();
     for (int node : facts.nodes().keySet()) {
       local.put(node, lasted(sample -> sample.local().getOrDefault(node, 0L)));
@@ -93,6 +133,10 @@ public final class LoadHistory {
             : FollowLoad.LEADERS;
     if (load.shards().isEmpty() || hasChanged(facts, lasted, nodes)) {
       load = lasted;
+      // Copies may put off the rest for hours. A new load needs a clear gain all the same.
+      if (begun == FollowLoad.LEADERS && plan.obstacle() == Obstacle.OTHER_COPIES) {
+        begun = FollowLoad.OFF;
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
  * @param backoff why balancing gives it nothing for now; empty if no step to it has failed recently
  * @param hasFailedCopy whether such a step was the copy of a replica
  * @param slowPart names its slow disk or link; empty if it is well
+ * @param isUnstable whether it keeps crashing
  */
 public record NodeFacts(
     int id,
@@ -21,7 +22,8 @@ public record NodeFacts(
     long freeBytes,
     String backoff,
     boolean hasFailedCopy,
-    String slowPart) {
+    String slowPart,
+    boolean isUnstable) {
   /** One shared process outweighs the hosts and zones of all other replicas. */
   private static final int PROCESS_WEIGHT = 1_000;
 
@@ -53,7 +55,7 @@ public record NodeFacts(
     return responds() && !isDrained && !hasFailedCopy;
   }
 
-  /** Whether balancing may give it replicas and leaders. */
+  /** Whether balancing may give it replicas and leaders, provided that it is not unstable. */
   boolean isAvailable() {
     return responds() && !isDrained && backoff.isEmpty();
   }

@@ -57,10 +57,14 @@ final class NodeLoads {
       group.leader = each.leader();
       group.charge(nodes, group.leaderLoad, group.replicaLoad);
     }
-    // No step could relieve a node that only forwards calls.
+    // No step could relieve a node that only forwards calls, and one that is down does no work.
     nodes
         .keySet()
-        .removeIf(node -> !facts.nodes().containsKey(node) || !facts.node(node).holdsData());
+        .removeIf(
+            node ->
+                !facts.nodes().containsKey(node)
+                    || !facts.node(node).holdsData()
+                    || !facts.node(node).responds());
     long all = nodes.values().stream().mapToLong(Long::longValue).sum();
     this.mean = all / Math.max(1, facts.dataNodes().size());
     this.averageLeader =

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.rebalance.CopyLimits;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,18 +22,25 @@ final class Pacing {
   private Pacing(ClusterFacts facts, int perNode) {
     this.facts = facts;
     this.perNode = perNode;
-    // A change of a group without a leader copies nothing and must not block the others.
-    facts.groups().stream()
-        .filter(group -> group.leader() != 0)
-        .forEach(group -> group.change().ifPresent(change -> occupy(group.gid(), change)));
   }
 
+  /** The changes of leaders, and then the copies. Neither waits for the other. */
   static List<PlacementStep> next(ClusterFacts facts, List<PlacementStep> steps, int perNode) {
-    if (steps.isEmpty()) {
-      return steps;
+    // In a plan for load, leaders and copies do depend on each other.
+    List<PlacementStep> due =
+        steps.stream()
+            .takeWhile(step -> step.isCopyForLoad() == steps.get(0).isCopyForLoad())
+            .toList();
+    List<PlacementStep> transfers = due.stream().filter(PlacementStep::isTransfer).toList();
+    List<PlacementStep> copies = due.stream().filter(step -> !step.isTransfer()).toList();
+    List<PlacementStep> next = new ArrayList<>();
+    if (!transfers.isEmpty()) {
+      next.addAll(new Pacing(facts, perNode).transfers(transfers));
     }
-    Pacing pacing = new Pacing(facts, perNode);
-    return steps.get(0).isRepair() ? pacing.repairs(steps) : pacing.balancing(steps);
+    if (!copies.isEmpty()) {
+      next.addAll(new Pacing(facts, perNode).copies(copies));
+    }
+    return next;
   }
 
   /** What has to end before the placement is final. */
@@ -72,6 +80,24 @@ final class Pacing {
     return lines;
   }
 
+  /** A drained node's leaders leave together, because each would stay once its copy has begun. */
+  private List<PlacementStep> transfers(List<PlacementStep> steps) {
+    return steps.get(0).cause() == Cause.LEADER_DRAIN
+        ? steps.stream().filter(step -> canReceive(step.target())).toList()
+        : balancing(steps);
+  }
+
+  private List<PlacementStep> copies(List<PlacementStep> steps) {
+    // A change of a group without a leader copies nothing and must not block the others.
+    facts.groups().stream()
+        .filter(group -> group.leader() != 0)
+        .forEach(group -> group.change().ifPresent(change -> occupy(group.gid(), change)));
+    if (steps.get(0).isRepair()) {
+      return repairs(steps);
+    }
+    return facts.movingShards() > 0 ? List.of() : balancing(steps);
+  }
+
   private void occupy(int gid, GroupFacts.Change change) {
     if (change.from() == change.to() && !facts.node(change.to()).responds()) {
       stalledRefills.put(gid, change.to());
@@ -97,8 +123,7 @@ final class Pacing {
   /** A balancing step is an improvement only after the steps before it, so none is skipped. */
   private List<PlacementStep> balancing(List<PlacementStep> steps) {
     Action action = steps.get(0).action();
-    if (facts.movingShards() > 0
-        || facts.nodes().values().stream().anyMatch(node -> node.health() == Health.STARTING)
+    if (facts.nodes().values().stream().anyMatch(node -> node.health() == Health.STARTING)
         || (action != Action.MOVE_REPLICA && !busyGroups.isEmpty())) {
       return List.of();
     }

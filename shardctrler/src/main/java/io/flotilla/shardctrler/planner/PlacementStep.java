@@ -41,6 +41,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
     LOW_DISK,
     REPLICA_BYTES,
     REPLICA_COUNT,
+    LEADER_DRAIN,
     LEADER_COUNT,
     SHARD_BYTES,
     LEADER_LOAD,
@@ -64,7 +65,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
           REPLICA_LOAD ->
           Action.MOVE_REPLICA;
       case SHARD_BYTES, SHARD_LOAD -> Action.MOVE_SHARD;
-      case LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
+      case LEADER_DRAIN, LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
     };
   }
 
@@ -78,7 +79,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
     String source = "node " + from;
     return switch (cause) {
       case LOST_NODE -> source + " has been unresponsive for placement.replace-after";
-      case DRAIN -> source + " is drained";
+      case DRAIN, LEADER_DRAIN -> source + " is being drained";
       case SURPLUS -> "the group has more replicas than it needs";
       case FEW_REPLICAS -> "the group has too few replicas";
       case FEW_GROUPS -> "the cluster has too few groups for its nodes";
@@ -107,6 +108,15 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
           case MOVE_LEADER -> "moves the leader" + route;
         };
     return "placement " + what + ": " + reason();
+  }
+
+  /** Whether it moves a leader, and so copies nothing. */
+  public boolean isTransfer() {
+    return action() == Action.MOVE_LEADER;
+  }
+
+  boolean isCopyForLoad() {
+    return cause == Cause.SHARD_LOAD || cause == Cause.REPLICA_LOAD;
   }
 
   boolean isRepair() {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.planner;
 
+import com.google.common.base.Suppliers;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The placement as it will be after the steps planned so far. */
@@ -18,7 +20,7 @@ final class PlannedPlacement {
   private final ByteBalance bytes;
 
   /** The loads that counts must respect. Once spread, a load may be well below the busy one. */
-  private final List<NodeLoads> loads;
+  private final Supplier<List<NodeLoads>> loads;
 
   private final TreeMap<Integer, List<Integer>> members = new TreeMap<>();
   private final TreeMap<Integer, Usage> usage = new TreeMap<>();
@@ -36,12 +38,14 @@ final class PlannedPlacement {
     this.facts = facts;
     this.bytes = new ByteBalance(facts);
     this.loads =
-        facts
-            .load()
-            .respected()
-            .map(load -> new NodeLoads(facts, load))
-            .filter(load -> 2 * load.peak() >= facts.load().busyLoad())
-            .toList();
+        Suppliers.memoize(
+            () ->
+                facts
+                    .load()
+                    .respected()
+                    .map(load -> new NodeLoads(facts, load))
+                    .filter(load -> 2 * load.peak() >= facts.load().busyLoad())
+                    .toList());
     for (GroupFacts group : facts.groups()) {
       members.put(group.gid(), new ArrayList<>(group.nodes()));
       group.nodes().forEach(node -> usageOf(node).groups.put(group.gid(), group));
@@ -125,10 +129,14 @@ final class PlannedPlacement {
     return freeBytes(node) - 3 * fileBytes > (usageOf(node).bytes + fileBytes) / 4;
   }
 
-  /** Whether the replica can move without harm to zones, to space or to an operator's choice. */
+  /**
+   * Whether the replica can move without harm to safety, zones, space or to an operator's choice.
+   */
   boolean canMove(GroupFacts group, int from, int to) {
     List<Integer> members = nodesOf(group);
     return !members.contains(to)
+        && facts.isSound(group)
+        && !facts.node(to).isUnstable()
         && !(group.isLeaderManual() && group.leader() == from)
         && fitsEasily(group, to)
         && overlap(members, from, to) <= overlap(members, from, from);
@@ -141,23 +149,44 @@ final class PlannedPlacement {
   }
 
   boolean loadAllows(PlacementStep forCount) {
-    return loads.stream().allMatch(load -> load.allows(forCount, facts.load().isSpreading()));
+    return loads.get().stream().allMatch(load -> load.allows(forCount, facts.load().isSpreading()));
   }
 
-  /** A full or slow node would hand its leaderships back. */
+  /** A full, slow or unstable node would hand its leaderships back. */
   boolean canLead(int node) {
     NodeFacts own = facts.node(node);
-    return own.isAvailable() && own.holdsData() && !own.isSlow() && !isAboveQuota(node);
+    return own.isAvailable()
+        && own.holdsData()
+        && !own.isSlow()
+        && !own.isUnstable()
+        && !isAboveQuota(node);
   }
 
   /** Who may lead the group. It would leave a worse zone again, and goes to a better one itself. */
   Stream<Integer> successors(GroupFacts group) {
-    return group.isLeaderManual() || ZonedLeaders.isLeaving(facts, group)
+    return keepsLeader(group)
         ? Stream.empty()
         : nodesOf(group).stream()
-            .filter(
-                node ->
-                    canLead(node) && facts.leaderRank(node) == facts.leaderRank(group.leader()));
+            .filter(node -> canLead(node) && hasCaughtUp(group, node))
+            .filter(node -> facts.leaderRank(node) == facts.leaderRank(group.leader()));
+  }
+
+  /**
+   * A new leader would have to begin a running copy again, and one that differs from the others may
+   * serve wrong values.
+   */
+  private boolean keepsLeader(GroupFacts group) {
+    return !group.isServing()
+        || group.change().isPresent()
+        || group.differing() > 0
+        || (group.isLeaderManual() && !facts.node(group.leader()).isDrained())
+        || ZonedLeaders.isLeaving(facts, group);
+  }
+
+  /** A replica that this plan adds will have caught up before it votes. */
+  private static boolean hasCaughtUp(GroupFacts group, int node) {
+    return !group.nodes().contains(node)
+        || (group.live().contains(node) && !group.behind().contains(node));
   }
 
   /**
@@ -206,6 +235,7 @@ final class PlannedPlacement {
   /** Orders the nodes that could join {@code others} in place of {@code leaving}, best first. */
   Comparator<Integer> preference(List<Integer> others, int leaving) {
     return Comparator.<Integer>comparingInt(node -> overlap(others, leaving, node))
+        .thenComparing(node -> facts.node(node).isUnstable())
         .thenComparing(this::isLowOnDisk)
         .thenComparing(node -> !facts.node(node).isAvailable())
         .thenComparingInt(this::replicasOn)
@@ -243,7 +273,7 @@ final class PlannedPlacement {
 
   /** Plans a step whose effect on members and space is already counted. */
   void add(PlacementStep step) {
-    loads.forEach(load -> load.apply(step));
+    loads.get().forEach(load -> load.apply(step));
     steps.add(step);
   }
 

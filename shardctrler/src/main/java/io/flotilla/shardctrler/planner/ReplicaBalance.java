@@ -22,7 +22,8 @@ final class ReplicaBalance {
     this.facts = facts;
     this.layout = layout;
     this.bytes = layout.bytes();
-    this.movable = facts.groups().stream().filter(group -> !group.isManual()).toList();
+    this.movable =
+        facts.groups().stream().filter(group -> !group.isManual() && facts.isSound(group)).toList();
   }
 
   void plan() {
@@ -40,7 +41,7 @@ final class ReplicaBalance {
       if (overlap > 0 && !layout.isFull()) {
         layout
             .candidates(group, from)
-            .filter(to -> facts.node(to).isAvailable())
+            .filter(to -> facts.node(to).isAvailable() && !facts.node(to).isUnstable())
             .filter(
                 to -> layout.overlap(members, from, to) < overlap && layout.fitsEasily(group, to))
             .min(layout.preference(members, from))

@@ -21,12 +21,12 @@ final class ReplicaRemoval {
     List<Integer> members = layout.nodesOf(group);
     while (!layout.isFull() && facts.goals().allows(group.gid(), members.size() - 1L)) {
       boolean shrinks = mayShrink && members.size() > facts.goals().wanted(group.gid());
-      List<Integer> down = members.stream().filter(node -> !group.isLive(node)).toList();
+      List<Integer> down = members.stream().filter(node -> !facts.isFit(group, node)).toList();
       if (shrinks && down.isEmpty()) {
         // The controller can miss a dead node before the group's leader does.
         down = members.stream().filter(node -> !facts.node(node).responds()).toList();
       }
-      // The removal of a working replica beside a broken one would bring the group near an outage.
+      // The removal of a fit replica beside an unfit one would bring the group near an outage.
       Optional<Integer> surplus =
           (down.isEmpty() ? members : down)
               .stream()

@@ -38,8 +38,10 @@ final class ReplicaRepair {
       groups.forEach(this::replaceLost);
     }
     groups.forEach(this::drain);
-    groups.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
-    facts.holders().stream().sorted().forEach(this::relieve);
+    if (!facts.isMassOutage()) {
+      groups.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+      facts.holders().stream().sorted().forEach(this::relieve);
+    }
   }
 
   /**

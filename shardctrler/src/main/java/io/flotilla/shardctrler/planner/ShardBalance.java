@@ -31,9 +31,9 @@ final class ShardBalance {
   ShardBalance(ClusterFacts facts, PlannedPlacement layout) {
     this.facts = facts;
     this.layout = layout;
-    facts.dataGroups().stream()
-        .filter(group -> !group.isManual())
-        .forEach(group -> groups.put(group.gid(), group));
+    List<GroupFacts> automatic =
+        facts.dataGroups().stream().filter(group -> !group.isManual()).toList();
+    automatic.stream().filter(facts::isSound).forEach(group -> groups.put(group.gid(), group));
     this.owners = new ArrayList<>(facts.load().owners());
     for (int shard = 0; shard < owners.size(); shard++) {
       int gid = owners.get(shard);
@@ -44,8 +44,7 @@ final class ShardBalance {
     }
     this.slack = layout.bytes().floor();
     this.limit =
-        groups.values().stream().mapToLong(this::bytesOf).sum() / Math.max(1, groups.size())
-            + slack;
+        automatic.stream().mapToLong(this::bytesOf).sum() / Math.max(1, automatic.size()) + slack;
   }
 
   /** Plans the moves for bytes. */

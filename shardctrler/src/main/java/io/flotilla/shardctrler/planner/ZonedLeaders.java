@@ -15,7 +15,11 @@ final class ZonedLeaders {
     return group.nodes().contains(group.leader())
         && group.nodes().stream()
             .filter(node -> facts.leaderRank(node) < facts.leaderRank(group.leader()))
-            .anyMatch(node -> group.live().contains(node) && isWell(facts.node(node)));
+            .anyMatch(
+                node ->
+                    group.live().contains(node)
+                        && !group.lagging().contains(node)
+                        && isWell(facts.node(node)));
   }
 
   /** Names the zones without a node, and the groups that cannot be led from the best other one. */
@@ -47,6 +51,6 @@ final class ZonedLeaders {
   }
 
   private static boolean isWell(NodeFacts node) {
-    return node.responds() && !node.isSlow() && node.freeBytes() > 0;
+    return node.responds() && !node.isSlow() && !node.isUnstable() && node.freeBytes() > 0;
   }
 }

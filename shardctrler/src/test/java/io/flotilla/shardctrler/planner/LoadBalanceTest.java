@@ -3,11 +3,14 @@ package io.flotilla.shardctrler.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.state.FollowLoad;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -203,6 +206,128 @@ final class LoadBalanceTest {
         .filteredOn(step -> step.action() == Action.MOVE_SHARD)
         .isNotEmpty()
         .noneMatch(step -> step.gid() == step.target());
+  }
+
+  @Test
+  void leadersMoveBesideACopyExceptInTheGroupThatIsCopied() {
+    LoadModel model = new LoadModel(3, 1).withTwelveGroups();
+    List<Integer> hot = model.heat(3, 5_000, group -> group.leader == 1);
+    model.addNode();
+    beginCopy(model.groupOf(hot.get(0)), 2, 4);
+
+    assertThat(model.run(300)).isNotEmpty().allMatch(PlacementStep::isTransfer);
+    assertThat(hot).map(shard -> model.groupOf(shard).leader).startsWith(1).doesNotHaveDuplicates();
+    assertThat(model.run(3_600)).isEmpty();
+  }
+
+  @Test
+  void theReasonIsWhereThePlannerHasStopped() {
+    LoadModel model = hotHalf(5_000);
+    ModelCluster.Group idle =
+        model.cluster.groups.values().stream()
+            .filter(group -> !group.nodes.contains(1))
+            .findFirst()
+            .orElseThrow();
+    idle.change =
+        Optional.of(
+            new GroupFacts.Change(
+                0,
+                idle.nodes.stream().filter(node -> node != idle.leader).findFirst().orElseThrow()));
+    model.run(300);
+    assertThat(model.skew()).contains("only after the other copies");
+
+    idle.change = Optional.empty();
+    assertThat(model.skew()).contains("placement is spreading it");
+
+    model.cluster.machines.get(idle.leader).health = Health.SILENT;
+    assertThat(model.skew()).contains("waits two minutes for a missing replica");
+
+    idle.nodes.forEach(node -> model.cluster.machines.get(node).health = Health.SILENT);
+    model.calls[model.heat(1, 0, group -> group.leader == 1).get(0)] = 20_000;
+    model.run(300);
+    assertThat(model.skew()).contains("half of the servers");
+  }
+
+  @Test
+  void leadersMoveBesideADeadNode() {
+    LoadModel model = new LoadModel(3, 1).withTwelveGroups();
+    model.cluster.machines.get(3).health = Health.LOST;
+    model.run(10);
+    List<Integer> hot = model.heat(2, 5_000, group -> group.leader == 1);
+
+    assertThat(model.run(300)).hasSize(1);
+    assertThat(hot).map(shard -> model.groupOf(shard).leader).containsExactlyInAnyOrder(1, 2);
+    assertThat(model.run(3_600)).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0} silent nodes")
+  @ValueSource(ints = {1, 2})
+  void shardsMoveAmongTheGroupsThatALongOutageSpares(int silent) {
+    LoadModel model = new LoadModel(9, 1);
+    model.heat(4, 5_000, model.groupOf(0)::equals);
+    List<Integer> down =
+        model.cluster.groups.values().stream()
+            .map(group -> group.nodes)
+            .filter(nodes -> Collections.disjoint(nodes, model.groupOf(0).nodes))
+            .findFirst()
+            .orElseThrow()
+            .subList(0, silent);
+    model.run(60);
+    down.forEach(node -> model.cluster.machines.get(node).health = Health.SILENT);
+
+    assertThat(model.run(110)).as("it may only restart").allMatch(PlacementStep::isTransfer);
+    assertThat(model.run(130))
+        .filteredOn(step -> !step.isTransfer())
+        .isNotEmpty()
+        .flatMap(step -> List.of(step.gid(), step.target()))
+        .allMatch(gid -> Collections.disjoint(model.cluster.groups.get(gid).nodes, down));
+    assertThat(model.excess()).isEqualTo(1);
+    assertThat(model.run(3_600)).isEmpty();
+  }
+
+  @Test
+  void aNewNodeIsFilledBesideADeadOneButNotBesideHalfOfThem() {
+    LoadModel model = new LoadModel(6, 1);
+    List<Integer> half = List.copyOf(model.groupOf(0).nodes);
+    half.forEach(node -> model.cluster.machines.get(node).health = Health.SILENT);
+    model.cluster.replicas = 4;
+    model.cluster.addSibling(
+        model.cluster.machines.keySet().stream()
+            .filter(node -> !half.contains(node))
+            .findFirst()
+            .orElseThrow());
+    assertThat(model.run(600)).isEmpty();
+
+    model.cluster.replicas = 3;
+    half.subList(1, 3).forEach(node -> model.cluster.machines.get(node).health = Health.UP);
+    assertThat(model.run(60))
+        .filteredOn(step -> !step.isTransfer())
+        .isNotEmpty()
+        .allMatch(step -> step.target() == 7)
+        .noneMatch(step -> model.cluster.groups.get(step.gid()).nodes.contains(half.get(0)));
+  }
+
+  @Test
+  void anUnfitReplicaGetsNoLeadershipUntilItIsFit() {
+    LoadModel model = new LoadModel(3, 1).withTwelveGroups();
+    model.heat(3, 5_000, group -> group.leader == 1);
+    model.cluster.machines.get(2).isUnstable = true;
+    model.cluster.groups.values().stream()
+        .filter(group -> group.leader != 3)
+        .forEach(group -> group.lagging.add(3));
+    assertThat(model.run(300)).isEmpty();
+    assertThat(model.skew()).contains("unfit replicas");
+
+    model.cluster.machines.get(2).isUnstable = false;
+    assertThat(model.run(60))
+        .filteredOn(step -> step.from() == 1)
+        .isNotEmpty()
+        .allMatch(step -> step.target() == 2);
+  }
+
+  private static void beginCopy(ModelCluster.Group group, int from, int to) {
+    Collections.replaceAll(group.nodes, from, to);
+    group.change = Optional.of(new GroupFacts.Change(from, to));
   }
 
   /** Six nodes form two triples, and one of them has six busy tags. */

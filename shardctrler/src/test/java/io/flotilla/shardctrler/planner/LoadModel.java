@@ -118,7 +118,13 @@ final class LoadModel {
     ClusterLoad recent = new ClusterLoad(shards, new TreeMap<>(), new TreeMap<>());
     cluster.load =
         new LoadFacts(
-            List.copyOf(owners), pinned, follows, CONFIG.busyLoad(), recent, history.lasting());
+            List.copyOf(owners),
+            List.copyOf(owners),
+            pinned,
+            follows,
+            CONFIG.busyLoad(),
+            recent,
+            history.lasting());
     return cluster.facts();
   }
 
@@ -142,6 +148,9 @@ final class LoadModel {
   double excess() {
     double[] nodes = new double[cluster.machines.size()];
     for (int shard = 0; shard < SHARDS; shard++) {
+      if (calls[shard] == 0) {
+        continue;
+      }
       nodes[groupOf(shard).leader - 1] += 10 * calls[shard];
       for (int node : groupOf(shard).nodes) {
         nodes[node - 1] += 15 * writtenPart * calls[shard];

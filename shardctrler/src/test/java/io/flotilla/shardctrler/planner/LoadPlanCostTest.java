@@ -35,14 +35,16 @@ final class LoadPlanCostTest {
     List<Integer> shards = IntStream.range(0, SHARDS).boxed().toList();
     ClusterLoad load =
         new ClusterLoad(Lists.transform(shards, this::loadOf), new TreeMap<>(), new TreeMap<>());
+    List<Integer> owners = shards.stream().map(shard -> 1 + shard % GROUPS).toList();
     cluster.load =
         new LoadFacts(
-            shards.stream().map(shard -> 1 + shard % GROUPS).toList(),
+            owners,
+            owners,
             Set.of(),
             FollowLoad.ALL,
             1,
             load,
-            new LoadFacts.Lasting(load, FollowLoad.ALL, FollowLoad.OFF));
+            new LoadFacts.Lasting(load, FollowLoad.ALL, FollowLoad.OFF, false, false));
 
     assertThat(Planner.plan(cluster.facts()).steps()).isEmpty();
     assertThat(lookUps / SHARDS).isLessThan(35);

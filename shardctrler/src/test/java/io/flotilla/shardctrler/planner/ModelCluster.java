@@ -28,6 +28,7 @@ final class ModelCluster {
   LoadFacts load =
       new LoadFacts(
           List.of(),
+          List.of(),
           new TreeSet<>(),
           FollowLoad.OFF,
           1,
@@ -49,6 +50,7 @@ final class ModelCluster {
     String backoff = "";
     boolean hasFailedCopy;
     String slowPart = "";
+    boolean isUnstable;
     long diskBytes = 1_000_000;
 
     boolean responds() {
@@ -58,6 +60,7 @@ final class ModelCluster {
 
   static final class Group {
     final List<Integer> nodes = new ArrayList<>();
+    final List<Integer> lagging = new ArrayList<>();
     Optional<GroupFacts.Change> change = Optional.empty();
     int leader;
     int differing;
@@ -158,7 +161,8 @@ final class ModelCluster {
                     Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
                     each.backoff,
                     each.hasFailedCopy,
-                    each.slowPart)));
+                    each.slowPart,
+                    each.isUnstable)));
     List<GroupFacts> all = new ArrayList<>();
     groups.forEach(
         (gid, group) -> {
@@ -173,6 +177,8 @@ final class ModelCluster {
                   gid,
                   List.copyOf(group.nodes),
                   live,
+                  List.copyOf(group.lagging),
+                  List.copyOf(group.lagging),
                   group.differing,
                   group.leader,
                   group.change,

@@ -184,6 +184,39 @@ final class PlannerTest {
   }
 
   @Test
+  void theLeadersOfADrainedNodeLeaveBeforeItsReplicas() {
+    ModelCluster cluster = ModelCluster.of(4).withTwelveGroups();
+    cluster.groups.values().forEach(group -> group.isLeaderManual = true);
+    cluster.machines.get(1).isDrained = true;
+
+    List<PlacementStep> next = Planner.plan(cluster.facts()).next();
+    next.forEach(cluster::start);
+
+    assertThat(cluster.leadersOn(1)).isZero();
+    assertThat(next)
+        .extracting(PlacementStep::cause)
+        .startsWith(Cause.LEADER_DRAIN)
+        .endsWith(Cause.DRAIN);
+  }
+
+  @Test
+  void aNodeThatKeepsCrashingGetsAReplicaOnlyIfARepairNeedsIt() {
+    ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
+    cluster.add("", "crashing").isUnstable = true;
+    assertThat(cluster.converge()).isEmpty();
+
+    cluster.machines.get(1).health = Health.LOST;
+    cluster.add("", "sound");
+    assertThat(Planner.plan(cluster.facts()).steps())
+        .hasSize(12)
+        .allMatch(step -> step.target() == 5);
+    cluster.machines.get(5).isDrained = true;
+    assertThat(Planner.plan(cluster.facts()).steps())
+        .hasSize(12)
+        .allMatch(step -> step.target() == 4);
+  }
+
+  @Test
   void smallDiskTakesFewerReplicasAndFullDiskGivesSomeUp() {
     ModelCluster cluster = ModelCluster.of(4);
     ModelCluster.Machine small = cluster.add("", "small");

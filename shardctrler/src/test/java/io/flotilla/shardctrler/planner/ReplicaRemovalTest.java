@@ -45,6 +45,18 @@ final class ReplicaRemovalTest {
   }
 
   @Test
+  void shrinkKeepsTheFitReplicas() {
+    shrink("abcde");
+    cluster.machines.get(1).isUnstable = true;
+    cluster.groups.values().forEach(group -> group.lagging.add(2));
+
+    cluster.converge();
+
+    assertThat(cluster.groups.values())
+        .allSatisfy(group -> assertThat(group.nodes).containsExactlyInAnyOrder(3, 4, 5));
+  }
+
+  @Test
   void shrinkSparesAGroupThatWasPlacedByHand() {
     shrink("abcde");
     cluster.groups.get(1).isManual = true;
