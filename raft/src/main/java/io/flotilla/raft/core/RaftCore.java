@@ -87,6 +87,14 @@ public final class RaftCore {
   }
 
   /**
+   * The host may still have entries that a checkpoint covers. A leader then asks for them before it
+   * sends a snapshot. Called before anything else.
+   */
+  public void fetchCompacted() {
+    replica.log().allowFetchingCompacted();
+  }
+
+  /**
    * The host will call {@link #sentAfterPersist}. Elections then wait for slow disks instead of
    * timing out. Called before anything else.
    */
@@ -288,6 +296,11 @@ public final class RaftCore {
   /** A durable checkpoint covers {@code position}: the log up to it need not be there any more. */
   public void compacted(LogPosition position) {
     log.compacted(position);
+  }
+
+  /** The last entry that the log need not have any more. */
+  public long compactedIndex() {
+    return log.compacted().index();
   }
 
   /** Answers a {@code FetchRequest}: entries from {@code fromIndex} on, none if they are gone. */

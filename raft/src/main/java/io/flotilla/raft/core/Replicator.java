@@ -24,7 +24,7 @@ final class Replicator {
     this.config = replica.config();
   }
 
-  /** Lowest index that can still be sent, with the position before it known. */
+  /** Lowest index that can certainly be sent, with the position before it known. */
   long firstSendable() {
     return Math.min(log.base().index(), log.compacted().index()) + 1;
   }
@@ -100,7 +100,7 @@ final class Replicator {
   }
 
   private void sendNext(Progress peer) {
-    if (peer.next() < firstSendable()) {
+    if (peer.next() < firstSendable() && !mayCatchUpFromDisk(peer)) {
       snapshot(peer);
       return;
     }
@@ -119,11 +119,16 @@ final class Replicator {
     }
   }
 
+  /** Only a fetch shows which compacted entries are left. An empty replica gets a snapshot. */
+  private boolean mayCatchUpFromDisk(Progress peer) {
+    return log.mayFetchCompacted() && peer.next() > 1 && !peer.isBehindLog();
+  }
+
   private long termBefore(Progress peer) {
     long index = peer.next() - 1;
     return peer.previous().index() == index && index > 0
         ? peer.previous().term()
-        : log.termAt(index);
+        : log.termBeforeSending(index);
   }
 
   private void fetch(Progress peer, long fromIndex) {

@@ -452,6 +452,9 @@ public final class RaftHost {
     @Override
     public void onUnreachable(int node) {
       runners.values().forEach(runner -> runner.unreachable(node));
+      if (peers().contains(node)) {
+        reclaimer.peerAbsent();
+      }
     }
 
     @Override
@@ -490,6 +493,9 @@ public final class RaftHost {
       links.flush();
     }
     budget.tick(runners.values());
+    if (!linksDown.isEmpty()) {
+      reclaimer.peerAbsent();
+    }
     reclaimer.tick(space.isShort());
     seams.meter().gauge("flotilla_raft_log_bytes", (double) budget.bytes());
   }

@@ -74,6 +74,7 @@ final class ReplicaFactory {
   private RaftCore coreOf(GroupSpec spec, GroupRecovery recovery, Optional<LogPosition> lost) {
     int self = ReplicaNumber.of(node, spec.admission());
     RaftCore core = new RaftCore(coreConfig, self, seams.random(), recovery.start());
+    core.fetchCompacted();
     // Nothing was acknowledged above the log's term, even if a damaged loss mark claims so.
     long term = recovery.start().hardState().term();
     lost.map(upTo -> new LogPosition(Math.min(upTo.term(), term), upTo.index()))

@@ -50,6 +50,10 @@ public final class GroupRunner<R>
   private final SnapshotTraffic snapshots;
   private final RetainedLog retained;
   private final TurnRecords records;
+
+  /** A follower that lacks more than this before the checkpoint gets a snapshot. */
+  private final long coveredBytes;
+
   private long reportedLogBytes;
   private long reportedAppliedBytes;
   private boolean isSuspect;
@@ -77,6 +81,7 @@ public final class GroupRunner<R>
     this.machine = machine;
     this.isSuspect = core.lost().isPresent() || machine.lost().isPresent();
     this.records = new TurnRecords(id);
+    this.coveredBytes = config.checkpointLogBytes();
     this.onStatus = onStatus;
     this.onWork = onWork;
     this.ports = ports;
@@ -454,13 +459,15 @@ public final class GroupRunner<R>
   private void fetch(FetchRequest request) {
     boolean isCopy =
         request.fromIndex() == 1 && !core.status().membership().isVoter(request.peer());
-    if (isCopy && ports.copyLimit().hasRate() && !checkpoints.hasFailed()) {
-      // Only snapshots obey the rate, and the core sends one if it finds no entries.
+    // Only snapshots obey the rate, and only they can be read while the log waits for space.
+    if ((isCopy && ports.copyLimit().hasRate() && !checkpoints.hasFailed())
+        || (ports.budget().isDiskFull() && request.fromIndex() < core.compactedIndex())) {
+      // The core sends a snapshot if it finds no entries.
       ports.loop().execute(() -> fetched(request, List.of()));
       return;
     }
     ports.meter().count("flotilla_raft_fetches_total", 1);
-    ports.wal().read(id, request, ports.loop(), entries -> fetched(request, entries));
+    ports.wal().read(id, request, coveredBytes, ports.loop(), entries -> fetched(request, entries));
   }
 
   private void fetched(FetchRequest request, List<Entry> entries) {

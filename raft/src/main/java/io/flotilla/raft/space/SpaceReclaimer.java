@@ -30,6 +30,12 @@ public final class SpaceReclaimer {
   /** A quiet node writes checkpoints until at most this much of its log is needed. */
   private static final long QUIET_LOG_BYTES = 8 << 20;
 
+  /** After a peer's return, the log is not trimmed for this long, so that the peer can catch up. */
+  private static final long CATCH_UP_NANOS = 30_000_000_000L;
+
+  /** A peer that is away for longer than this is not merely restarting. */
+  private static final long ABSENCE_NANOS_MAX = 600_000_000_000L;
+
   private final EventLoop loop;
   private final Wal wal;
   private final Collection<GroupRunner<?>> runners;
@@ -38,6 +44,8 @@ public final class SpaceReclaimer {
   private long restedSinceNanos;
   private boolean hasWork = true;
   private boolean wasSpaceShort;
+  private long absenceBeginNanos;
+  private long absenceEndNanos;
 
   /** One replica's part of a round. */
   private record Visit(GroupRunner<?> runner, Thrift thrift) {}
@@ -50,11 +58,29 @@ public final class SpaceReclaimer {
     this.wal = wal;
     this.runners = runners;
     this.restedSinceNanos = loop.nanoTime();
+    this.absenceEndNanos = loop.nanoTime() - CATCH_UP_NANOS;
   }
 
   /** Something has happened that may have left dead data. */
   public void wake() {
     hasWork = true;
+  }
+
+  /**
+   * A peer is not receiving entries. A trim would delete those that checkpoints cover, and the peer
+   * would need snapshots after its restart. So only an urgent round trims the log for a while.
+   */
+  public void peerAbsent() {
+    long now = loop.nanoTime();
+    if (now - absenceEndNanos >= CATCH_UP_NANOS) {
+      absenceBeginNanos = now;
+    }
+    absenceEndNanos = now;
+  }
+
+  private boolean awaitsPeer() {
+    long now = loop.nanoTime();
+    return now - absenceEndNanos < CATCH_UP_NANOS && now - absenceBeginNanos < ABSENCE_NANOS_MAX;
   }
 
   /** Asks for a round that frees all it can; {@code then} receives its first failure, if any. */
@@ -66,6 +92,9 @@ public final class SpaceReclaimer {
   /** Starts a round if one is due. */
   public void tick(boolean isSpaceShort) {
     hasWork |= isSpaceShort && !wasSpaceShort;
+    if (isSpaceShort != wasSpaceShort) {
+      wal.keepCovered(!isSpaceShort);
+    }
     wasSpaceShort = isSpaceShort;
     if (round.isPresent()) {
       round.get().skipClosed();
@@ -117,6 +146,9 @@ public final class SpaceReclaimer {
         Visit visit = current.get();
         visit.runner().freeSpace(visit.thrift(), result -> loop.execute(() -> left(visit, result)));
       } else if (ofLog == Thrift.BUSY) {
+        end();
+      } else if (ofLog == Thrift.QUIET && awaitsPeer()) {
+        hasWork = true;
         end();
       } else {
         wal.trim(ofLog == Thrift.URGENT, loop, this::trimmed);

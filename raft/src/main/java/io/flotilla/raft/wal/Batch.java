@@ -104,9 +104,8 @@ final class Batch {
       GroupIndex group = piece.group;
       WalRecord record = piece.record;
       if (record instanceof WalRecord.Entries entries) {
-        long first = entries.entries().get(piece.from).index();
-        long last = first + piece.to - piece.from - 1;
-        EntryRuns.Run run = new EntryRuns.Run(first, last, segment, at, piece.bytes);
+        EntryRuns.Run run = runOf(entries.entries(), piece, segment, at);
+        long first = run.first();
         if (piece.kind == RecordKind.CARRIED) {
           group.carried(run);
         } else {
@@ -136,6 +135,17 @@ final class Batch {
         index.forget(group);
       }
     }
+  }
+
+  private static EntryRuns.Run runOf(List<Entry> entries, Piece piece, Segment segment, int at) {
+    Entry last = entries.get(piece.to - 1);
+    int ofTerm = piece.from;
+    while (entries.get(ofTerm).term() != last.term()) {
+      ofTerm++;
+    }
+    long first = entries.get(piece.from).index();
+    return new EntryRuns.Run(
+        first, last.index(), segment, at, piece.bytes, last.term(), entries.get(ofTerm).index());
   }
 
   /**

@@ -61,10 +61,16 @@ final class EntryReader {
    * maxBytes} of them but one of any size; empty if {@code from} is not in the log.
    */
   List<Entry> read(GroupIndex group, long from, long to, long maxBytes) throws DiskException {
+    return read(group, group.runs().from(from), from, to, maxBytes);
+  }
+
+  /** The same from {@code runs}, of which none ends before {@code from}. */
+  List<Entry> read(GroupIndex group, List<EntryRuns.Run> runs, long from, long to, long maxBytes)
+      throws DiskException {
     List<Entry> entries = new ArrayList<>();
     long left = maxBytes;
     long next = from;
-    for (EntryRuns.Run run : group.runs().from(from)) {
+    for (EntryRuns.Run run : runs) {
       if (run.first() > next || next >= to || left <= 0) {
         break;
       }

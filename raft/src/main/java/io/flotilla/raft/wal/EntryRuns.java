@@ -1,5 +1,6 @@
 package io.flotilla.raft.wal;
 
+import io.flotilla.raft.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,10 +18,19 @@ final class EntryRuns {
    * @param last last live index; the record may end later
    * @param offset position of the record in the segment
    * @param bytes length of the record
+   * @param term the term of the record's last entry
+   * @param termFirst the record's first index with that term
    */
-  record Run(long first, long last, Segment segment, int offset, int bytes) {
+  record Run(
+      long first, long last, Segment segment, int offset, int bytes, long term, long termFirst) {
+    /** A run whose terms are unknown. */
+    Run(long first, long last, Segment segment, int offset, int bytes) {
+      this(first, last, segment, offset, bytes, 0, Long.MAX_VALUE);
+    }
+
     Run within(long from, long to) {
-      return new Run(Math.max(first, from), Math.min(last, to), segment, offset, bytes);
+      return new Run(
+          Math.max(first, from), Math.min(last, to), segment, offset, bytes, term, termFirst);
     }
   }
 
@@ -31,6 +41,28 @@ final class EntryRuns {
   /** The runs from {@code index} on; the first may begin after it. */
   List<Run> from(long index) {
     return runs.subList(find(index), runs.size());
+  }
+
+  /** Whether exactly this entry is known to be here. Only a record's last term is known. */
+  boolean has(LogPosition position) {
+    int at = find(position.index());
+    if (at == runs.size()) {
+      return false;
+    }
+    Run run = runs.get(at);
+    return run.term == position.term() && Math.max(run.first, run.termFirst) <= position.index();
+  }
+
+  /** The runs from {@code from}, or from the last gap, up to the entry {@code to}, which exists. */
+  List<Run> unbrokenBetween(long from, long to) {
+    int last = find(to);
+    int first = last;
+    while (first > 0
+        && runs.get(first).first > from
+        && runs.get(first - 1).last + 1 == runs.get(first).first) {
+      first--;
+    }
+    return runs.subList(first, last + 1);
   }
 
   /** Index of the last entry, {@code none} if there is no entry. */

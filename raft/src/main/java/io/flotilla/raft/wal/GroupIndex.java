@@ -28,7 +28,11 @@ final class GroupIndex {
   /** Entries after this index stay live even if the compaction mark covers them. */
   private long keptAfter = Wal.NOTHING_KEPT;
 
+  /** Whether entries that the compaction mark covers were written after it. */
+  private boolean isMarkEarly;
+
   private final EntryRuns runs = new EntryRuns();
+  private final CoveredEntries covered = new CoveredEntries();
   private long lastRecord;
   private boolean hasHole;
   private boolean removed;
@@ -67,6 +71,18 @@ final class GroupIndex {
   /** The live entries. */
   EntryRuns runs() {
     return runs;
+  }
+
+  CoveredEntries covered() {
+    return covered;
+  }
+
+  /**
+   * Whether the compaction mark must be written again. It has overtaken entries that may be stale,
+   * and once its segment is gone, a replay would take those for {@link CoveredEntries}.
+   */
+  boolean isMarkEarly() {
+    return isMarkEarly && !isBroken;
   }
 
   /** Index of the last entry, or of the compaction mark if no entry follows it. */
@@ -165,6 +181,10 @@ final class GroupIndex {
   void compacted(LogPosition position, Segment segment) {
     removed = false;
     if (position.index() >= compacted.index()) {
+      if (!isBroken) {
+        covered.add(runs, compacted.index(), position);
+      }
+      isMarkEarly = false;
       compacted = position;
       runs.cut(0, forgotten());
       compactedAt = moved(compactedAt, segment);
@@ -174,8 +194,7 @@ final class GroupIndex {
   void reset(LogPosition position, Segment segment) {
     removed = false;
     isBroken = false;
-    runs.cut(0, Long.MAX_VALUE);
-    keptAfter = Wal.NOTHING_KEPT;
+    forgetEntries();
     compacted = position;
     compactedAt = moved(compactedAt, segment);
   }
@@ -188,6 +207,9 @@ final class GroupIndex {
     stillLost(loss);
     isBroken |= lost.isPresent();
     hasHole &= lost.isEmpty();
+    if (isBroken) {
+      covered.clear();
+    }
   }
 
   void stillLost(Loss loss) {
@@ -203,8 +225,7 @@ final class GroupIndex {
     isBroken = false;
     lost.ifPresent(loss -> loss.segment.unpin());
     lost = Optional.empty();
-    runs.cut(0, Long.MAX_VALUE);
-    keptAfter = Wal.NOTHING_KEPT;
+    forgetEntries();
     hardState = HardState.NONE;
     compacted = LogPosition.ZERO;
     hardAt.ifPresent(Segment::unpin);
@@ -221,8 +242,16 @@ final class GroupIndex {
     return !hasHole && runs.follow(compacted.index());
   }
 
+  private void forgetEntries() {
+    runs.cut(0, Long.MAX_VALUE);
+    covered.clear();
+    keptAfter = Wal.NOTHING_KEPT;
+    isMarkEarly = false;
+  }
+
   private void insert(EntryRuns.Run run) {
     removed = false;
+    isMarkEarly |= run.first() <= compacted.index();
     if (run.last() <= forgotten()) {
       return;
     }

@@ -1,6 +1,7 @@
 package io.flotilla.raft.wal;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.Optional;
 /** The indices of all groups that have something in the log. Log loop only. */
 final class LogIndex {
   private final Map<GroupId, GroupIndex> groups = new LinkedHashMap<>();
+  private long firstCovered;
 
   /** The group's index, created if this is its first record. */
   GroupIndex of(GroupId group) {
@@ -30,6 +32,15 @@ final class LogIndex {
 
   void forget(GroupIndex group) {
     groups.remove(group.group());
+  }
+
+  /** Forgets the {@link CoveredEntries} that are gone, or too old, in a log of these segments. */
+  void forgetCovered(long oldestSegment, long newestSegment) {
+    long first = Math.max(oldestSegment, newestSegment - CoveredEntries.SEGMENTS_MAX + 1);
+    if (first > firstCovered) {
+      firstCovered = first;
+      groups.values().forEach(group -> group.covered().forgetBelow(first));
+    }
   }
 
   /** Takes in a record found at recovery; {@code at} is where in the segment it begins. */
@@ -59,6 +70,7 @@ final class LogIndex {
   private static EntryRuns.Run run(ByteBuffer in, RecordCodec.View view, Segment segment, int at) {
     long first = RecordCodec.firstIndex(in, view);
     long last = first + RecordCodec.entryCount(in, view) - 1;
-    return new EntryRuns.Run(first, last, segment, at, view.bytes());
+    LogPosition term = RecordCodec.firstOfLastTerm(in, view);
+    return new EntryRuns.Run(first, last, segment, at, view.bytes(), term.term(), term.index());
   }
 }

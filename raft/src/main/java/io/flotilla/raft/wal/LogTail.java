@@ -30,6 +30,9 @@ final class LogTail {
   /** Segments below this one may be deleted: a durable batch marks them as obsolete. */
   private long firstKept;
 
+  /** No segment below this one is kept for its {@link CoveredEntries}. */
+  private long firstCovered;
+
   /**
    * Disk calls that are already counted as made. A copy-on-write file system can refuse them within
    * claimed space; nothing else is written before they have been repeated.
@@ -188,6 +191,18 @@ final class LogTail {
     }
   }
 
+  /** Stops keeping the segments before the current one for their {@link CoveredEntries}. */
+  void releaseCovered() {
+    firstCovered = Math.max(firstCovered, current().id());
+    unpinned();
+  }
+
+  /** Whether later segments are kept for their {@link CoveredEntries}. */
+  void keepCovered(boolean isWanted) {
+    firstCovered = isWanted ? Math.min(firstCovered, current().id()) : Long.MAX_VALUE;
+    unpinned();
+  }
+
   /** Releases unpinned segments, once a durable batch marks them as obsolete. */
   void deleteUnneeded() throws DiskException {
     if (firstKept < watermarks.firstSegment() && isClaimed(EMPTY_BYTES)) {
@@ -290,9 +305,12 @@ final class LogTail {
     watermarks = watermarks.synced(lastBatch, firstPinned());
   }
 
+  /** Covered entries alone never make the log so long that the cleaner starts. */
   private long firstPinned() {
+    int newest = Math.min(CoveredEntries.SEGMENTS_MAX, config.maxSegments() - 1);
+    long covered = Math.max(firstCovered, current().id() - newest + 1);
     for (Segment segment : segments) {
-      if (segment.isPinned()) {
+      if (segment.isPinned() || segment.id() >= covered) {
         return segment.id();
       }
     }

@@ -79,6 +79,8 @@ final class LogTrim {
       end(Optional.empty());
     } else if (liveBytes > config.segmentBytes() / 4) {
       // Checkpoints or a follower will soon release it.
+      tail.releaseCovered();
+      tail.deleteUnneeded();
       tail.deleteUnused();
       end(Optional.empty());
     } else {
@@ -89,8 +91,10 @@ final class LogTrim {
   private void rollOver(int bytes) throws DiskException {
     try {
       tail.rollOverEarly(Math.min(bytes, config.segmentBytes()));
+      tail.releaseCovered();
       firstKept = tail.current().id();
     } catch (DiskException.Full full) {
+      tail.releaseCovered();
       end(Optional.of(full));
       // Appends can go on in the old segment, unless the switch itself was interrupted.
       if (tail.isStalled()) {

@@ -128,6 +128,20 @@ final class RecordCodec {
     return in.getInt(view.at + HEADER_BYTES + 8);
   }
 
+  /** The first entry of the record that has the term of its last one. */
+  static LogPosition firstOfLastTerm(ByteBuffer in, View view) {
+    int at = view.at + HEADER_BYTES + ENTRIES_BYTES;
+    long index = firstIndex(in, view);
+    LogPosition first = LogPosition.ZERO;
+    for (int i = entryCount(in, view); i > 0; i--, index++) {
+      if (in.getLong(at) != first.term()) {
+        first = new LogPosition(in.getLong(at), index);
+      }
+      at += ENTRY_BYTES + in.getInt(at + 9);
+    }
+    return first;
+  }
+
   /**
    * Adds the entries {@code from} to {@code to}, both included, to {@code target} until {@code
    * budget} bytes are spent; an empty target takes one entry of any size. Returns what is left.

@@ -45,6 +45,7 @@ final class Replay implements SegmentScan.Visitor {
   @Override
   public void begin(Segment segment) {
     segment.readAgain();
+    index.forgetCovered(0, segment.id());
     current = Optional.of(segment);
     if (lastTaken.isEmpty()) {
       lastTaken = current;

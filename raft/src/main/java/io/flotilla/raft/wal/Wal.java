@@ -112,7 +112,17 @@ public final class Wal {
     WalRecovery.Found found = new WalRecovery(location, config).recover(reader);
     Wal wal = new Wal(config, logLoop, meter, listener, found, reader);
     wal.isShortSinceOpen = found.tail().isShortOfSpace();
+    wal.repeatEarlyMarks();
     return new WalRecovery.Result(wal, found.groups(), found.torn(), found.damage());
+  }
+
+  private void repeatEarlyMarks() {
+    for (GroupIndex group : index.all()) {
+      if (group.isMarkEarly()) {
+        WalRecord mark = new WalRecord.Compacted(group.group(), group.compacted());
+        enqueue(List.of(mark), logLoop, () -> {});
+      }
+    }
   }
 
   /**
@@ -143,9 +153,22 @@ public final class Wal {
    */
   public void read(
       GroupId group, FetchRequest wanted, EventLoop replyTo, Consumer<List<Entry>> onRead) {
+    read(group, wanted, 0, replyTo, onRead);
+  }
+
+  /**
+   * The same, but it also finds the last {@code coveredBytes} before a {@link WalRecord.Compacted},
+   * while they are in the newest segments. They outlast a restart.
+   */
+  public void read(
+      GroupId group,
+      FetchRequest wanted,
+      long coveredBytes,
+      EventLoop replyTo,
+      Consumer<List<Entry>> onRead) {
     Runnable task =
         () -> {
-          List<Entry> entries = entries(group, wanted);
+          List<Entry> entries = entries(group, wanted, coveredBytes);
           if (!latched) {
             replyTo.execute(() -> onRead.accept(entries));
           }
@@ -191,6 +214,20 @@ public final class Wal {
           if (!latched) {
             index.find(group).ifPresent(known -> known.keepAfter(last));
             tail.unpinned();
+            queueFlush();
+          }
+        });
+  }
+
+  /**
+   * Sets whether the newest segments stay although checkpoints cover all their entries. They do at
+   * first, until the log is trimmed or the disk is full. Any loop.
+   */
+  public void keepCovered(boolean isWanted) {
+    logLoop.execute(
+        () -> {
+          if (!latched) {
+            tail.keepCovered(isWanted);
             queueFlush();
           }
         });
@@ -328,6 +365,7 @@ public final class Wal {
 
   private void waitForSpace() {
     trim.end(Optional.of(new DiskException.Full("the log waits for space")));
+    tail.releaseCovered();
     try {
       if (!tail.isStalled()) {
         compaction.run(appends.records(), tail, index);
@@ -378,6 +416,7 @@ public final class Wal {
       isShortSinceOpen = isShortSinceOpen && tail.isShortOfSpace();
       tail.claimAhead();
       tail.deleteUnneeded();
+      index.forgetCovered(tail.oldest().id(), tail.current().id());
       if (trim.goesOn()) {
         queueFlush();
       }
@@ -437,14 +476,22 @@ public final class Wal {
     }
   }
 
-  private List<Entry> entries(GroupId group, FetchRequest wanted) {
+  private List<Entry> entries(GroupId group, FetchRequest wanted, long coveredBytes) {
     Optional<GroupIndex> known = index.find(group);
     if (known.isEmpty()) {
       return List.of();
     }
+    GroupIndex log = known.get();
+    long from = wanted.fromIndex();
+    long to = wanted.toIndexExclusive();
     try {
-      return reader.read(
-          known.get(), wanted.fromIndex(), wanted.toIndexExclusive(), wanted.maxBytes());
+      List<Entry> live = reader.read(log, from, to, wanted.maxBytes());
+      if (!live.isEmpty()) {
+        return live;
+      }
+      log.covered().forgetBelow(tail.oldest().id());
+      List<EntryRuns.Run> covered = log.covered().runs(from, to, coveredBytes);
+      return reader.read(log, covered, from, to, wanted.maxBytes());
     } catch (DiskException broken) {
       latch(broken);
       return List.of();

@@ -10,6 +10,7 @@
  * │ └ LogWatermarks                      what each batch says of the whole log
  * ├ LogTail, Segment, SegmentFiles       the write position, a file, the directory
  * ├ LogIndex, GroupIndex, EntryRuns      where the live records are
+ * │ └ CoveredEntries                     entries before a checkpoint, for late followers
  * ├ EntryReader                          reads entries and checks their checksums
  * ├ WalCleaner                           copies live records out of the oldest segment
  * ├ LogTrim                              shrinks the files of a quiet log

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LateFollowerTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;
+  private static final int HITS = 4;
   private static final int OUTSTANDING = 256;
   private static final int COMMAND_BYTES = 1_000;
   private static final long TAIL_BYTES = 1L << 20;
@@ -68,7 +69,7 @@ class LateFollowerTest {
         new SimRaftCluster(
             simulation, 3, shortTail(), WalConfig.DEFAULT, List.of(ledger), STATE_BYTES);
     goOnFor(SECOND);
-    for (int hit = 0; hit < 4; hit++) {
+    for (int hit = 0; hit < HITS; hit++) {
       SimRaftNode leader = leader();
       List<SimRaftNode> followers = new ArrayList<>(cluster.nodes());
       followers.remove(leader);
@@ -83,6 +84,7 @@ class LateFollowerTest {
           .isGreaterThan(before);
       allAreNear(hit);
     }
+    missMoreThanTheLogKeeps();
     isLoaded = false;
     simulation.runFor(2 * SECOND);
     assertThat(answered).as("every proposal is answered").isEqualTo(proposed);
@@ -90,7 +92,7 @@ class LateFollowerTest {
     snapshots += simulation.meter().counted("flotilla_raft_snapshots_installed_total");
   }
 
-  /** A tail shorter than what may be in flight, checkpoints after a second of load. */
+  /** A tail shorter than what may be in flight, checkpoints after half a second of load. */
   private static RaftConfig shortTail() {
     RaftConfig usual = RaftConfig.DEFAULT;
     return new RaftConfig(
@@ -103,7 +105,7 @@ class LateFollowerTest {
         usual.maxInflightBytes(),
         usual.maxUnappliedBytes(),
         TAIL_BYTES,
-        16L << 20,
+        4L << 20,
         usual.maxWaitingReads(),
         false);
   }
@@ -127,6 +129,14 @@ class LateFollowerTest {
         }
       }
     }
+  }
+
+  private void missMoreThanTheLogKeeps() {
+    simulation.network().isolate(cluster.node(leader().id() % 3 + 1).process());
+    goOnFor(3 * SECOND / 2);
+    simulation.network().heal();
+    goOnFor(SECOND);
+    allAreNear(HITS);
   }
 
   private void allAreNear(int hit) {

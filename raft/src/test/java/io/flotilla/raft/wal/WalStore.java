@@ -144,9 +144,13 @@ final class WalStore {
   }
 
   List<Entry> read(GroupId group, long from, long to, int maxBytes) {
+    return read(group, from, to, maxBytes, 0);
+  }
+
+  List<Entry> read(GroupId group, long from, long to, int maxBytes, long coveredBytes) {
     List<Entry> read = new ArrayList<>();
     FetchRequest wanted = new FetchRequest(2, from, to, maxBytes);
-    loop.execute(() -> wal().read(group, wanted, loop, read::addAll));
+    loop.execute(() -> wal().read(group, wanted, coveredBytes, loop, read::addAll));
     settle();
     return read;
   }

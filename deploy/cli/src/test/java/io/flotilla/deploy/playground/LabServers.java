@@ -40,8 +40,8 @@ final class LabServers implements AutoCloseable {
   private static final String CHECKPOINTS = "flotilla_store_checkpoint_seconds_count";
   private static final int VALUE_BYTES = 1 << 20;
 
-  /** This many values are too few to trigger a checkpoint. */
-  private static final int UNCOMPACTED = 60;
+  /** More values than the log keeps before a checkpoint. */
+  private static final int BEYOND_KEPT_LOG = 66;
 
   private final Path directory;
   private final DrillGround ground;
@@ -129,7 +129,7 @@ final class LabServers implements AutoCloseable {
   /** Overwrites one key until {@code leader} has checkpointed and compacted its log. */
   void writeUntilCompacted(String key, int leader) {
     ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
-    for (int written = 0; written < UNCOMPACTED; written++) {
+    for (int written = 0; written < BEYOND_KEPT_LOG; written++) {
       client.put(bytes(key), value).join();
     }
     double before = counted(leader, CHECKPOINTS);

@@ -5,6 +5,7 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,6 +25,8 @@ public final class RaftLog {
   /** Answer for an index whose term is not known in memory; no entry has it. */
   public static final long TERM_UNKNOWN = -1;
 
+  private static final int EARLIER_CHECKPOINTS_MAX = 16;
+
   private final LogWindow window;
   private final MembershipHistory memberships;
   private LogPosition compacted;
@@ -35,8 +38,12 @@ public final class RaftLog {
   private long uncommittedBytes;
   private long unpersistedBytes;
   private long unappliedBytes;
+  private boolean mayFetchCompacted;
 
   private final KeptTail kept;
+
+  /** The former values of {@code compacted}, oldest first. */
+  private final List<LogPosition> earlierCheckpoints = new ArrayList<>(0);
 
   public RaftLog(CoreStart start, long tailBytes) {
     this.compacted = start.snapshot().position();
@@ -77,6 +84,15 @@ public final class RaftLog {
     return compacted;
   }
 
+  /** The disk may keep entries up to {@link #compacted()} for a while. */
+  public void allowFetchingCompacted() {
+    mayFetchCompacted = true;
+  }
+
+  public boolean mayFetchCompacted() {
+    return mayFetchCompacted;
+  }
+
   public LogPosition applied() {
     return applied;
   }
@@ -111,6 +127,19 @@ public final class RaftLog {
       return window.base().term();
     }
     return index == compacted.index() ? compacted.term() : TERM_UNKNOWN;
+  }
+
+  /**
+   * Like {@link #termAt}, but it also knows the latest checkpoints. In an idle group, a follower
+   * stops exactly at a checkpoint, and the disk may have only the entries after that one.
+   */
+  public long termBeforeSending(long index) {
+    long term = termAt(index);
+    for (int i = 0; term == TERM_UNKNOWN && i < earlierCheckpoints.size(); i++) {
+      LogPosition checkpoint = earlierCheckpoints.get(i);
+      term = checkpoint.index() == index ? checkpoint.term() : TERM_UNKNOWN;
+    }
+    return term;
   }
 
   /** Whether the log is known to have exactly this entry. */
@@ -215,6 +244,12 @@ public final class RaftLog {
   /** A durable checkpoint covers everything up to {@code position}; the disk may forget it. */
   public void compacted(LogPosition position) {
     if (position.index() > compacted.index()) {
+      if (earlierCheckpoints.size() == EARLIER_CHECKPOINTS_MAX) {
+        earlierCheckpoints.remove(0);
+      }
+      if (mayFetchCompacted) {
+        earlierCheckpoints.add(compacted);
+      }
       compacted = position;
     }
   }
