@@ -318,6 +318,7 @@ public final class GroupRunner<R>
     core.step(from, message);
     if (message instanceof Message.HeartbeatReply) {
       reads.heartbeatAnswered(from);
+      snapshots.heartbeatAnswered(from);
     } else if (message instanceof Message.SnapshotReply reply) {
       snapshots.onReply(from, reply);
       wake();

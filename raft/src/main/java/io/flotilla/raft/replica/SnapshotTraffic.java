@@ -132,6 +132,13 @@ final class SnapshotTraffic {
     }
   }
 
+  void heartbeatAnswered(int from) {
+    OutgoingSnapshot transfer = outgoing.get(from);
+    if (transfer != null) {
+      transfer.heartbeatAnswered();
+    }
+  }
+
   /** The size of a snapshot that the replica needs, but has no space for; 0 if there is none. */
   long unfitBytes() {
     return unfitIndex > replica.appliedIndex() ? unfitBytes : 0;

@@ -20,8 +20,14 @@ public final class OutgoingSnapshot {
   private static final int CHUNK_BYTES_MIN = 4 << 10;
   static final int CHUNK_BYTES_MAX = 256 << 10;
 
-  /** A chunk that takes less than this is doubled, and one that takes twice as long is halved. */
-  private static final int TRIP_TICKS = 10;
+  /**
+   * A chunk that blocks the link for less than this is doubled, and one that blocks it twice as
+   * long is halved. The time of the whole trip would be the wrong measure, because it includes the
+   * follower's disk. A chunk of any size may wait for seconds behind fsyncs there, so smaller
+   * chunks would only multiply the waits. Heartbeats tell the two apart: they queue behind a chunk
+   * on a slow link, but a follower with a slow disk answers them.
+   */
+  private static final int BLOCKED_TICKS = 10;
 
   /** A chunk is resent after so many times the last trip, so that a slow one is not doubled. */
   private static final int TRIPS_BEFORE_RESEND = 3;
@@ -61,6 +67,11 @@ public final class OutgoingSnapshot {
   private final ChunkWindow window = new ChunkWindow();
   private int quietTicks;
   private int tripTicks;
+
+  /** The ticks since the last progress or answer to a heartbeat, and their maximum in this trip. */
+  private int blockedTicks;
+
+  private int longestBlockedTicks;
   private int silentTicks;
   private int ticksBeforeResend = TICKS_BEFORE_RESEND_MIN;
   private int chunkBytes = FIRST_CHUNK_BYTES;
@@ -100,11 +111,16 @@ public final class OutgoingSnapshot {
     sendNext();
   }
 
+  /** The follower has answered a heartbeat, which took the same link as the chunks. */
+  public void heartbeatAnswered() {
+    blockedTicks = 0;
+  }
+
   private void adaptToTrip(long stagedBytes) {
     // The answer may be for an earlier, smaller chunk, which says nothing of a larger one.
-    if (tripTicks < TRIP_TICKS && stagedBytes >= chunkBytes) {
+    if (longestBlockedTicks < BLOCKED_TICKS && stagedBytes >= chunkBytes) {
       chunkBytes = Math.min(CHUNK_BYTES_MAX, 2 * chunkBytes);
-    } else if (tripTicks > 2 * TRIP_TICKS) {
+    } else if (longestBlockedTicks > 2 * BLOCKED_TICKS) {
       chunkBytes = Math.max(CHUNK_BYTES_MIN, chunkBytes / 2);
     }
     ticksBeforeResend =
@@ -112,6 +128,8 @@ public final class OutgoingSnapshot {
             TICKS_BEFORE_RESEND_MAX,
             Math.max(TICKS_BEFORE_RESEND_MIN, TRIPS_BEFORE_RESEND * tripTicks));
     tripTicks = 0;
+    blockedTicks = 0;
+    longestBlockedTicks = 0;
   }
 
   /** Resends the first missing chunk after a timeout, because chunks and replies may be lost. */
@@ -120,6 +138,7 @@ public final class OutgoingSnapshot {
       return;
     }
     tripTicks++;
+    longestBlockedTicks = Math.max(longestBlockedTicks, ++blockedTicks);
     silentTicks++;
     if (++quietTicks < ticksBeforeResend) {
       return;

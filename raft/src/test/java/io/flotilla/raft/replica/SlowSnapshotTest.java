@@ -3,6 +3,7 @@ package io.flotilla.raft.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.RaftConfig;
@@ -30,6 +31,7 @@ class SlowSnapshotTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final int CHECKPOINT_BYTES = 100_000;
   private static final int STATE_BYTES = 2 << 20;
+  private static final long SYNC_NANOS = 1_600_000_000;
 
   /** A chunk takes 130 ms, and a snapshot the time of more than two checkpoints. */
   private static final NetworkTiming SLOW =
@@ -89,6 +91,33 @@ class SlowSnapshotTest {
 
     assertThat(installed()).isEqualTo(1);
     assertThat(link.bytes()).isBetween((long) STATE_BYTES, STATE_BYTES * 13L / 10);
+  }
+
+  @Test // each chunk waits for seconds behind fsyncs, whatever its size
+  void chunksDoNotShrinkForAFollowerWithASlowDisk() {
+    simulation.runUntil(this::isSending, 5 * SECOND);
+    late.process().disk().timing(new DiskTiming(0, 0, SYNC_NANOS, SYNC_NANOS, 0));
+    syncOtherFilesForever();
+
+    // The snapshot has 11 chunks if they grow, and 500 if they shrink.
+    simulation.runUntil(() -> installed() == 1, 50 * SYNC_NANOS);
+
+    assertThat(installed()).isEqualTo(1);
+  }
+
+  /** As the checkpoints of other groups do. */
+  private void syncOtherFilesForever() {
+    late.process()
+        .loop("file")
+        .execute(
+            () -> {
+              try {
+                late.process().disk().dirSync("groups");
+              } catch (DiskException failure) {
+                throw new AssertionError(failure);
+              }
+              syncOtherFilesForever();
+            });
   }
 
   @Test
