@@ -46,7 +46,7 @@ record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<St
   List<String> healthProblems() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Messages messages = new Messages(progress);
-    var unused = exitOf(out, messages, "health", "--json");
+    var unused = exitOf(out, messages, "health", "--output=json");
     if (out.size() == 0) {
       return List.of("ctl health has no result: " + messages.failure);
     }

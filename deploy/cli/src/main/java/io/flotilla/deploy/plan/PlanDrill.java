@@ -3,9 +3,11 @@ package io.flotilla.deploy.plan;
 import com.google.common.collect.Maps;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.bench.drill.DrillScript;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.deploy.plan.preserve.Preservation;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
@@ -26,7 +28,7 @@ public final class PlanDrill {
   private final Budget budget;
   private final Map<String, String> environment;
   private final Function<Shell, Commands> commands;
-  private final Path log;
+  private final Path directory;
   private final PlanRun.StepProgress progress;
 
   /**
@@ -45,7 +47,7 @@ public final class PlanDrill {
     this.budget = budget;
     this.environment = environment;
     this.commands = commands;
-    this.log = directory.resolve("commands.log");
+    this.directory = directory;
     this.progress = new PlanRun.StepProgress(progress);
   }
 
@@ -57,12 +59,14 @@ public final class PlanDrill {
     }
     // The user's login belongs to another cluster.
     UserShell shell = shell(ground.endpoints(), Maps.toMap(ClientVariables.ALL, name -> ""));
+    Preservation keys = preservation(ground.endpoints(), Tls.NONE);
     return DrillScript.ofPlan(
         plan.name(),
         () -> {
           try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
             ctl(cluster).await("placement", "enable", "--replicas", plan.cluster().replicas());
           }
+          keys.remember();
         },
         report -> {
           try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
@@ -73,7 +77,8 @@ public final class PlanDrill {
                 cluster,
                 shell);
           }
-        });
+        },
+        keys::compare);
   }
 
   /**
@@ -87,16 +92,24 @@ public final class PlanDrill {
       start = cluster.describe(plan.commands().keySet());
     }
     new PlanState(start).checkPlan(plan);
+    Preservation keys = preservation(endpoints, tls);
+    keys.requireKeys();
     warnOfMissingUndo();
     UserShell shell = shell(endpoints, login);
     return DrillScript.ofPlan(
         plan.name(),
-        () -> {},
+        keys::remember,
         report -> {
           try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
             play(report, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
           }
-        });
+        },
+        keys::compare);
+  }
+
+  private Preservation preservation(List<String> endpoints, Tls tls) {
+    return new Preservation(
+        plan.preserve(), ClientConfig.of(endpoints).withTls(tls), directory, progress);
   }
 
   private void play(
@@ -151,6 +164,6 @@ public final class PlanDrill {
   private UserShell shell(List<String> endpoints, Map<String, String> login) {
     Map<String, String> cluster = new TreeMap<>(login);
     cluster.put(ClientVariables.ENDPOINTS, String.join(",", endpoints));
-    return new UserShell(environment, cluster, log);
+    return new UserShell(environment, cluster, directory.resolve("commands.log"));
   }
 }

@@ -5,6 +5,7 @@
  * PlanFile, StepReader, BuiltInPlans  read a plan; its steps; the plans that ship
  * PlanState                           follows the steps on paper, and refuses an impossible one
  * PlanDrill                           makes a drill of a plan
+ * ├ preserve.Preservation             compares the user's keys before and after
  * └ PlanRun                           the order of the steps, their time limits, undo and finally
  *   ├ Brake                           ends the steps at an exceeded budget
  *   ├ Operator, NodeOperator          carry out one step, and wait for its effect

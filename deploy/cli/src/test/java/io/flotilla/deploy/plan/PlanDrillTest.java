@@ -2,12 +2,20 @@ package io.flotilla.deploy.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.playground.Ports;
 import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.internal.v1.BackupTakenRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +144,29 @@ final class PlanDrillTest {
     assertThat(temp.resolve("reports/change/junit.xml"))
         .content()
         .contains("1 on 127.0.0.1 gets log.slow-operation=1s");
+  }
+
+  @Test
+  @Tag("process")
+  void findingFromBeforeTheDrillIsNamedAndDoesNotFailIt() throws IOException {
+    try (SingleNode node = new SingleNode(temp.resolve("given"));
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.NONE)) {
+      long yesterday = Instant.now().minus(Duration.ofDays(1)).toEpochMilli();
+      BackupTakenRequest backup = BackupTakenRequest.newBuilder().setBackupCutMs(yesterday).build();
+      new MonitorClient(rpc, Duration.ofMinutes(1)).backupTaken(node.endpoint(), backup).join();
+      while (node.run("ctl", "health").exit() == 0) {
+        Await.pause(100);
+      }
+
+      CommandResult result =
+          play(
+              "{load: {clients: 2}, budget: {}, steps: [{wait: 1ms}]}",
+              "--endpoints=" + node.endpoint());
+
+      assertThat(result.succeeded().out())
+          .contains("before the drill: the last backup is 24 h old")
+          .doesNotContain("at the end");
+    }
   }
 
   private CommandResult playOnSecuredNode(String plan) throws IOException {
