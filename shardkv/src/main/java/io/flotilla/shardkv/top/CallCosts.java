@@ -2,9 +2,11 @@ package io.flotilla.shardkv.top;
 
 import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactRequest;
 
 /**
@@ -32,8 +34,7 @@ final class CallCosts {
     return CALL
         + switch (OperationTable.familyOf(request)) {
           case GET -> outcome.getGet().getValue().size() / SENT_BYTES_A_MICRO;
-          case SCAN ->
-              ofRead(outcome.getScan().getRowsCount() + outcome.getScan().getSkipped(), outcome);
+          case SCAN -> ofRead(readsOf(outcome.getScan()), outcome);
           case LOOK -> ofRead(readsOf(TransactionIntake.request(request)), outcome);
           case WRITE, PREPARE, DECIDE, DELETE_RANGE, RESERVED_STEP, RESERVATION, UNKNOWN ->
               request.getSerializedSize() / SENT_BYTES_A_MICRO;
@@ -54,10 +55,10 @@ final class CallCosts {
   static long ofApplying(Operation request, Outcome outcome) {
     return switch (OperationTable.familyOf(request)) {
       case GET, SCAN, LOOK, RESERVATION, UNKNOWN -> 0;
-      case WRITE -> ofEntry(1, request);
-      case DECIDE -> ofPart(request);
-      // A second entry resolves the locks.
-      case PREPARE -> 2 * ofPart(request);
+      case WRITE -> ofEntry(CallUses.hasLost(request, outcome) ? 0 : 1, request);
+      case DECIDE -> ofPart(writesOf(request.getDecide().getPart(), outcome.getDecide()), request);
+      // It locks the keys of either branch, and a second entry resolves the locks.
+      case PREPARE -> 2 * ofPart(writesOf(request.getPrepare().getPart()), request);
       case DELETE_RANGE -> ofEntry(outcome.getDeleteRange().getDeleted(), request);
       case RESERVED_STEP -> ofEntry(request.getReservedStep().getWrite().getRowsCount(), request);
     };
@@ -71,10 +72,27 @@ final class CallCosts {
     return ENTRY + rows * WRITTEN_ROW + request.getSerializedSize() / WRITTEN_BYTES_A_MICRO;
   }
 
-  private static long ofPart(Operation request) {
-    TransactRequest part = TransactionIntake.request(request);
-    int writes = Math.max(part.getThenCount(), part.getOtherwiseCount());
-    return ofEntry(writes, request) + (long) readsOf(part) * READ_ROW;
+  private static long ofPart(int writes, Operation request) {
+    return ofEntry(writes, request) + (long) readsOf(TransactionIntake.request(request)) * READ_ROW;
+  }
+
+  private static int writesOf(TransactRequest part) {
+    return Math.max(part.getThenCount(), part.getOtherwiseCount());
+  }
+
+  private static int writesOf(TransactRequest part, DecideResponse decided) {
+    return switch (decided.getOutcome()) {
+      case TOOK_THEN -> part.getThenCount();
+      case TOOK_OTHERWISE -> part.getOtherwiseCount();
+      case ABORTED, UNRECOGNIZED -> 0;
+    };
+  }
+
+  /**
+   * A count that has read keys returns the last one. Without a row, it has only added up totals.
+   */
+  private static int readsOf(ScanResponse page) {
+    return page.getRowsCount() == 0 ? 0 : page.getRowsCount() + page.getSkipped();
   }
 
   private static int readsOf(TransactRequest part) {
