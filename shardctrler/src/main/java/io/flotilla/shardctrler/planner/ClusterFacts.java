@@ -112,9 +112,8 @@ public record ClusterFacts(
 
   /** Whether balancing may move the group's replicas and shards. */
   boolean isSound(GroupFacts group) {
-    return group.isHealthy()
-        && group.lagging().isEmpty()
-        && group.nodes().stream().allMatch(id -> node(id).responds());
+    return group.leader() != 0
+        && group.nodes().stream().allMatch(id -> isFit(group, id) && node(id).responds());
   }
 
   /** Whether the group could rely on this replica after the loss of another. */

@@ -231,9 +231,9 @@ public final class Warnings {
           surplus
               + "a shrink skips what was placed by hand, so run 'ctl placement enable' before it");
       warn(
-          group -> facts.hasSurplus(group) && !group.isHealthy(),
+          group -> facts.hasSurplus(group) && !facts.isSound(group),
           surplus
-              + "no working one is removed while another is down, so start or drain its node if the shrink waits");
+              + "no fit one is removed while another is down or unfit, so repair or drain its node if the shrink waits");
     } else if (isAutomatic) {
       warn(
           group -> facts.hasSurplus(group) && !group.isManual(),

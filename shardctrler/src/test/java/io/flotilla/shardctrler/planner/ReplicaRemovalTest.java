@@ -50,10 +50,10 @@ final class ReplicaRemovalTest {
     cluster.machines.get(1).isUnstable = true;
     cluster.groups.values().forEach(group -> group.lagging.add(2));
 
-    cluster.converge();
-
-    assertThat(cluster.groups.values())
-        .allSatisfy(group -> assertThat(group.nodes).containsExactlyInAnyOrder(3, 4, 5));
+    assertThat(cluster.converge())
+        .filteredOn(step -> step.cause() == PlacementStep.Cause.SURPLUS)
+        .extracting(PlacementStep::from)
+        .containsOnly(1, 2);
   }
 
   @Test

@@ -184,6 +184,40 @@ final class ResizeTest {
     assertThat(cluster.placement().getProgress()).isEqualTo(CopyProgress.getDefaultInstance());
   }
 
+  @Test
+  void aDrainedNodeLeadsNothingLongBeforeItIsEmpty() {
+    fill(500);
+    steer(SteerPlacementRequest.newBuilder().setCopyRate(64 << 10));
+    assertThat(cluster.placement().getNodes(4).getLeaders()).isPositive();
+
+    resize(drainOf(5));
+    scene.pass(2 * SECOND);
+
+    assertThat(cluster.state().replacements().live()).isNotEmpty();
+    assertThat(cluster.state().map().groups().keySet())
+        .noneMatch(gid -> scene.leader(gid).orElseThrow() == 5);
+  }
+
+  @Test
+  void aNodeThatKeepsCrashingGetsNoLeaderAndIsTheFirstToGoInAShrink() {
+    growToFive();
+    scene.cluster().nodes().get(1).configureMore(node -> node.withStableAfter(300 * SECOND));
+    for (int crash = 0; crash < 3; crash++) {
+      scene.node(2).crash(true);
+      scene.pass(3 * SECOND);
+      scene.restart(2);
+      scene.pass(2 * SECOND);
+    }
+    int before = scene.cluster().placementSteps().size();
+    scene.pass(40 * SECOND);
+    assertThat(scene.cluster().placementSteps()).hasSize(before);
+
+    resize(shrinkTo(3));
+    cluster.awaitBalance();
+
+    assertThat(cluster.replicasOn(2)).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void undoCancelsTheCopiesAndBlamesNoNode(boolean isEnabled) {
