@@ -168,6 +168,11 @@ final class Banks {
     ledger.lose(lost);
   }
 
+  /** Whether some transfer may still take effect. */
+  boolean hasUnknown() {
+    return ledger.count(OpStatus.UNKNOWN) > 0;
+  }
+
   boolean hasTransferred() {
     return ledger.count(OpStatus.OK) > 0;
   }

@@ -111,6 +111,10 @@ final class DrillLoad implements Closeable {
     catchUp(context);
     recorded.finish();
     if (banks.isPresent()) {
+      // A plan may end with a full disk, so the check writes only if it must.
+      if (banks.get().hasUnknown()) {
+        Transfers.fence(context, client, banks.get());
+      }
       Transfers.checkAccounts(context, client, banks.get());
       if (!banks.get().hasTransferred()) {
         context.doubt("no transaction has committed");

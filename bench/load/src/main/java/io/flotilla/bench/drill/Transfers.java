@@ -128,13 +128,19 @@ final class Transfers {
                     () ->
                         !context.problems().isEmpty()
                             || banks.serves(client, bank, context.random())));
+    fence(context, client, banks);
     checkAccounts(context, client, banks);
   }
 
-  /** Compares the accounts with the ledger, after the last transfer has returned. */
-  static void checkAccounts(DrillContext context, FlotillaClient client, Banks banks) {
-    // A write waits for every lock. Its new version also stops transfers that are still under way.
+  /**
+   * A write waits for every lock. Its new version also stops transfers that are still under way.
+   */
+  static void fence(DrillContext context, FlotillaClient client, Banks banks) {
     forEachAccount(context, banks, account -> client.append(account, ByteString.EMPTY));
+  }
+
+  /** Compares the accounts with the ledger, when no transfer can take effect any more. */
+  static void checkAccounts(DrillContext context, FlotillaClient client, Banks banks) {
     Map<String, String> stored = new FinalChecks(context, client).export(banks.prefix());
     banks.problems(stored).forEach(context::problem);
     context.note(banks.summary(stored));

@@ -70,17 +70,25 @@ public record Analysis(
   /** The longest wait of an acknowledged operation on a shard, and its longest pause. */
   public record ShardWait(int shard, double unavailableMillis, double pauseMillis) {}
 
-  /** What the longest pause has hit, its start, and the step that its middle falls to. */
+  /** The step of the longest pause, what it has hit, and its start. */
   String placeOfPause() {
-    double from = pause.fromNanos() / NANOS_A_SECOND;
-    double middle = (from + pause.toNanos() / NANOS_A_SECOND) / 2;
+    return stepOfPause() + pause.subject() + ", " + startOfPause();
+  }
+
+  /** The same in two short lines. */
+  String linesOfPause() {
+    return pause.subject() + "\n" + stepOfPause() + startOfPause();
+  }
+
+  private String startOfPause() {
+    return String.format(Locale.ROOT, "at %.1f s", pause.fromNanos() / NANOS_A_SECOND);
+  }
+
+  /** The step that its middle falls to. */
+  private String stepOfPause() {
+    double middle = (pause.fromNanos() + pause.toNanos()) / NANOS_A_SECOND / 2;
     long step = faults.stream().filter(fault -> fault.atSeconds() <= middle).count();
-    return String.format(
-        Locale.ROOT,
-        "%s%s, at %.1f s",
-        step == 0 ? "" : "step " + step + ", ",
-        pause.subject(),
-        from);
+    return step == 0 ? "" : "step " + step + ", ";
   }
 
   /**

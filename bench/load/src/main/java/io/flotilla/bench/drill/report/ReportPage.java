@@ -69,7 +69,7 @@ public final class ReportPage {
             limited(
                 "longest pause",
                 millis(seen.pause().millis()),
-                seen.placeOfPause(),
+                seen.linesOfPause(),
                 Budgets.PAUSE,
                 budget.maxPause().map(ReportPage::span)),
             limited(
@@ -88,7 +88,7 @@ public final class ReportPage {
             alarm("duplicated", report.audit().duplicated(), "appends"),
             new Tile("acknowledged", count(all.acknowledged()), "operations"),
             new Tile("throughput", count(Math.round(all.acknowledged() / seen.seconds())), "ops/s"),
-            new Tile("longest wait", millis(all.unavailableMillis()), "of an acknowledged request"),
+            new Tile("longest wait", millis(all.unavailableMillis()), "for an acknowledgement"),
             new Tile("without a write", millis(all.withoutWriteMillis()), "longest time"),
             new Tile(
                 "moves",
@@ -114,7 +114,10 @@ public final class ReportPage {
     return new Tile(name, value, note + limit.map(max -> "\nbudget " + max).orElse(""), isExceeded);
   }
 
-  private static Tile alarm(String name, long value, String note) {
+  private Tile alarm(String name, long value, String note) {
+    if (value == 0 && report.judgement().kind() == Judgement.Kind.UNDECIDED) {
+      return new Tile(name, "unknown", "the history is undecided");
+    }
     return new Tile(name, count(value), note, value > 0);
   }
 

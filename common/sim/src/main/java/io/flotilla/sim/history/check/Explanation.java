@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,7 @@ final class Explanation {
   private final KeyJudge judge;
   private Decision found;
   private int trials;
+  private OptionalLong seenNanos = OptionalLong.empty();
 
   Explanation(KeyHistory history, List<String> clients, Decision found, CheckBudget budget) {
     this.history = history;
@@ -43,8 +45,21 @@ final class Explanation {
     return history.size();
   }
 
+  /** Whether the operations before this time already contradict each other. */
+  boolean showsBefore(long nanos) {
+    return judge.decide(until(nanos - 1, history.judged())).isViolation();
+  }
+
+  /** When the operations first contradict each other. */
+  long seenNanos() {
+    if (seenNanos.isEmpty()) {
+      seenNanos = OptionalLong.of(endOfShortestPrefix(history.judged()));
+    }
+    return seenNanos.getAsLong();
+  }
+
   Violation explain() {
-    List<KeyOp> prefix = shortestPrefix(history.judged());
+    List<KeyOp> prefix = until(seenNanos(), history.judged());
     Optional<KeyOp> failed = failedThatTookEffect(prefix);
     List<KeyOp> contradiction = contradiction(prefix);
     List<KeyOp> background = background(prefix, contradiction, failed);
@@ -67,7 +82,7 @@ final class Explanation {
     return decision.isViolation();
   }
 
-  private List<KeyOp> shortestPrefix(List<KeyOp> ops) {
+  private long endOfShortestPrefix(List<KeyOp> ops) {
     long[] ends =
         ops.stream().filter(KeyOp::isCertain).mapToLong(KeyOp::returned).sorted().toArray();
     int low = 0;
@@ -80,7 +95,7 @@ final class Explanation {
         low = middle + 1;
       }
     }
-    return until(ends[high], ops);
+    return ends[high];
   }
 
   /** What was known of {@code ops} at {@code end}. */

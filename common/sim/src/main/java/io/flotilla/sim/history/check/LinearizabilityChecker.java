@@ -76,15 +76,15 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
   public Verdict verdict(CheckBudget budget) {
     List<String> violated = new ArrayList<>();
     List<String> undecided = new ArrayList<>();
-    Optional<Explanation> smallest = Optional.empty();
+    Optional<Explanation> best = Optional.empty();
     for (KeyHistory history : new TreeMap<>(histories).values()) {
       Decision decision = decide(history, budget);
       if (decision.isViolation()) {
         violated.add(history.key());
-        smallest =
-            smallest
-                .filter(best -> best.size() <= history.size())
-                .or(() -> Optional.of(new Explanation(history, clients, decision, budget)));
+        Explanation next = new Explanation(history, clients, decision, budget);
+        if (best.isEmpty() || isBetter(next, best.get())) {
+          best = Optional.of(next);
+        }
       } else if (decision.outcome() == Outcome.UNDECIDED) {
         undecided.add(history.key());
       }
@@ -93,10 +93,15 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
         outcome(violated.isEmpty(), undecided.isEmpty()),
         operations,
         histories.size(),
-        smallest.map(Explanation::explain),
+        best.map(Explanation::explain),
         violated,
         undecided,
         new Timeline(startNanos, faults));
+  }
+
+  /** Among faults, the violation that shows first is nearest to the one that has caused it. */
+  private boolean isBetter(Explanation next, Explanation best) {
+    return faults.isEmpty() ? next.size() < best.size() : next.showsBefore(best.seenNanos());
   }
 
   private static Decision decide(KeyHistory history, CheckBudget budget) {

@@ -11,7 +11,8 @@ import java.util.function.Function;
  * @param outcome violation if any key has one; else undecided if any key is; else linearizable
  * @param operations the number of operations, including failed ones
  * @param keys the number of keys
- * @param violation the explanation for the offending key with the fewest operations
+ * @param violation the explanation for the offending key with the fewest operations; in a history
+ *     with faults, for the one whose violation shows first
  * @param violatedKeys every offending key, sorted
  * @param undecidedKeys every key that exceeded the budget, sorted
  * @param timeline the start and the faults of the history

@@ -31,6 +31,21 @@ final class TimelineTest {
   }
 
   @Test
+  void violationThatShowsFirstIsExplainedAlthoughAnotherKeyIsSmaller() {
+    String text =
+        explain(
+            new FaultLine("restore", at(1_000), OptionalLong.of(at(2_000))),
+            new FaultLine("wait", at(2_000), OptionalLong.of(at(8_000))),
+            Operation.put("w", "cold", "a", at(0)).done(at(1)),
+            Operation.put("w", "hot", "b", at(2)).done(at(3)),
+            Operation.get("r", "hot", at(1_500)).read(Optional.empty(), at(1_501)),
+            Operation.get("r", "hot", at(9_000)).read(Optional.empty(), at(9_001)),
+            Operation.get("r", "cold", at(9_002)).read(Optional.empty(), at(9_003)));
+
+    assertThat(text).contains("key \"hot\"", "seen at 1.501 s, during step 1 (restore)");
+  }
+
+  @Test
   void timesKeepTheDigitsThatOrderThem() {
     String text =
         explain(
