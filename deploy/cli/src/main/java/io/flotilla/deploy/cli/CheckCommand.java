@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     header = "Check whether a recorded history is linearizable.",
     description = {
       "Check whether a recorded history is linearizable. If it is not, explain the"
-          + " violation on the smallest offending key.",
+          + " violation on one key, in seconds since the first operation.",
       "",
       "The exit code is 0 if it is linearizable, 1 if it is not, and 5 if the check is undecided."
     })
