@@ -3,6 +3,7 @@
  *
  * <pre>
  * PlanFile, StepReader, BuiltInPlans  read a plan; its steps; the plans that ship
+ * └ CommandReader                     refuses a shell command that YAML would change
  * PlanState                           follows the steps on paper, and refuses an impossible one
  * PlanDrill                           makes a drill of a plan
  * ├ preserve.Preservation             compares the user's keys before and after

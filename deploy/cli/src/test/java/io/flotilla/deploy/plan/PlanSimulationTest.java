@@ -72,6 +72,7 @@ final class PlanSimulationTest {
       [freeze: [1, 2], wait: 25s, thaw: [1, 2]] | (?s)pause was 2[56].*max-failed is exceeded
       [kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
       [drain: 1] | was refused
+      [{repeat: 3, steps: [kill: 1, start: 1]}, {restart: 2, timeout: 5s}] | node 2 may not stop
       """)
   void planThatFailsAsWrittenNeedsNoSeeds(String steps, String why) throws IOException {
     CommandResult result = simulate(steps, "--simulate=200");
@@ -165,6 +166,13 @@ final class PlanSimulationTest {
     assertThat(simulateFile(plan, "--simulate=0").out())
         .contains("node 1 restarts", "aborted")
         .doesNotContain("node 2 restarts");
+  }
+
+  @Test
+  @Tag("seeds")
+  void majorityThatIsBackAtTheEndOfItsStepIsNoOutage() throws IOException {
+    simulateFile("cluster: {nodes: 1, groups: 1, shards: 4}\nsteps: [restart: 1]", "--simulate=0")
+        .succeeded();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.plan;
 
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.host.CatchUp;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,10 +156,19 @@ final class SimMachines {
     return node(id).isStarted() && !failed.containsKey(id) && caughtUp.contains(id);
   }
 
-  /** A node reads its zone when it starts. */
+  /** Whether {@code may-stop} counts on it, which it does not on a node that keeps crashing. */
+  boolean isFit(int id) {
+    return isReady(id) && node(id).host().filter(host -> !host.fitness().isUnstable()).isPresent();
+  }
+
+  /** A node reads its settings when it starts. */
   private void install(ClusterNode node) {
     node.process().crash(false);
-    node.configure(config -> config.withZone(zones.get((node.id() - 1) % zones.size())));
+    node.configure(
+        config ->
+            config
+                .withZone(zones.get((node.id() - 1) % zones.size()))
+                .withStableAfter(Fitness.STABLE_AFTER.toNanos()));
   }
 
   private void boot(int id) {

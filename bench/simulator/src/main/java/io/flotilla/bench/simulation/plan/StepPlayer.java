@@ -309,7 +309,7 @@ final class StepPlayer {
             .noneMatch(group -> group.gid() != 0 && group.nodes().size() >= SPARING_REPLICAS_MIN)
         || groups()
             .filter(group -> group.isOn(id))
-            .allMatch(group -> hasMajority(group, other -> other != id && machines.isReady(other)));
+            .allMatch(group -> hasMajority(group, other -> other != id && machines.isFit(other)));
   }
 
   private boolean holdsReplicas(int id) {
