@@ -10,7 +10,6 @@ import io.flotilla.deploy.view.MapJson;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.StatusJson;
 import io.flotilla.deploy.view.TopTables;
-import io.flotilla.shardkv.top.Measure;
 import io.flotilla.shardkv.top.TopReport;
 import java.time.Duration;
 import java.util.Locale;
@@ -31,7 +30,6 @@ enum ApiQuery {
 
   private static final String PATH = "/api/";
   private static final Duration TOP_TIME = Duration.ofSeconds(2);
-  private static final int TOP_LIMIT = 5;
 
   /** The query for {@code path}, if there is one. */
   static Optional<ApiQuery> at(String path) {
@@ -54,7 +52,7 @@ enum ApiQuery {
               admin
                   .query(-1)
                   .thenCompose(map -> TopReport.ask(caller, map, TOP_TIME, MonitorClient.TIMEOUT))
-                  .thenApply(report -> new TopTables(report, TOP_TIME, Measure.CALLS, TOP_LIMIT));
+                  .thenApply(report -> TopTables.rankedTogether(report, TOP_TIME));
         };
     return answer.thenApply(JsonText::bytes);
   }

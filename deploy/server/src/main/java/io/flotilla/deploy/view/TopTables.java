@@ -12,6 +12,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The hottest keys and tags, as text or JSON.
@@ -22,6 +23,23 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
     implements JsonText {
   /** The usual limit. */
   public static final int LIMIT = 10;
+
+  /**
+   * For a display that merges both tables. Keys and tags compete for the same rows, because a quiet
+   * key below the last tag would suggest that no busier tag is left out.
+   */
+  public static TopTables rankedTogether(TopReport report, Duration time) {
+    List<Heat> both = Stream.concat(report.tags().stream(), report.keys().stream()).toList();
+    List<Heat> hottest = Measure.CALLS.hottest(both, LIMIT);
+    TopReport shown =
+        new TopReport(
+            report.keys().stream().filter(hottest::contains).toList(),
+            report.tags().stream().filter(hottest::contains).toList(),
+            report.total(),
+            report.isEstimate(),
+            report.troubles());
+    return new TopTables(shown, time, Measure.CALLS, LIMIT);
+  }
 
   /** Prints the tables that have rows, and a line of totals. */
   public void print(PrintStream out) throws IOException {

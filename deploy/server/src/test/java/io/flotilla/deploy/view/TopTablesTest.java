@@ -12,9 +12,25 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TopTablesTest {
+  @ParameterizedTest
+  @CsvSource({"8, 8, 2", "14, 10, 0"})
+  void thePageListsNoQuietKeyWhileABusyTagIsLeftOut(int busy, int tagsShown, int keysShown) {
+    List<Heat> tags = IntStream.range(0, busy).mapToObj(i -> read("{t" + i + "}", 100)).toList();
+    List<Heat> keys = IntStream.range(0, 50).mapToObj(i -> read("{t0}" + i, 1)).toList();
+    TopReport all = new TopReport(keys, tags, read("", 100 * busy), false, List.of());
+
+    TopReport shown = TopTables.rankedTogether(all, Duration.ofSeconds(2)).report();
+
+    assertThat(shown.tags()).hasSize(tagsShown);
+    assertThat(shown.keys()).hasSize(keysShown);
+  }
+
   @Test
   void theTagOfATupleIsExplainedBesideItsStoredForm() throws IOException {
     Heat heat =
@@ -30,5 +46,9 @@ final class TopTablesTest {
     assertThat(bytes.toString(StandardCharsets.UTF_8))
         .contains("{0141434d450000}  Tuple.tag(\"ACME\")")
         .containsIgnoringWhitespaces("\"tag\":\"{0141434d450000}\",\"tuple_tag\":\"Tuple.tag(");
+  }
+
+  private static Heat read(String name, int times) {
+    return Heat.newBuilder().setName(ByteString.copyFromUtf8(name)).setReads(times).build();
   }
 }
