@@ -166,6 +166,7 @@ final class BenchCommand extends EndpointsCommand {
     }
     requireValid(findings);
     findings.answers().forEach((json ? shell().err() : shell().out())::println);
+    shell().out().flush();
     findings.warnings().forEach(shell()::warn);
     baseline.save(lines);
     keys.sayIfKept();
