@@ -18,10 +18,20 @@ import java.util.function.Supplier;
  *
  * <p>Sessions expire a quarter of a block's lifetime after clients must stop using them, because
  * clients use their own clocks and clock rates differ.
+ *
+ * <p>An election loses the time since the last step. A new leader therefore begins with short
+ * steps, or sessions would never expire under a controller that often changes its leader.
  */
 public final class SessionExpiry {
   /** The log's time advances in so many steps during the lifetime of a block. */
   private static final int STEPS = 16;
+
+  /**
+   * A step is also at most this part of the leadership so far, unless that is below the minimum.
+   */
+  private static final int STEPS_PER_LEADERSHIP = 4;
+
+  private static final long STEP_NANOS_MIN = 5_000_000_000L;
 
   private static final Backoff BACKOFF = new Backoff(1_000_000_000L, 30_000_000_000L);
 
@@ -30,13 +40,14 @@ public final class SessionExpiry {
   private final Supplier<ControllerState> state;
   private final CommandProposer proposer;
   private final long lifeNanos;
+  private final long beganNanos;
   private final TreeMap<GroupId, Long> told = new TreeMap<>();
   private final TreeMap<GroupId, CommandRetry> retries = new TreeMap<>();
   private boolean isAdvancing;
   private long stampNanos;
 
   /**
-   * @param loop ends with the leadership. Time that was not yet stamped is lost, which is harmless.
+   * @param loop ends with the leadership.
    * @param lifeNanos how long the sessions of a block may be used
    */
   public SessionExpiry(
@@ -50,13 +61,14 @@ public final class SessionExpiry {
     this.state = state;
     this.proposer = proposer;
     this.lifeNanos = lifeNanos;
-    this.stampNanos = loop.nanoTime();
+    this.beganNanos = loop.nanoTime();
+    this.stampNanos = beganNanos;
   }
 
   /** This node leads. */
   public void start() {
     tell();
-    loop.every(Math.min(lifeNanos / STEPS, BACKOFF.maxNanos()), this::wake);
+    loop.every(Math.min(lifeNanos / STEPS, STEP_NANOS_MIN), this::wake);
   }
 
   /** Returns the time since this leadership's last stamp, for the caller's log entry. */
@@ -69,7 +81,9 @@ public final class SessionExpiry {
 
   private void wake() {
     long now = loop.nanoTime();
-    if (!isAdvancing && now - stampNanos >= lifeNanos / STEPS && state.get().hasLiveBlocks()) {
+    long earlyStep = Math.max(STEP_NANOS_MIN, (now - beganNanos) / STEPS_PER_LEADERSHIP);
+    long step = Math.min(lifeNanos / STEPS, earlyStep);
+    if (!isAdvancing && now - stampNanos >= step && state.get().hasLiveBlocks()) {
       isAdvancing = true;
       proposer.propose(
           new CtrlCommand.AdvanceTime(stamp(), lifeNanos + lifeNanos / 4),

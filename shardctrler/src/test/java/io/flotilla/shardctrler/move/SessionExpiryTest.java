@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.shardctrler.command.CtrlCommand;
+import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -24,6 +27,40 @@ final class SessionExpiryTest {
         machine::state,
         (command, onOver) -> onOver.accept(true),
         3_600 * SECOND);
+  }
+
+  @Test
+  void sessionsExpireThoughNoLeaderStaysForLong() {
+    apply(
+        new CtrlCommand.Register(
+            new NodeAddress(1, 1, "a:1", "a:2"), "", true, FeatureLevel.LATEST, "", 0));
+    apply(new CtrlCommand.LeaseBlock(1, 1, 0));
+    long lifeNanos = 800 * SECOND;
+    SimNode node = simulation.node("controller");
+    var loop = node.loop("main");
+    var rpc = simulation.network().rpc(node);
+
+    while (machine.state().hasLiveBlocks() && simulation.now() < 3 * lifeNanos) {
+      Scope leadership = new Scope(loop);
+      new SessionExpiry(
+              leadership,
+              rpc,
+              machine::state,
+              (command, onOver) -> {
+                apply(command);
+                onOver.accept(true);
+              },
+              lifeNanos)
+          .start();
+      simulation.runFor(29 * SECOND);
+      leadership.close();
+    }
+
+    assertThat(simulation.now()).isBetween(lifeNanos * 5 / 4, lifeNanos * 2);
+  }
+
+  private void apply(CtrlCommand command) {
+    machine.apply(CommandCodec.encode(command));
   }
 
   @Test
