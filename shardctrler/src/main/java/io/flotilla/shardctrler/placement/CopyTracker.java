@@ -13,7 +13,10 @@ import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.v1.CopyProgress;
 import io.flotilla.v1.PlannedStep;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -31,6 +34,9 @@ public final class CopyTracker {
   private Set<Long> counted = new TreeSet<>();
   private long finishedBytes;
   private long copyRate;
+
+  /** What the operator had ordered at the last survey. */
+  private List<Object> orders = List.of();
 
   private record Sample(long nanos, long doneBytes) {}
 
@@ -67,13 +73,31 @@ public final class CopyTracker {
         .forEach(step -> addCopy(progress, bytesOf(step, plan, facts)));
     countFinished(state, facts);
     samples.removeIf(sample -> nowNanos - sample.nanos() > WINDOW_NANOS);
+    forgetEarlierOrders(state, facts);
     // Without samples, the finished copies may belong to an earlier change.
     if (progress.getCopiesLeft() == 0 || samples.isEmpty()) {
       finishedBytes = 0;
     }
     progress.setBytesDone(progress.getBytesDone() + finishedBytes);
     measure(progress, state.placement(), nowNanos);
+    if (progress.getSecondsLeft() > 0 && copyRate > 0) {
+      long slowest = mostBytesToSend(progress, plan, facts) / copyRate;
+      progress.setSecondsLeft(Math.max(progress.getSecondsLeft(), slowest));
+    }
     return progress.build();
+  }
+
+  /** A new drain, an undo, a new node or another replication factor begins a new count. */
+  private void forgetEarlierOrders(ControllerState state, ClusterFacts facts) {
+    List<Object> latest =
+        List.of(
+            List.copyOf(state.replacements().drained()),
+            List.copyOf(state.nodes().keySet()),
+            facts.replicas());
+    if (!latest.equals(orders)) {
+      samples.clear();
+    }
+    orders = latest;
   }
 
   private static void addRunning(
@@ -121,6 +145,12 @@ public final class CopyTracker {
       samples.clear();
     }
     copyRate = settings.copyRate();
+    // The wait for a replica's first bytes is no part of the speed. A shard counts only at its end.
+    if (progress.getRunningCount() > 0
+        && !samples.isEmpty()
+        && progress.getBytesDone() <= samples.getFirst().doneBytes()) {
+      samples.clear();
+    }
     if (samples.isEmpty() || nowNanos - samples.getLast().nanos() >= SECOND) {
       samples.add(new Sample(nowNanos, progress.getBytesDone()));
     }
@@ -130,6 +160,24 @@ public final class CopyTracker {
       progress.setBytesPerSecond(Math.round(bytes / seconds));
       progress.setSecondsLeft((long) Math.ceil(seconds * progress.getBytesLeft() / bytes));
     }
+  }
+
+  /**
+   * The copy rate holds for each sender. The present speed of all senders together would hide that
+   * the busiest one will go on alone.
+   */
+  private static long mostBytesToSend(
+      CopyProgress.Builder progress, Plan plan, ClusterFacts facts) {
+    Map<Integer, Long> byGroup = new TreeMap<>();
+    progress
+        .getRunningList()
+        .forEach(step -> byGroup.merge(step.getGid(), step.getBytes(), Long::sum));
+    plan.steps().forEach(step -> byGroup.merge(step.gid(), bytesOf(step, plan, facts), Long::sum));
+    Map<Integer, Long> byLeader = new TreeMap<>();
+    for (GroupFacts group : facts.groups()) {
+      byLeader.merge(group.leader(), byGroup.getOrDefault(group.gid(), 0L), Long::sum);
+    }
+    return byLeader.values().stream().max(Long::compare).orElse(0L);
   }
 
   private static long groupBytes(ClusterFacts facts, int gid) {
