@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Confirmation;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.WaitOption;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Option;
     header = "Lower the replication factor.",
     description =
         "Lower the replication factor, and remove each group's surplus replicas one at a"
-            + " time. 'ctl placement enable' stops the removal.")
+            + " time. 'ctl placement enable' stops the removal. On a terminal, the command asks"
+            + " before it leaves only one replica.")
 final class ShrinkCommand extends NestedCommand {
   @Option(
       names = "--replicas",
@@ -28,6 +30,7 @@ final class ShrinkCommand extends NestedCommand {
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();
   @Mixin private final WaitOption wait = new WaitOption();
+  @Mixin private final Confirmation confirmation = new Confirmation();
 
   ShrinkCommand(Shell shell) {
     super(shell);
@@ -38,6 +41,12 @@ final class ShrinkCommand extends NestedCommand {
     CommandFailure.requirePositive("--replicas", replicas);
     ResizeRequest request = ResizeRequest.newBuilder().setShrinkReplicas(replicas).build();
     if (!dryRun.previews(request, admin, shell())) {
+      if (replicas == 1) {
+        confirmation.require(
+            shell(),
+            "This deletes all but one copy of every key. A stopped node then makes its keys"
+                + " unavailable, and a lost disk loses them.");
+      }
       await(admin.resize(request))
           .getWarningsList()
           .forEach(line -> shell().say("warning: %s", line));
