@@ -92,7 +92,8 @@ public final class Progress implements CopySeams.Display {
   public synchronized void end(String verb, long done) {
     clear();
     double seconds = Math.max(1e-9, (System.nanoTime() - startNanos) / NANOS);
-    String things = Plural.of(done, what.replaceFirst("s\\b", ""), what);
+    String things =
+        Plural.of(done, what.replaceFirst("ies\\b", "ys").replaceFirst("s\\b", ""), what);
     shell.say("%s %s in %.1f s (%.0f/s)", verb, things, seconds, done / seconds);
   }
 }

@@ -15,8 +15,10 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.maintenance.StopCalls;
 import io.flotilla.internal.v1.DescribeNodeResponse;
 import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
+import io.flotilla.v1.ReplacementMessage;
 import io.flotilla.v1.ResizeRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,6 +43,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class DrainCommand extends WaitingCommand {
   private static final long POLL_MILLIS = 100;
+
+  /** The controller's reason for a copy that an operator's later order has cancelled. */
+  private static final String WITHDRAWN = "withdrawn";
 
   /** A node whose disk has failed deletes nothing, and its drain must end too. */
   private static final Duration DELETION_MAX = Duration.ofSeconds(60);
@@ -71,11 +76,10 @@ public final class DrainCommand extends WaitingCommand {
     if (dryRun.previews(request, client.admin(), shell())) {
       return Exit.DONE;
     }
-    long version = versionOf(await(send(client.admin(), request)));
     if (undo) {
-      nodes.forEach(node -> shell().say("node %d may hold replicas again", node));
-      changedReplicas(client, version, "copies cancelled", () -> leaving(client));
+      undo(client, request);
     } else {
+      long version = versionOf(await(send(client.admin(), request)));
       announce(client);
       changedReplicas(client, version, "replicas moved", () -> left(client));
       if (isWaiting()) {
@@ -83,6 +87,33 @@ public final class DrainCommand extends WaitingCommand {
       }
     }
     return Exit.DONE;
+  }
+
+  /** A cancelled copy may be gone at once, so the count includes those that have ended. */
+  private void undo(FlotillaClient client, ResizeRequest request) {
+    List<Long> earlier = isWaiting() ? withdrawn(await(client.admin().moves(true))) : List.of();
+    long version = versionOf(await(send(client.admin(), request)));
+    nodes.forEach(node -> shell().say("node %d may hold replicas again", node));
+    List<Long> cancelled = new ArrayList<>();
+    if (isWaiting()) {
+      // The undo has taken effect, so the command must not fail for want of its count.
+      MovesResponse none = MovesResponse.getDefaultInstance();
+      cancelled.addAll(withdrawn(await(client.admin().moves(true).exceptionally(failure -> none))));
+      cancelled.removeAll(earlier);
+    }
+    changedReplicas(
+        client,
+        version,
+        "copies cancelled",
+        cancelled.size(),
+        () -> withdrawn(await(client.admin().moves(false))).size());
+  }
+
+  private static List<Long> withdrawn(MovesResponse moves) {
+    return moves.getReplacementsList().stream()
+        .filter(each -> each.getReason().equals(WITHDRAWN))
+        .map(ReplacementMessage::getId)
+        .toList();
   }
 
   /** Nodes before release 0.7.0 know only the calls for one node. */
@@ -100,12 +131,6 @@ public final class DrainCommand extends WaitingCommand {
     } catch (FlotillaException failure) {
       shell().say("the drain has begun, but its plan is not known: %s", Reasons.of(failure));
     }
-  }
-
-  private long leaving(FlotillaClient client) {
-    return await(client.admin().moves(false)).getReplacementsList().stream()
-        .filter(each -> nodes.contains(each.getFrom()) && !each.getReason().isEmpty())
-        .count();
   }
 
   private long left(FlotillaClient client) {

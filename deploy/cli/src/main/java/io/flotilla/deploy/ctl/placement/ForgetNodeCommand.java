@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -28,8 +29,12 @@ import picocli.CommandLine.Parameters;
     header = "Remove a stopped node from the cluster.",
     description =
         "Remove NODE from the cluster. The node must be stopped and have no replicas. If it"
-            + " starts again, it joins as a new node.")
+            + " starts again, it joins as a new node. In a list, nodes that are already forgotten"
+            + " are skipped.")
 final class ForgetNodeCommand extends NestedCommand {
+  /** Begins the controller's rejection of an unknown id. */
+  private static final String NO_SUCH_NODE = "there is no node ";
+
   @Parameters(paramLabel = "NODE", arity = "1..*", split = ",")
   private List<Integer> named = new ArrayList<>();
 
@@ -39,21 +44,33 @@ final class ForgetNodeCommand extends NestedCommand {
 
   @Override
   protected void change(AdminClient admin) {
-    for (int node : new LinkedHashSet<>(named)) {
+    Set<Integer> nodes = new LinkedHashSet<>(named);
+    List<Integer> unknown = new ArrayList<>();
+    boolean hasChanged = false;
+    for (int node : nodes) {
       try {
         forget(admin, node);
+        hasChanged = true;
       } catch (FlotillaException failure) {
-        if (node == named.get(0)) {
+        if (nodes.size() > 1 && FlotillaException.reasonOf(failure).startsWith(NO_SUCH_NODE)) {
+          unknown.add(node);
+        } else if (!hasChanged) {
           throw failure;
+        } else {
+          // The usual message would claim that nothing was changed.
+          throw CommandFailure.of(
+              Exit.afterAnEffect(Exit.of(failure.code())),
+              "stopped at node %d: %s",
+              node,
+              FlotillaException.reasonOf(failure));
         }
-        // The usual message would claim that nothing was changed.
-        throw CommandFailure.of(
-            Exit.afterAnEffect(Exit.of(failure.code())),
-            "stopped at node %d: %s",
-            node,
-            FlotillaException.reasonOf(failure));
       }
     }
+    if (!hasChanged) {
+      throw CommandFailure.usage("there are no nodes %s; 'ctl nodes' lists the nodes", unknown);
+    }
+    unknown.forEach(
+        node -> shell().say("warning: there is no node %d; it may be forgotten already", node));
   }
 
   private void forget(AdminClient admin, int node) {

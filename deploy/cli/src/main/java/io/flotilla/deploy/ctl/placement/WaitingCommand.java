@@ -37,12 +37,18 @@ abstract class WaitingCommand extends ClientCommand {
 
   /** Prints the map version and, with --wait, waits until {@code left} counts no moving replica. */
   final void changedReplicas(FlotillaClient client, long version, String what, LongSupplier left) {
+    changedReplicas(client, version, what, 0, left);
+  }
+
+  /** The same for {@code planned} replicas, which may be done before the first look. */
+  final void changedReplicas(
+      FlotillaClient client, long version, String what, long planned, LongSupplier left) {
     tell(version);
     settle(
         client,
         version,
         what,
-        0,
+        planned,
         () -> {
           long rest = left.getAsLong();
           return new Rest(rest, rest == 0);
