@@ -71,6 +71,10 @@ public final class AdminClient {
   /** How a leader of an older release refuses a call that a newer node has forwarded. */
   private static final String UNKNOWN_TO_LEADER = "the controller has no flotilla.";
 
+  private static final String NEEDS_UPGRADE =
+      " runs an older release, which lacks this request; upgrade all nodes, then run 'ctl upgrade"
+          + " finish'";
+
   private final ClientSeams seams;
   private final Endpoints endpoints;
   private final Retry retry;
@@ -389,7 +393,12 @@ public final class AdminClient {
       boolean isUnknownMethod =
           failure.code() == RpcFailure.Code.UNIMPLEMENTED
               || failure.message().startsWith(UNKNOWN_TO_LEADER);
-      return isUnknownMethod && ofOldRelease.isPresent() ? complete(ofOldRelease.get()) : usual;
+      if (isUnknownMethod && ofOldRelease.isPresent()) {
+        return complete(ofOldRelease.get());
+      }
+      return isUnknownMethod && usual == Next.STOP
+          ? fail(Code.INVALID_ARGUMENT, "the controller's leader" + NEEDS_UPGRADE)
+          : usual;
     }
 
     @Override
@@ -403,8 +412,12 @@ public final class AdminClient {
 
     @Override
     public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
-      refusal.ifPresentOrElse(
-          this::failed, () -> fail(Code.UNAVAILABLE, "deadline exceeded: " + endpoints.cause()));
+      if (refusal.orElse(last).code() == RpcFailure.Code.UNIMPLEMENTED) {
+        fail(Code.UNAVAILABLE, "the node that responded" + NEEDS_UPGRADE);
+      } else {
+        refusal.ifPresentOrElse(
+            this::failed, () -> fail(Code.UNAVAILABLE, "deadline exceeded: " + endpoints.cause()));
+      }
     }
 
     void close() {

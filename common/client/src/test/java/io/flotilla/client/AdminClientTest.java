@@ -12,6 +12,7 @@ import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.StatusResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +36,10 @@ final class AdminClientTest {
     ClientSeams real = cluster.seams();
     AdminClient admin =
         new AdminClient(
-            new ClientSeams(real.loop(), new HalfDead(), real.random()),
+            new ClientSeams(
+                real.loop(),
+                new HalfDead(new RpcFailure(RpcFailure.Code.UNAVAILABLE, REASON)),
+                real.random()),
             new Endpoints(List.of("alive:1", "dead:1"), real.random()),
             new PendingWork(real.loop()),
             FakeCluster.SECOND);
@@ -67,6 +71,29 @@ final class AdminClientTest {
     assertThat(network.asked()).hasSize(silent + 1);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "INVALID_ARGUMENT, the controller has no flotilla.v1.Controller/Resize, INVALID_ARGUMENT",
+    "UNIMPLEMENTED, the node does not know this kind of call, UNAVAILABLE"
+  })
+  void requestThatAnOldReleaseLacksAdvisesTheUpgrade(
+      RpcFailure.Code sent, String words, Code code) {
+    FakeCluster cluster = new FakeCluster(1, 1);
+    ClientSeams real = cluster.seams();
+    AdminClient admin =
+        new AdminClient(
+            new ClientSeams(real.loop(), new HalfDead(new RpcFailure(sent, words)), real.random()),
+            new Endpoints(List.of("alive:1", "dead:1"), real.random()),
+            new PendingWork(real.loop()),
+            FakeCluster.SECOND);
+
+    CompletableFuture<?> resize = cluster.await(admin.resize(ResizeRequest.getDefaultInstance()));
+
+    Throwable failure = catchThrowableOfType(CompletionException.class, resize::join).getCause();
+    assertThat(failure.getMessage()).contains("upgrade all nodes").doesNotContain("flotilla.v1");
+    assertThat(((FlotillaException) failure).code()).isEqualTo(code);
+  }
+
   /** The {@code silent} nodes that are asked first never answer. */
   private record FirstAreSilent(EventLoop loop, int silent, Set<String> asked) implements Rpc {
     @Override
@@ -87,13 +114,13 @@ final class AdminClientTest {
     }
   }
 
-  private record HalfDead() implements Rpc {
+  private record HalfDead(RpcFailure refusal) implements Rpc {
     @Override
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
       reply.fail(
           address.startsWith("alive")
-              ? new RpcFailure(RpcFailure.Code.UNAVAILABLE, REASON)
+              ? refusal
               : new RpcFailure(RpcFailure.Code.UNSENT, "connection refused"));
     }
 
