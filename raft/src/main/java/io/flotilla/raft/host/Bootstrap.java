@@ -183,7 +183,7 @@ final class Bootstrap {
 
   private void again(RpcFailure failure) {
     if (!isOver && failure.code() == RpcFailure.Code.INVALID_ARGUMENT) {
-      listener.refused(failure.message());
+      isOver = !Clash.mayRetry(failure.message(), seams, listener);
     }
     ask();
   }

@@ -156,6 +156,7 @@ public final class Node {
   }
 
   private Identity readOrCreate(long newStore) throws DiskException, StartFailure {
+    Clash.check(seams.disk());
     IdentityFile file = new IdentityFile(seams.disk());
     Optional<Identity> found = file.read();
     if (found.isPresent()) {

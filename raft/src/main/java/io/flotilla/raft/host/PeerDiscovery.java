@@ -60,8 +60,40 @@ final class PeerDiscovery {
     if (hello.isEmpty()) {
       seams.meter().count("flotilla_raft_introductions_refused_total", 1);
     } else if (hello.get().hasNode()) {
-      meet(hello.get().getCluster(), NodeMessages.node(hello.get().getNode()));
+      meetUnlessTwin(hello.get().getCluster(), NodeMessages.node(hello.get().getNode()));
     }
+  }
+
+  /**
+   * A copy of a data directory announces itself just as a node that has moved. It must not get the
+   * frames of the real node, so a new address counts only if the old one no longer responds.
+   */
+  private void meetUnlessTwin(String theirs, NodeAddress address) {
+    Optional<NodeAddress> known = directory.find(address.node());
+    if (known.isEmpty() || known.get().equals(address) || !theirs.equals(cluster)) {
+      meet(theirs, address);
+      return;
+    }
+    Runnable vacated =
+        () -> {
+          if (directory.find(address.node()).equals(known)) {
+            meet(theirs, address);
+          } else {
+            meetUnlessTwin(theirs, address);
+          }
+        };
+    Caller.on(life, seams.rpc())
+        .ask(
+            known.get().client(),
+            InternalApi.Node.HELLO,
+            HelloRequest.getDefaultInstance(),
+            ASK_NANOS,
+            hello -> {
+              if (!NodeMessages.sender(hello).equals(known.get())) {
+                vacated.run();
+              }
+            },
+            failure -> vacated.run());
   }
 
   /**

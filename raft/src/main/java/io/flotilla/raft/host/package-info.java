@@ -8,6 +8,7 @@
  * ├ NodeRole, NodeAccess        controller or data role; what it may use
  * ├ Identity, IdentityFile      owner of the data directory
  * ├ Bootstrap, ClusterName      join a cluster; check its name
+ * ├ Clash                       stops a node that has the id or address of another
  * ├ ClusterLevel                feature level and controller incarnation
  * ├ ReleaseCheck                refuses nodes that are more than one release older
  * ├ PeerDiscovery               finds controller nodes at new addresses

@@ -8,8 +8,10 @@ import io.flotilla.shardctrler.command.MoveStats;
  * @param come what the target has received
  * @param totalBytes the source's size at the start; 0 if unknown
  * @param elapsedNanos time since this leader first saw the move
+ * @param awaitsComparison whether the source cannot get its replicas compared
  */
-public record MoveProgress(MoveStats come, long totalBytes, long elapsedNanos) {
+public record MoveProgress(
+    MoveStats come, long totalBytes, long elapsedNanos, boolean awaitsComparison) {
   private static final double SECOND_NANOS = 1e9;
 
   /** The average rate so far. */

@@ -18,6 +18,9 @@ import java.util.Optional;
  * next leader collects them again.
  */
 final class MoveTracker {
+  /** A source that waits for its comparison reports that more often. */
+  private static final long HELD_NANOS = 5_000_000_000L;
+
   private final EnumMap<Step, CommandRetry> retries = new EnumMap<>(Step.class);
   private Move move;
   private boolean isImporting;
@@ -32,11 +35,13 @@ final class MoveTracker {
   private final long begunNanos;
   private List<Ack> proposedAcks = List.of();
   private boolean isPending;
+  private long heldUntilNanos;
 
   MoveTracker(Move move, long nowNanos) {
     this.move = move;
     this.progressNanos = nowNanos;
     this.begunNanos = nowNanos;
+    this.heldUntilNanos = nowNanos;
   }
 
   Move move() {
@@ -68,6 +73,9 @@ final class MoveTracker {
     boolean isMore = isOfTarget && !tally.equals(figures);
     figures = isOfTarget ? tally : figures;
     whole = isOfTarget ? whole : tally;
+    if (status.getAwaitsComparison()) {
+      heldUntilNanos = nowNanos + HELD_NANOS;
+    }
     switch (outcome) {
       case NOTHING -> {}
       case IMPORTING -> {
@@ -145,7 +153,8 @@ final class MoveTracker {
 
   /** The progress of the copy, as last reported to this leader. */
   MoveProgress progress(long nowNanos) {
-    return new MoveProgress(figures, whole.bytes(), nowNanos - begunNanos);
+    boolean isHeld = move.phase() == Move.Phase.COPY && nowNanos - heldUntilNanos < 0;
+    return new MoveProgress(figures, whole.bytes(), nowNanos - begunNanos, isHeld);
   }
 
   ActiveMove route(long nowNanos, long stallNanos) {

@@ -1,14 +1,20 @@
 package io.flotilla.shardctrler.placement;
 
+import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.NodeTimers;
+import io.flotilla.internal.v1.ProfileRequest;
+import io.flotilla.internal.v1.TimerNote;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.state.ControllerState;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one leader of the controller has observed of the nodes. A new leader starts with an empty
- * history, so an election can delay a step but never bring one forward. Owned by the loop.
+ * What one leader of the controller has observed of the nodes. A new leader continues the timers
+ * that protect data from the {@link Handover}, and restarts the others. So an election can delay a
+ * step but never bring one forward. Owned by the loop.
  */
 final class NodeObservations {
   private static final long SECOND = 1_000_000_000L;
@@ -20,7 +26,7 @@ final class NodeObservations {
   private static final long FIRST_STARTING_NANOS = SECOND / 2;
 
   /** A longer gap between two surveys is a pause of this process, not silence of others. */
-  private static final long GAP_NANOS_MAX = 10 * SECOND;
+  static final long GAP_NANOS_MAX = 10 * SECOND;
 
   private static final long BACKOFF_NANOS_MIN = 30 * SECOND;
   private static final long BACKOFF_NANOS_MAX = 1_800 * SECOND;
@@ -29,7 +35,7 @@ final class NodeObservations {
   private final TreeMap<Integer, Track> tracks = new TreeMap<>();
   private long surveyedNanos;
 
-  /** The time that this leader has observed. */
+  /** The time that this leader has observed. A silence that it took over began before 0. */
   private long nanos;
 
   private static final class Track {
@@ -62,7 +68,7 @@ final class NodeObservations {
   }
 
   void record(ControllerState state, SurveyReports reports, long nowNanos) {
-    nanos += Math.min(nowNanos - surveyedNanos, GAP_NANOS_MAX);
+    nanos = observedAt(nowNanos);
     surveyedNanos = nowNanos;
     // A node with a corrected address or a new disk starts without a backoff.
     tracks
@@ -70,8 +76,9 @@ final class NodeObservations {
         .removeIf(track -> !track.address.equals(state.nodes().get(track.address.node())));
     boolean isFirst = tracks.isEmpty();
     long starting = state.placement().groupsMade() == 0 ? FIRST_STARTING_NANOS : STARTING_NANOS;
+    Handover handover = isFirst ? Handover.of(reports, replaceAfterNanos) : Handover.NONE;
     for (NodeAddress node : state.nodes().values()) {
-      Track track = tracks.computeIfAbsent(node.node(), id -> new Track(node, nanos));
+      Track track = tracks.computeIfAbsent(node.node(), id -> takeOver(node, handover));
       if (reports.responds(node) != track.responds()) {
         track.sinceNanos = nanos;
       }
@@ -79,7 +86,7 @@ final class NodeObservations {
       if (reports.responds(node)) {
         track.health =
             track.health == Health.UP || duration >= starting ? Health.UP : Health.STARTING;
-        track.isSteady |= isFirst;
+        track.isSteady |= isFirst && !handover.wasSilent(node);
         track.isPaused = reports.profile(node.node()).getPaused();
       } else {
         track.isSteady = false;
@@ -88,6 +95,73 @@ final class NodeObservations {
         track.failure = "was stopped recently, so placement waits before it assigns more to it";
       }
     }
+  }
+
+  private Track takeOver(NodeAddress node, Handover handover) {
+    long silentNanos = handover.silentNanos(node);
+    Track track = new Track(node, nanos - silentNanos);
+    track.health = silentNanos > 0 ? Health.SILENT : Health.STARTING;
+    handover
+        .failedCopy(node)
+        .ifPresent(
+            timers -> {
+              track.backoffNanos = timers.getBackoffNanos();
+              track.retryNanos = nanos + timers.getRetryInNanos();
+              track.copyRetryNanos = track.retryNanos;
+              track.failure = timers.getFailure();
+            });
+    return track;
+  }
+
+  /** The request for the next survey. The first one has no note, and so reads the previous one. */
+  ProfileRequest request(long nowNanos) {
+    if (tracks.isEmpty()) {
+      return ProfileRequest.getDefaultInstance();
+    }
+    long now = observedAt(nowNanos);
+    TimerNote.Builder note = TimerNote.newBuilder();
+    for (Track track : tracks.values()) {
+      if (!track.responds() || now < track.copyRetryNanos) {
+        NodeTimers.Builder timers =
+            note.addNodesBuilder()
+                .setNode(NodeMessages.voter(track.address))
+                .setSilentNanos(track.responds() ? 0 : now - track.sinceNanos);
+        if (now < track.copyRetryNanos) {
+          timers
+              .setRetryInNanos(track.copyRetryNanos - now)
+              .setBackoffNanos(track.backoffNanos)
+              .setFailure(track.failure);
+        }
+      }
+    }
+    return ProfileRequest.newBuilder().setNote(note).build();
+  }
+
+  /** For how long each node that missed the latest survey has been silent. */
+  SortedMap<Integer, Long> silences(long nowNanos) {
+    TreeMap<Integer, Long> silences = new TreeMap<>();
+    tracks.values().stream()
+        .filter(track -> !track.responds())
+        .forEach(
+            track -> silences.put(track.address.node(), observedAt(nowNanos) - track.sinceNanos));
+    return silences;
+  }
+
+  /** These observations as they will be if no silent node returns. Only for reading. */
+  NodeObservations withSilentLost() {
+    NodeObservations later = new NodeObservations(replaceAfterNanos, surveyedNanos);
+    later.nanos = nanos;
+    tracks.forEach(
+        (node, track) -> {
+          Track lost = new Track(track.address, track.sinceNanos);
+          lost.health = Health.LOST;
+          later.tracks.put(node, track.responds() ? track : lost);
+        });
+    return later;
+  }
+
+  private long observedAt(long nowNanos) {
+    return nanos + Math.min(nowNanos - surveyedNanos, GAP_NANOS_MAX);
   }
 
   /** The health of a node, given whether it responded to the latest survey. */

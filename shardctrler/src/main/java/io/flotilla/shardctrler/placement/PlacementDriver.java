@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.placement;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Countdown;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.internal.v1.ProfileRequest;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.PlacementCommand;
@@ -20,6 +21,7 @@ import io.flotilla.shardctrler.planner.WarmUp;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.v1.CopyProgress;
+import io.flotilla.v1.SilentNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -52,8 +54,8 @@ public final class PlacementDriver {
 
   /** The calls to other nodes. Callbacks run on the loop. */
   public interface Cluster {
-    /** Asks all registered nodes. */
-    void survey(Consumer<SurveyReports> then);
+    /** Asks all registered nodes, and sends {@code request} for their profiles. */
+    void survey(ProfileRequest request, Consumer<SurveyReports> then);
 
     /** Tries a leadership transfer; {@code then} runs when it has ended, however. */
     void transfer(int gid, int node, Runnable then);
@@ -117,6 +119,22 @@ public final class PlacementDriver {
     return latest.map(reports -> facts(state.get(), reports));
   }
 
+  /** The nodes with replicas that missed the latest survey, and when their repair begins. */
+  public List<SilentNode> silentNodes() {
+    RepairForecast forecast =
+        new RepairForecast(
+            state.get(), config.replaceAfterNanos(), nodes.silences(loop.nanoTime()));
+    return latest.map(reports -> forecast.nodes(reports, this::repairsOnceLost)).orElse(List.of());
+  }
+
+  /** The plan of a paused placement has all repairs, and nothing else. */
+  private Plan repairsOnceLost(SurveyReports reports) {
+    Optional<NodeObservations> later = Optional.of(nodes.withSilentLost());
+    FactsBuilder facts =
+        new FactsBuilder(state.get(), reports, later, node.identity().node(), config);
+    return Planner.planPaused(facts.cluster(loads.lasting()), pausing().isEmpty());
+  }
+
   /** The nodes whose configuration pauses placement. */
   public List<Integer> pausing() {
     return nodes.pausing();
@@ -133,7 +151,7 @@ public final class PlacementDriver {
   }
 
   private void round() {
-    cluster.survey(this::surveyed);
+    cluster.survey(nodes.request(loop.nanoTime()), this::surveyed);
   }
 
   private void surveyed(SurveyReports reports) {

@@ -4,11 +4,17 @@ import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.internal.v1.ProfileRequest;
 import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.internal.v1.TimerNote;
 import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.NodeAccess;
+import java.util.Optional;
 
-/** Reports this node's settings and free disk space to the controller. Owned by the loop. */
+/**
+ * Reports this node's settings and free disk space to the controller, and keeps the note for the
+ * {@link Handover} to its next leader. Owned by the loop.
+ */
 public final class ProfileService {
   /** Reported until the first measurement has ended. */
   static final long UNMEASURED = -1;
@@ -17,6 +23,8 @@ public final class ProfileService {
   private final PlacementConfig config;
   private long freeBytes = UNMEASURED;
   private boolean isMeasuring;
+  private Optional<TimerNote> note = Optional.empty();
+  private long notedNanos;
 
   public ProfileService(NodeAccess node, PlacementConfig config) {
     this.node = node;
@@ -26,13 +34,13 @@ public final class ProfileService {
   /** Starts to serve. */
   public void bind() {
     new LoopServer(node.seams().loop(), node.seams().server())
-        .bind(InternalApi.Node.PROFILE, (request, reply) -> serve(reply));
+        .bind(InternalApi.Node.PROFILE, this::serve);
   }
 
   /** Reports the previous measurement: a busy disk must not make the node look silent. */
-  private void serve(Reply<ProfileResponse> reply) {
+  private void serve(ProfileRequest request, Reply<ProfileResponse> reply) {
     reply.answer(
-        ProfileResponse.newBuilder()
+        exchangeNote(request)
             .setClusterLevel(node.level().value())
             .setStore(node.identity().store())
             .setZone(node.config().zone())
@@ -47,6 +55,19 @@ public final class ProfileService {
       isMeasuring = true;
       node.seams().readLoop().executeUnordered(this::measure);
     }
+  }
+
+  /** Keeps the leader's note, or returns the last one to a caller that brings none. */
+  private ProfileResponse.Builder exchangeNote(ProfileRequest request) {
+    ProfileResponse.Builder response = ProfileResponse.newBuilder();
+    long now = node.seams().loop().nanoTime();
+    if (request.hasNote()) {
+      note = Optional.of(request.getNote());
+      notedNanos = now;
+    } else {
+      note.ifPresent(kept -> response.setNote(kept.toBuilder().setAgeNanos(now - notedNanos)));
+    }
+    return response;
   }
 
   private long belowQuota() {

@@ -48,6 +48,7 @@ public final class ReplacementDriver {
     boolean isBusy;
     boolean isTooLate;
     boolean isDespiteDifference;
+    boolean awaitsComparison;
 
     /** Whether the group's last response showed progress. */
     boolean isMoving;
@@ -93,6 +94,12 @@ public final class ReplacementDriver {
   public void acceptDifference(int gid) {
     Optional.ofNullable(state.get().replacements().live().get(gid))
         .ifPresent(replacement -> track(replacement).isDespiteDifference = true);
+  }
+
+  /** Whether the group has last responded that it cannot get its replicas compared. */
+  public boolean awaitsComparison(long replacement) {
+    Track track = tracks.get(replacement);
+    return track != null && track.awaitsComparison;
   }
 
   private void pump() {
@@ -145,6 +152,7 @@ public final class ReplacementDriver {
   }
 
   private void heard(Replacement replacement, Track track, GroupMembersResponse response) {
+    track.awaitsComparison = response.getUnderWay().getAwaitsComparison();
     if (response.hasMembers()) {
       propose(
           track, new CtrlCommand.Settle(replacement.id(), response.getMembers().getVotersList()));

@@ -71,15 +71,13 @@ final class ControllerReplica {
     this.announced = announced;
     EventLoop loop = node.seams().loop();
     Rpc rpc = node.seams().rpc();
-    String cluster = node.identity().cluster();
     this.log = new ControllerLog(loop, group);
     LeaderTransfers transfers = new LeaderTransfers(loop, rpc, group, machine::state);
     this.levels = new LevelService(loop, machine::state, log, new Survey(loop, rpc));
     this.placement =
         new PlacementService(node, config.placement(), machine::state, log, transfers, levels);
     this.service =
-        new ControllerService(
-            loop, rpc, cluster, config, node::find, machine, log, () -> drivers, placement, levels);
+        new ControllerService(node, config, machine, log, () -> drivers, placement, levels);
     learnNodes();
   }
 

@@ -125,6 +125,11 @@ public final class ControllerRole implements NodeRole {
     return users.map(local -> local.quotas().usersAbove()).orElse(List.of());
   }
 
+  /** One line for each node that was recently rejected here for another node's id or address. */
+  public List<String> clashes() {
+    return held.map(LocalController::clashes).orElse(List.of());
+  }
+
   /** Whether the controller is led from here, as far as this node knows. */
   public boolean leads() {
     return held.map(LocalController::leads).orElse(false);

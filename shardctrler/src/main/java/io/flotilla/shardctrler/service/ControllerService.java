@@ -10,7 +10,6 @@ import io.flotilla.base.call.Method;
 import io.flotilla.base.call.NodeMessages;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
@@ -30,6 +29,7 @@ import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ReportResponse;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.command.CommandMessages;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlResult;
@@ -136,24 +136,22 @@ final class ControllerService implements ControllerBackend {
   private final SiteService sites;
 
   ControllerService(
-      EventLoop loop,
-      Rpc rpc,
-      String cluster,
+      NodeAccess node,
       ControllerConfig config,
-      IntFunction<Optional<NodeAddress>> addresses,
       ControllerMachine machine,
       ControllerLog log,
       Supplier<Optional<Drivers>> drivers,
       PlacementService placement,
       LevelService levels) {
-    this.cluster = cluster;
+    EventLoop loop = node.seams().loop();
+    this.cluster = node.identity().cluster();
     this.config = config;
-    this.addresses = addresses;
+    this.addresses = node::find;
     this.machine = machine;
     this.log = log;
     this.drivers = drivers;
-    this.survey = new Survey(loop, rpc);
-    this.duplicates = new DuplicateNodeCheck(survey);
+    this.survey = new Survey(loop, node.seams().rpc());
+    this.duplicates = new DuplicateNodeCheck(loop, survey, node.listener()::noticed);
     this.changes = new ChangeService(log);
     this.assignments = new AssignmentService(loop, log, machine, survey, changes, drivers);
     this.rebalancing = new RebalanceService(log, machine, placement);
@@ -200,6 +198,11 @@ final class ControllerService implements ControllerBackend {
     return watchers;
   }
 
+  /** The nodes that this replica has recently rejected as leader. */
+  List<String> clashes() {
+    return duplicates.clashes();
+  }
+
   @Override
   public boolean leads() {
     return log.leads();
@@ -227,7 +230,17 @@ final class ControllerService implements ControllerBackend {
   private void moves(MovesRequest request, Reply<MovesResponse> reply) {
     log.read(
         reply,
-        () -> reply.answer(StatusViews.moves(state(), request.getFinished(), this::progress)));
+        () ->
+            reply.answer(
+                StatusViews.moves(
+                    state(), request.getFinished(), this::progress, this::awaitsComparison)));
+  }
+
+  private boolean awaitsComparison(long replacement) {
+    return drivers
+        .get()
+        .filter(running -> running.replacements().awaitsComparison(replacement))
+        .isPresent();
   }
 
   private Optional<MoveProgress> progress(long move) {
@@ -308,6 +321,7 @@ final class ControllerService implements ControllerBackend {
         .addAllSites(sites.known())
         .addAllLeaderZones(state().placement().leaderZones().names())
         .addAllLinksDown(links.all())
+        .addAllSilentNodes(placement.silentNodes(replicas, links))
         .addAllWarnings(ShardLoads.diskWarnings(replicas))
         .addAllWarnings(placement.warnings(replicas, links))
         .build();
@@ -329,22 +343,16 @@ final class ControllerService implements ControllerBackend {
     } else if (request.getCluster().isEmpty() && isFounder(node)) {
       reply.fail(Failures.unavailable("node " + node.node() + " is being initialized by init"));
     } else {
-      Optional<NodeAddress> known = Optional.ofNullable(state().nodes().get(node.node()));
-      duplicates.find(
-          known.filter(other -> !other.equals(node)),
-          other -> register(CommandMessages.command(request), other, reply));
+      duplicates.check(
+          node, state(), clash -> register(CommandMessages.command(request), clash, reply));
     }
   }
 
   private void register(
-      CtrlCommand.Register command,
-      Optional<NodeAddress> duplicate,
-      Reply<RegisterResponse> reply) {
+      CtrlCommand.Register command, Optional<String> clash, Reply<RegisterResponse> reply) {
     NodeAddress node = command.node();
-    if (duplicate.isPresent()) {
-      String where = duplicate.get().client();
-      reply.fail(
-          Failures.invalid("there is a node " + node.node() + " at " + where + "; ids are unique"));
+    if (clash.isPresent()) {
+      reply.fail(Failures.invalid(clash.get()));
     } else {
       log.changeOnce(reply, () -> command, (result, lateNanos) -> reply.answer(registered(node)));
     }

@@ -20,6 +20,7 @@ import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Seats;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -51,6 +52,10 @@ final class LocalController implements LocalSeat.Replica, ControllerBackend {
 
   Optional<ControllerState> state() {
     return replica.map(ControllerReplica::state);
+  }
+
+  List<String> clashes() {
+    return replica.map(open -> open.service().clashes()).orElse(List.of());
   }
 
   @Override

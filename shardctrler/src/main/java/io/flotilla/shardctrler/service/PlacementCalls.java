@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.internal.v1.ProfileRequest;
 import io.flotilla.shardctrler.placement.PlacementDriver;
 import io.flotilla.shardctrler.placement.SurveyReports;
 import io.flotilla.shardctrler.state.ControllerState;
@@ -19,10 +20,16 @@ final class PlacementCalls implements PlacementDriver.Cluster {
     this.state = state;
   }
 
+  /** A survey that leaves the notes of the driver as they are. */
+  void survey(Consumer<SurveyReports> then) {
+    survey(ProfileRequest.getDefaultInstance(), then);
+  }
+
   @Override
-  public void survey(Consumer<SurveyReports> then) {
+  public void survey(ProfileRequest request, Consumer<SurveyReports> then) {
     Survey.Round round = survey.of(state.get().nodes().values());
-    SurveyReports reports = new SurveyReports(round.profiles(), round.replicas(), round.links());
+    SurveyReports reports =
+        new SurveyReports(round.profiles(request), round.replicas(), round.links());
     round.then(() -> then.accept(reports));
   }
 

@@ -33,6 +33,7 @@ import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
 import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.SilentNode;
 import io.flotilla.v1.SteerPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
@@ -161,6 +162,14 @@ final class PlacementService {
                         state.get(),
                         new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
         state.get().placement().isEnabled());
+  }
+
+  /** The silent nodes for a status call, without those that have just responded to it. */
+  List<SilentNode> silentNodes(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
+    return driver.map(PlacementDriver::silentNodes).orElse(List.of()).stream()
+        .filter(each -> !replicas.containsKey(each.getNode()))
+        .filter(each -> !links.answers().containsKey(each.getNode()))
+        .toList();
   }
 
   /** The rules accept a drain if another node is registered, but that node may be silent. */

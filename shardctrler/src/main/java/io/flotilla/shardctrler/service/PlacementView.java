@@ -76,6 +76,7 @@ final class PlacementView {
           .setZone(node.domain().zone())
           .setHost(node.domain().host())
           .setState(node.isDrained() ? "drained" : name(health))
+          .setDraining(node.isDrained() && hasReplicas(facts, node.id()))
           .setHoldsData(node.holdsData())
           .setReplicas(held.size())
           .setLeaders(led.size())
@@ -84,6 +85,18 @@ final class PlacementView {
           .setOperations(led.stream().mapToLong(GroupFacts::operations).sum());
     }
     return response.build();
+  }
+
+  /** Counts the controller's replica, and one whose removal has not ended. */
+  private static boolean hasReplicas(ClusterFacts facts, int node) {
+    return facts.groups().stream()
+        .anyMatch(
+            group ->
+                group.nodes().contains(node)
+                    || group
+                        .change()
+                        .filter(it -> it.from() == node || it.to() == node)
+                        .isPresent());
   }
 
   static PlannedStep.Builder step(PlacementStep step) {

@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.Meter;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LocalCaller;
 import io.flotilla.base.rpc.RpcFailure;
@@ -8,13 +7,15 @@ import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.internal.v1.RegisterRequest;
+import io.flotilla.raft.host.Clash;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeListener;
+import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.seat.SeatMessages;
 
 /**
  * Registers a node's current addresses and store with the controller, and retries until that
- * succeeds.
+ * succeeds or the node {@linkplain Clash clashes} with another.
  *
  * <p>A delayed registration from before a restart can overwrite them with an old address or a lost
  * disk, and peers would then refuse this node. So it registers again at doubling intervals.
@@ -26,7 +27,7 @@ final class Registration {
   private final EventLoop loop;
   private final LocalCaller controller;
   private final NodeListener listener;
-  private final Meter meter;
+  private final Seams seams;
   private final RegisterRequest request;
   private final Alarm next;
   private long pauseNanos = TIMEOUT_NANOS;
@@ -37,7 +38,7 @@ final class Registration {
     this.loop = loop;
     this.controller = controller;
     this.listener = node.listener();
-    this.meter = node.seams().meter();
+    this.seams = node.seams();
     this.request = SeatMessages.registration(node).toBuilder().setHost(host).build();
     this.next = new Alarm(loop, this::start);
   }
@@ -61,11 +62,11 @@ final class Registration {
   }
 
   private void again(RpcFailure failure) {
-    meter.count("flotilla_shard_registrations_failed_total", 1);
-    if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT) {
-      listener.refused(failure.message());
+    seams.meter().count("flotilla_shard_registrations_failed_total", 1);
+    if (failure.code() != RpcFailure.Code.INVALID_ARGUMENT
+        || Clash.mayRetry(failure.message(), seams, listener)) {
+      start();
     }
-    start();
   }
 
   private void rest() {

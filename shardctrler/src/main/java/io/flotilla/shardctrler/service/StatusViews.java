@@ -32,13 +32,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 /** Builds the responses that show the controller's state. Pure. */
 final class StatusViews {
   private StatusViews() {}
 
   static MovesResponse moves(
-      ControllerState state, boolean isFinishedToo, LongFunction<Optional<MoveProgress>> progress) {
+      ControllerState state,
+      boolean isFinishedToo,
+      LongFunction<Optional<MoveProgress>> progress,
+      LongPredicate awaitsComparison) {
     MovesResponse.Builder response = MovesResponse.newBuilder();
     for (Move move : state.moves()) {
       MoveMessage message = move(move);
@@ -46,11 +50,11 @@ final class StatusViews {
           progress.apply(move.id()).map(known -> copying(message, known)).orElse(message));
     }
     response.addAllMoves(waiting(state));
-    state
-        .replacements()
-        .live()
-        .values()
-        .forEach(live -> response.addReplacements(replacement(live, Move.Phase.COPY)));
+    for (Replacement live : state.replacements().live().values()) {
+      response.addReplacements(
+          replacement(live, Move.Phase.COPY).toBuilder()
+              .setWaiting(awaitsComparison.test(live.id()) ? uncompared(live.gid()) : ""));
+    }
     if (isFinishedToo) {
       state.finished().forEach(move -> response.addMoves(move(move)));
       for (Replacement ended : state.replacements().ended()) {
@@ -202,7 +206,12 @@ final class StatusViews {
         .setTotalBytes(progress.totalBytes())
         .setBytesPerSecond(progress.bytesPerSecond())
         .setEtaSeconds(progress.etaSeconds())
+        .setWaiting(progress.awaitsComparison() ? uncompared(message.getFrom()) : "")
         .build();
+  }
+
+  private static String uncompared(int gid) {
+    return "waits until enough replicas of group " + gid + " respond to be compared";
   }
 
   private static MoveMessage move(Move move) {

@@ -94,7 +94,11 @@ public final class Survey {
     }
 
     public SortedMap<Integer, ProfileResponse> profiles() {
-      return ask(Node.PROFILE, ProfileRequest.getDefaultInstance());
+      return profiles(ProfileRequest.getDefaultInstance());
+    }
+
+    public SortedMap<Integer, ProfileResponse> profiles(ProfileRequest request) {
+      return ask(Node.PROFILE, request);
     }
 
     public SortedMap<Integer, LinksResponse> links() {

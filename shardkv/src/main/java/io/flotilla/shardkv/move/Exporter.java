@@ -97,6 +97,7 @@ final class Exporter {
   private final ReplicaComparison comparison;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
+  private final Consumer<ShardStatus> onUncompared;
   private final TokenBucket pace = new TokenBucket();
   private final AdaptiveBatchSize portion =
       new AdaptiveBatchSize(Integer.MAX_VALUE, TRIP_NANOS_MAX);
@@ -122,6 +123,7 @@ final class Exporter {
    * @param onNoLeader called when no leader of the destination is found. Its replicas may have
    *     moved, and a frozen shard must not wait for the next map poll
    * @param onStuck called repeatedly for shards whose move must be aborted
+   * @param onUncompared called repeatedly for shards whose move waits for the comparison
    */
   Exporter(
       EventLoop loop,
@@ -132,7 +134,8 @@ final class Exporter {
       IntSupplier level,
       ReplicaComparison comparison,
       Runnable onNoLeader,
-      Consumer<ShardStatus> onStuck) {
+      Consumer<ShardStatus> onStuck,
+      Consumer<ShardStatus> onUncompared) {
     this.loop = loop;
     this.operations = operations;
     this.nodeState = operations.nodeState();
@@ -143,6 +146,7 @@ final class Exporter {
     this.comparison = comparison;
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
+    this.onUncompared = onUncompared;
   }
 
   /**
@@ -307,6 +311,8 @@ final class Exporter {
 
   private void compared(ShardExport export, Heard heard, ReplicaComparison.Outcome outcome) {
     if (outcome != ReplicaComparison.Outcome.AGREE) {
+      exporting(export, heard.move())
+          .ifPresent(group -> onUncompared.accept(group.machine().status(export.place.shard())));
       later(export);
     } else {
       export.comparedMove = heard.move();

@@ -101,7 +101,9 @@ public final class MoveService {
             level::value,
             comparison,
             onOldMap,
-            stuck -> requestAbort(MoveMessages.toProto(stuck)));
+            stuck -> requestAbort(MoveMessages.toProto(stuck)),
+            held ->
+                report(MoveMessages.toProto(held).toBuilder().setAwaitsComparison(true).build()));
     this.pauses = new PauseClock(loop, meter);
     this.controllers = new Endpoints(List.copyOf(controllers));
   }

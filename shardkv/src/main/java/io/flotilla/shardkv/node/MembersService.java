@@ -62,7 +62,11 @@ final class MembersService {
       return change(request);
     }
     GroupMembersResponse.Builder response = GroupMembersResponse.newBuilder();
-    response.getUnderWayBuilder().setLate(differs).setReplicasDiffer(differs);
+    response
+        .getUnderWayBuilder()
+        .setLate(differs)
+        .setReplicasDiffer(differs)
+        .setAwaitsComparison(!differs);
     return response.build();
   }
 

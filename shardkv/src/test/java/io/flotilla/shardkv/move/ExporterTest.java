@@ -69,7 +69,8 @@ class ExporterTest {
           () -> FeatureLevel.THIRD,
           new LoneReplica(),
           () -> oldMaps++,
-          stuck::add);
+          stuck::add,
+          held -> {});
 
   @BeforeEach
   void serveTheShardAndBeginToExportIt() {

@@ -69,7 +69,7 @@ public final class StallDetector {
         move.getTo(),
         move.getPhase(),
         move.getRows(),
-        because(move.getReason()));
+        because(move.getReason()) + because(move.getWaiting()));
   }
 
   private static String text(ReplacementMessage replica) {
@@ -80,7 +80,7 @@ public final class StallDetector {
         replica.getFrom(),
         replica.getTo(),
         replica.getPhase(),
-        because(replica.getReason()));
+        because(replica.getReason()) + because(replica.getWaiting()));
   }
 
   private static String because(String reason) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.config.ConfigException;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -74,6 +78,8 @@ final class PlacementCommandTest {
     CommandResult partly = run("ctl nodes forget 4,4,3");
     assertThat(partly.out()).isEqualTo("node 4 is forgotten\n");
     assertThat(partly.err()).contains("node 3 is running").doesNotContain("nothing was changed");
+    run("ctl nodes forget 4,3").refused("node 3 is running");
+    run("ctl nodes forget 4,9").refused("no nodes [4, 9]");
     assertThat(json("ctl nodes")).hasSize(3);
     assertThat(run("get k").out()).startsWith("v");
   }
@@ -117,6 +123,29 @@ final class PlacementCommandTest {
     run("ctl drain 2,3 --wait").succeeded();
     assertThat(json("ctl status").get("controllers")).hasSize(1);
     assertThat(run("get k").out()).startsWith("v");
+  }
+
+  @Test
+  void undoCountsTheCopyThatItCancels() throws Exception {
+    start(1);
+    start(2);
+    run("init --shards 16 --replicas 1 --manual --controllers 1=" + cluster.endpoints().get(0))
+        .succeeded();
+    run("ctl join 1 2 --wait").succeeded();
+    byte[] value = new byte[500_000];
+    new Random(1).nextBytes(value);
+    try (FlotillaClient client =
+        FlotillaClient.connect(ClientConfig.of(cluster.endpoints().subList(0, 1)))) {
+      for (int key = 0; key < 8; key++) {
+        client.put(ByteString.copyFromUtf8("k" + key), ByteString.copyFrom(value)).join();
+      }
+    }
+    run("ctl compact --wait").succeeded();
+    run("ctl placement --copy-rate 64KiB").succeeded();
+    run("ctl drain 2").succeeded();
+    assertThat(json("ctl nodes").get(1).get("draining").asBoolean()).isTrue();
+
+    assertThat(run("ctl drain 2 --undo --wait").succeeded().err()).contains("1 copy cancelled");
   }
 
   @Test
@@ -167,7 +196,10 @@ final class PlacementCommandTest {
     for (int node : lost) {
       run("ctl drain --wait " + node).succeeded();
     }
-    run("ctl nodes forget " + lost.get(0) + "," + lost.get(1)).succeeded();
+    run("ctl nodes forget " + lost.get(0)).succeeded();
+    CommandResult repeated = run("ctl nodes forget " + lost.get(0) + "," + lost.get(1)).succeeded();
+    assertThat(repeated.out()).isEqualTo("node " + lost.get(1) + " is forgotten\n");
+    assertThat(repeated.err()).contains("there is no node " + lost.get(0));
 
     assertThat(
             json("ctl placement --wait --node " + running.keySet().iterator().next())

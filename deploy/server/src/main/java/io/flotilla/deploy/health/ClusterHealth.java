@@ -46,6 +46,8 @@ public final class ClusterHealth implements JsonText {
   private static final String REMOVE_CAUSE =
       "node.log gives the cause, and the replicas open by themselves once it is gone; their"
           + " files are kept, so do not empty a disk or force a recovery";
+  private static final String MAKE_UNIQUE =
+      "give that node its own node.id and addresses, and an empty data directory";
   private static final String RENEW =
       "issue new files with flotilla certs, and copy them over the old ones";
 
@@ -116,6 +118,7 @@ public final class ClusterHealth implements JsonText {
                     : "start it"
                         + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
     addStoreProblems();
+    addClashes();
     unstable.forEach(this::addCrashes);
     lagging.forEach(this::addLag);
     nodes.values().forEach(this::addProblems);
@@ -243,6 +246,29 @@ public final class ClusterHealth implements JsonText {
         nodesWhere(node -> node.getCheckpointsFailing() && !node.getDiskFull()),
         "checkpoints cannot be written",
         "flotilla ctl compact --wait reports the cause");
+  }
+
+  /** A rejected node has changed nothing, so it leaves the verdict as it is. */
+  private void addClashes() {
+    List<String> rejected =
+        nodes.values().stream().flatMap(node -> node.getClashesList().stream()).distinct().toList();
+    for (String line : rejected) {
+      warnings.add(line);
+      remedies.add(new Problem(Urgency.NOTE, line, MAKE_UNIQUE));
+    }
+    for (NodeHealth node : nodes.values()) {
+      String address = node.getRedisCluster();
+      List<Integer> sharing =
+          address.isEmpty()
+              ? List.of()
+              : nodesWhere(other -> other.getRedisCluster().equals(address));
+      if (sharing.size() > 1 && sharing.get(0) == node.getNode()) {
+        add(
+            Urgency.WARNING,
+            "nodes " + sharing + " all redirect Redis Cluster clients to " + address,
+            "give each node its own advertise.redis-cluster");
+      }
+    }
   }
 
   private List<Integer> nodesWhere(Predicate<NodeHealth> applies) {

@@ -35,6 +35,7 @@ record HealthReporter(
         ReplicaReports.health(node.host())
             .setCluster(node.identity().cluster())
             .addAllUsersAboveQuota(controller.usersAboveQuota())
+            .addAllClashes(controller.clashes())
             .setTopology(topology(knownMapVersion));
     data.map(DataNode::time)
         .ifPresent(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.audit.AuditLog;
 import io.flotilla.deploy.audit.JournalLines;
@@ -107,6 +108,13 @@ final class Monitoring implements AutoCloseable {
         version ->
             report(version).toBuilder()
                 .putAllSettings(settings.shared().values())
+                .setRedisCluster(
+                    config
+                        .redis()
+                        .advertised()
+                        .filter(address -> !address.isLoopback())
+                        .map(HostPort::toString)
+                        .orElse(""))
                 .setStopReserved(stops.isReserved())
                 .setPortFull(clients.shortage().orElse(""))
                 .build(),

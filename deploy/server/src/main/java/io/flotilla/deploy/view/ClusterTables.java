@@ -10,7 +10,10 @@ import io.flotilla.v1.ReplacementMessage;
 public final class ClusterTables {
   private ClusterTables() {}
 
-  /** The nodes that have registered. Their processes appear if one runs several nodes. */
+  /**
+   * The nodes that have registered. Their processes appear if one runs several nodes, and {@code
+   * draining} while a drained node still has replicas.
+   */
   public static Table nodes(NodesResponse nodes) {
     Table.ByColumn<NodeStatus> table =
         Table.of(nodes.getNodesList()).column("node", node -> node.getNode().getNode());
@@ -18,7 +21,7 @@ public final class ClusterTables {
       table.column(
           "process", node -> node.getProcess() == 0 ? node.getNode().getNode() : node.getProcess());
     }
-    return table
+    table
         .column("client", node -> node.getNode().getClient())
         .column("peer", node -> node.getNode().getPeer())
         .column("zone", NodeStatus::getZone)
@@ -27,6 +30,10 @@ public final class ClusterTables {
         .column("drained", NodeStatus::getDrained)
         .column("groups", NodeStatus::getGroupsList)
         .column("links_down", NodeStatus::getLinksDownList);
+    if (nodes.getNodesList().stream().anyMatch(ClusterTables::isDraining)) {
+      table.column("draining", ClusterTables::isDraining);
+    }
+    return table;
   }
 
   /** The replica replacements. */
@@ -37,7 +44,7 @@ public final class ClusterTables {
         .column("from", ReplacementMessage::getFrom)
         .column("to", ReplacementMessage::getTo)
         .column("phase", ReplacementMessage::getPhase)
-        .column("reason", ReplacementMessage::getReason);
+        .column("reason", each -> reason(each.getReason(), each.getWaiting()));
   }
 
   /** The shard moves and their progress. */
@@ -56,6 +63,15 @@ public final class ClusterTables {
         .column("rows", MoveMessage::getRows)
         .column("rounds", MoveMessage::getRounds)
         .column("pause_ms", MoveMessage::getPauseMs)
-        .column("reason", MoveMessage::getReason);
+        .column("reason", each -> reason(each.getReason(), each.getWaiting()));
+  }
+
+  /** Why a move was aborted, or else why it waits. */
+  private static String reason(String aborted, String waiting) {
+    return aborted.isEmpty() ? waiting : aborted;
+  }
+
+  private static boolean isDraining(NodeStatus node) {
+    return node.getDrained() && (node.getGroupsCount() > 0 || node.getController());
   }
 }

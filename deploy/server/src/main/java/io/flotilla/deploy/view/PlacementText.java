@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The placement and its plan, as text or JSON. */
@@ -144,7 +145,8 @@ public final class PlacementText {
       String limit = rate == 0 ? "unlimited" : Sizes.text(rate) + "/s for each node";
       out.println("follow load: " + placement.getFollowLoad() + "; copy rate: " + limit);
     }
-    nodes(placement).print(out, Table.Format.TABLE);
+    nodes(placement, node -> node.getDraining() ? "draining" : node.getState())
+        .print(out, Table.Format.TABLE);
     if (!allSteps(placement).isEmpty()) {
       out.println();
       steps(allSteps(placement)).print(out, Table.Format.TABLE);
@@ -174,7 +176,10 @@ public final class PlacementText {
       JsonText.array(json, "leader_zones", placement.getLeaderZonesList());
       JsonText.array(json, "paused_by", placement.getPausedByList());
       JsonText.array(json, "manual_groups", placement.getManualGroupsList());
-      nodes(placement).writeField(json, "nodes");
+      // Programs know only the state "drained", so they get the difference in a field of its own.
+      nodes(placement, PlacedNode::getState)
+          .column("draining", PlacedNode::getDraining)
+          .writeField(json, "nodes");
       steps(placement.getStepsList()).writeField(json, "steps");
       CopyProgress copies = placement.getProgress();
       steps(copies.getRunningList()).writeField(json, "running");
@@ -190,12 +195,13 @@ public final class PlacementText {
     };
   }
 
-  private static Table nodes(PlacementResponse placement) {
+  private static Table.ByColumn<PlacedNode> nodes(
+      PlacementResponse placement, Function<PlacedNode, Object> state) {
     return Table.of(placement.getNodesList())
         .column("node", PlacedNode::getNode)
         .column("zone", PlacedNode::getZone)
         .column("host", PlacedNode::getHost)
-        .column("state", PlacedNode::getState)
+        .column("state", state)
         .column("replicas", PlacedNode::getReplicas)
         .column("leaders", PlacedNode::getLeaders)
         .column("bytes", PlacedNode::getBytes)

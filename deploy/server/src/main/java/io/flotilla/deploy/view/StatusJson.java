@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
+import io.flotilla.v1.SilentNode;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -61,12 +62,27 @@ public final class StatusJson {
         .column("from", DownLink::getFrom)
         .column("to", DownLink::getTo)
         .writeField(json, "links_down");
+    json.writeArrayFieldStart("silent_nodes");
+    for (SilentNode node : status.getSilentNodesList()) {
+      write(json, node);
+    }
+    json.writeEndArray();
     Table.of(status.getHotShardsList())
         .column("shard", HotShard::getShard)
         .column("gid", HotShard::getGid)
         .column("ops_min", HotShard::getOperations)
         .column("bytes", HotShard::getBytes)
         .writeField(json, "hot_shards");
+    json.writeEndObject();
+  }
+
+  private static void write(JsonGenerator json, SilentNode node) throws IOException {
+    json.writeStartObject();
+    json.writeNumberField("node", node.getNode());
+    json.writeNumberField("silent_seconds", node.getSilentSeconds());
+    if (node.hasRepairInSeconds()) {
+      json.writeNumberField("repair_in_seconds", node.getRepairInSeconds());
+    }
     json.writeEndObject();
   }
 }

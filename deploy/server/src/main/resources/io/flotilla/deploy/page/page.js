@@ -224,11 +224,16 @@ function loadCell(percent) {
   return cell;
 }
 
-function nodeCells(node, isDrained) {
+/** 'draining' until a drained node is empty; nothing for any other node. */
+function drainOf({drained, draining} = {}) {
+  return draining ? 'draining' : drained ? 'drained' : '';
+}
+
+function nodeCells(node, drain) {
   const state = node.ready === false ? 'not ready' : node.unstable ? 'keeps crashing'
     : node.lagging ? 'lagging' : node.slow ? 'slow' : 'up';
   return [
-    verdict(isDrained ? `${state}, drained` : state, state !== 'up'), loadCell(loadPercents.get(node.node)),
+    verdict(drain ? `${state}, ${drain}` : state, state !== 'up'), loadCell(loadPercents.get(node.node)),
     verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),
     verdict(node.lag_seconds === undefined ? 'unknown' : duration(node.lag_seconds), node.lagging),
     `${node.leaders} of ${node.replicas}`, verdict(room(node.headroom_bytes), node.headroom_bytes < 0),
@@ -246,10 +251,12 @@ function showNodes() {
   const ids = [...new Set([...answering, ...known].map(({node}) => node).concat(nodesDown))].sort((a, b) => a - b);
   const names = ['node', 'state', 'load', 'read p99', 'write p99', 'lag', 'groups led', 'free for data', 'disk in use', 'release'];
   table('nodes', names, ids.map(id => {
-    const {zone, drained} = known.find(({node}) => node === id) ?? {};
+    const listed = known.find(({node}) => node === id);
+    const {zone} = listed ?? {};
+    const drain = drainOf(listed);
     const report = answering.find(({node}) => node === id);
-    const silence = () => [verdict(drained ? 'drained' : 'unreachable', !drained), ...names.slice(2).map(() => '')];
-    return [`node ${id}${zone ? ` in ${zone}` : ''}`, ...report ? nodeCells(report, drained) : silence()];
+    const silence = () => [verdict(drain || 'unreachable', drain !== 'drained'), ...names.slice(2).map(() => '')];
+    return [`node ${id}${zone ? ` in ${zone}` : ''}`, ...report ? nodeCells(report, drain) : silence()];
   }));
   tiles('vitals', [
     ['reachable nodes', `${answering.length} of ${answering.length + nodesDown.length}`, nodesDown.length > 0],
@@ -348,7 +355,7 @@ function showReplicas({status, nodes}) {
     const {node, zone, controller, drained, groups} = each;
     const mark = leader => isGone(each) ? '✕' : leader === node ? '■' : '□';
     return [
-      `node ${node}${zone && ` in ${zone}`}${drained ? ', drained' : ''}${isGone(each) ? ', unreachable' : ''}`,
+      `node ${node}${zone && ` in ${zone}`}${drained ? `, ${drainOf(each)}` : ''}${isGone(each) ? ', unreachable' : ''}`,
       controller ? mark(status.controller_leader) : '',
       ...status.groups.map(({gid, leader}) =>
         leader === node || groups.includes(gid) ? ofGroup(element('td', mark(leader)), gid) : ''),

@@ -34,6 +34,26 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aRejectedTwinIsNamedOnceAndDegradesNothing() {
+    String line = "a second node 3 (other) was rejected";
+
+    ClusterHealth health =
+        judge(node(1, 1).addClashes(line), node(2, 1).addClashes(line), node(3, 1));
+
+    assertThat(health.status()).isEqualTo(Status.OK);
+    assertThat(health.remedies()).extracting(Problem::text).containsExactly(line);
+  }
+
+  @Test
+  void nodesThatShareTheirRedisClusterAddressAreNamed() {
+    ClusterHealth health =
+        judge(node(1, 1).setRedisCluster("a:1"), node(2, 1), node(3, 1).setRedisCluster("a:1"));
+
+    assertThat(health.problems())
+        .containsExactly("nodes [1, 3] all redirect Redis Cluster clients to a:1");
+  }
+
+  @Test
   void aQuiescentLeaderWithoutFollowersIsUnavailable() {
     ClusterHealth health = judge(node(1, 1));
 

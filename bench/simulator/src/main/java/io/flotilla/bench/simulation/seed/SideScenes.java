@@ -37,6 +37,10 @@ final class SideScenes {
         DivergedReplicas.judge(seed);
         run.reached("side scene of diverged replicas", 1);
       }
+      case 1 -> {
+        Twins.judge(seed);
+        run.reached("side scene of twins", 1);
+      }
       default -> {}
     }
   }

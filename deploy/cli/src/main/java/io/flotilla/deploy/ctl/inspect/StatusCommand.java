@@ -17,6 +17,7 @@ import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
+import io.flotilla.v1.SilentNode;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -72,7 +73,26 @@ public final class StatusCommand extends ListingCommand {
     return Exit.DONE;
   }
 
+  private static String repairOf(SilentNode node) {
+    if (!node.hasRepairInSeconds()) {
+      return "its replicas cannot be rebuilt now, see 'ctl placement'";
+    }
+    return node.getRepairInSeconds() == 0
+        ? "its replicas are being rebuilt"
+        : "the repair of its replicas begins in " + time(node.getRepairInSeconds());
+  }
+
+  private static String time(long seconds) {
+    return seconds < 120 ? seconds + " s" : seconds / 60 + " min";
+  }
+
   private void printWarnings(StatusResponse status) {
+    for (SilentNode node : status.getSilentNodesList()) {
+      shell()
+          .print(
+              "node %d has not responded for %s; %s",
+              node.getNode(), time(node.getSilentSeconds()), repairOf(node));
+    }
     for (DownLink link : status.getLinksDownList()) {
       shell().print("the link from node %d to node %d is DOWN", link.getFrom(), link.getTo());
     }

@@ -40,6 +40,8 @@ public final class Placement implements Activity {
   private final RandomGenerator random;
   private final boolean hasBusyTags;
   private Optional<BusyTags> tags = Optional.empty();
+  private long replaceAfterNanos;
+  private Optional<NoEarlyRepair> timers = Optional.empty();
 
   Placement(RandomGenerator random) {
     this.random = random;
@@ -48,13 +50,14 @@ public final class Placement implements Activity {
 
   @Override
   public ClusterConfig configure(ClusterConfig config) {
+    replaceAfterNanos = random.nextLong(2 * SECOND, 6 * SECOND);
     return config.with(
         config
             .controller()
             .with(
                 new PlacementConfig(
                     true,
-                    random.nextLong(2 * SECOND, 6 * SECOND),
+                    replaceAfterNanos,
                     "",
                     4L << random.nextInt(10, 16),
                     BusyTags.SAMPLE_NANOS,
@@ -110,15 +113,26 @@ public final class Placement implements Activity {
 
   @Override
   public void start(Run run, long nanos) {
-    for (long at = SECOND; at < nanos; at += SECOND) {
-      run.simulation.at(
-          at,
-          "look at the placement",
-          () ->
-              run.then(
-                  run.cluster.operator().admin().placement(),
-                  answer -> answer.ifPresent(seen -> countWarmUps(run, seen))));
+    NoEarlyRepair check = new NoEarlyRepair(run.cluster, replaceAfterNanos);
+    timers = Optional.of(check);
+    for (long at = 0; at < nanos; at += NoEarlyRepair.LOOK_NANOS) {
+      run.simulation.at(at, "look at the repairs", check::look);
     }
+    for (long at = SECOND; at < nanos; at += SECOND) {
+      run.simulation.at(at, "look at the placement", () -> look(run, check));
+    }
+  }
+
+  private static void look(Run run, NoEarlyRepair check) {
+    long askedNanos = run.simulation.now();
+    run.then(
+        run.cluster.operator().admin().placement(),
+        answer ->
+            answer.ifPresent(
+                seen -> {
+                  countWarmUps(run, seen);
+                  check.saw(seen, askedNanos);
+                }));
   }
 
   private static void countWarmUps(Run run, PlacementResponse placement) {
@@ -187,6 +201,7 @@ public final class Placement implements Activity {
     sibling(run)
         .ifPresent(
             node -> run.truth.controller().ifPresent(state -> requireApart(state, node.id())));
+    run.reached("repair after the full wait", timers.map(NoEarlyRepair::repairs).orElse(0L));
     run.reached("placement step", run.cluster.placementSteps().size());
     run.reached("shard moved for load beside faults", BusyTags.stepsForLoad(run, "shard"));
   }

@@ -16,6 +16,7 @@
  * ├ CutTakers, CutFaults                    clients that take cuts; faults in their rounds
  * ├ KeySurveys                              asks for hot keys and usage, and judges the answers
  * ├ Placement, WrongClock, OldLevel         features of the nodes
+ * │ ├ NoEarlyRepair                         checks the wait before a silent node is replaced
  * │ └ BusyTags                              load for placement to follow, and the judge of its rest
  * ├ Resizes                                 grows, shrinks, drains, pauses and undoes
  * ├ Quota, Compactions, LargeValues         features of their disks

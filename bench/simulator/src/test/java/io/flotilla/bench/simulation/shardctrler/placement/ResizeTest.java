@@ -19,6 +19,7 @@ import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.SteerPlacementRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -216,6 +217,44 @@ final class ResizeTest {
     cluster.awaitBalance();
 
     assertThat(cluster.replicasOn(2)).isZero();
+  }
+
+  @Test
+  void nodeIsDrainingUntilItIsEmpty() {
+    steer(SteerPlacementRequest.newBuilder().setPaused(true));
+    resize(drainOf(5));
+    assertThat(cluster.placement().getNodes(4).getDraining()).isTrue();
+
+    steer(SteerPlacementRequest.newBuilder().setPaused(false));
+    while (cluster.placement().getNodes(4).getDraining()) {
+      scene.pass(SECOND / 20);
+    }
+
+    assertThat(cluster.replicasOn(5)).isZero();
+    assertThat(cluster.placement().getNodes(4).getState()).isEqualTo("drained");
+  }
+
+  @Test
+  void secondDrainCountsFromZeroAndKnowsItsTime() {
+    fill(500);
+    steer(SteerPlacementRequest.newBuilder().setCopyRate(64 << 10));
+    resize(drainOf(5));
+    scene.until("the first node is empty", () -> cluster.replicasOn(5) == 0);
+
+    resize(drainOf(4));
+
+    assertThat(cluster.placement().getProgress().getBytesDone()).isLessThan(200_000);
+    List<Long> estimates = new ArrayList<>();
+    while (cluster.replicasOn(4) > 0) {
+      estimates.add(cluster.placement().getProgress().getSecondsLeft());
+      scene.pass(SECOND);
+    }
+    for (int second = estimates.size() / 5; second < estimates.size() * 4 / 5; second++) {
+      long left = estimates.size() - second;
+      assertThat(estimates.get(second))
+          .as("%d of %s", second, estimates)
+          .isBetween(left / 2, left * 3 / 2);
+    }
   }
 
   @ParameterizedTest

@@ -1,0 +1,33 @@
+package io.flotilla.bench.simulation.shardctrler.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.bench.simulation.seed.Twins;
+import io.flotilla.bench.simulation.seed.Twins.Copy;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A second machine with a node's id or address. Node 1 holds the controller, and node 4 not. */
+@Tag("slow")
+final class TwinTest {
+  @ParameterizedTest
+  @CsvSource({"1, ID", "4, ID", "4, ID_AND_ADDRESSES", "1, DIRECTORY", "4, DIRECTORY"})
+  void twinNeverTakesTheIdAlsoWhenBothRestart(int node, Copy copy) {
+    assertThat(new Twins(1, node).requireRejection(copy))
+        .contains("as a twin", "there is a node " + node + " at node" + node + ":7100");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1", "4"})
+  void newNodeWithTheAddressOfARunningOneExits(int node) {
+    assertThat(new Twins(1, node).requireRejection(Copy.PEER_ADDRESS))
+        .contains("node " + node + " has the address node" + node + ":7300", "advertise.peer");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, ID", "4, ID", "1, DIRECTORY", "4, DIRECTORY"})
+  void deadNodeIsReplacedAtANewAddress(int node, Copy copy) {
+    new Twins(1, node).requireReplacement(copy);
+  }
+}
