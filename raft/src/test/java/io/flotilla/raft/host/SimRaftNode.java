@@ -3,6 +3,7 @@ package io.flotilla.raft.host;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Wire;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.transport.Frame;
@@ -32,6 +33,7 @@ public final class SimRaftNode {
   private Predicate<Message> isLost = message -> false;
   private RaftConfig config;
   private Node node;
+  private EventLoop fileLoop;
   private boolean isStarted;
 
   public SimRaftNode(Simulation simulation, int id, RaftConfig config, Supplier<NodeRole> role) {
@@ -63,6 +65,10 @@ public final class SimRaftNode {
 
   public RaftHost host() {
     return node.host().orElseThrow();
+  }
+
+  public EventLoop fileLoop() {
+    return fileLoop;
   }
 
   public List<String> failures() {
@@ -160,11 +166,12 @@ public final class SimRaftNode {
   private void boot() {
     isStarted = false;
     isLatched = false;
+    fileLoop = process.loop("file");
     Seams seams =
         new Seams(
             process.loop("main"),
             process.loop("log"),
-            process.loop("file"),
+            fileLoop,
             process.loop("read"),
             process.disk(),
             simulation.network().rpc(process),

@@ -3,7 +3,6 @@ package io.flotilla.raft.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.RaftConfig;
@@ -96,7 +95,6 @@ class SlowSnapshotTest {
   @Test // each chunk waits for seconds behind fsyncs, whatever its size
   void chunksDoNotShrinkForAFollowerWithASlowDisk() {
     simulation.runUntil(this::isSending, 5 * SECOND);
-    late.process().disk().timing(new DiskTiming(0, 0, SYNC_NANOS, SYNC_NANOS, 0));
     syncOtherFilesForever();
 
     // The snapshot has 11 chunks if they grow, and 500 if they shrink.
@@ -107,17 +105,8 @@ class SlowSnapshotTest {
 
   /** As the checkpoints of other groups do. */
   private void syncOtherFilesForever() {
-    late.process()
-        .loop("file")
-        .execute(
-            () -> {
-              try {
-                late.process().disk().dirSync("groups");
-              } catch (DiskException failure) {
-                throw new AssertionError(failure);
-              }
-              syncOtherFilesForever();
-            });
+    late.process().occupy(late.fileLoop(), SYNC_NANOS);
+    simulation.at(SYNC_NANOS, "another fsync", this::syncOtherFilesForever);
   }
 
   @Test
