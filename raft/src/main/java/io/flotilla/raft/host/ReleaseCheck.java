@@ -1,5 +1,7 @@
 package io.flotilla.raft.host;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Backoff;
 import io.flotilla.base.call.Caller;
@@ -7,25 +9,40 @@ import io.flotilla.base.call.Caller.Result;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.HealthRequest;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ProfileRequest;
 import io.flotilla.raft.transport.PeerLinks;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Keeps this node from working with nodes that are more than one release older. Owned by the loop.
  *
  * <p>From the level of the previous release on, such nodes refuse their own data directories. Below
  * it, the announced level proves nothing, because a setting may lower it. So this node asks its
- * peers, and refuses the frames of those whose answers lack what the previous release always sends.
- * If they are at least half of the known nodes, this node has skipped a release, and stops.
+ * peers, and refuses the frames of those that name an older release, or whose answers lack what all
+ * later ones send. If they are at least half of the known nodes, this node has skipped a release,
+ * and stops.
  */
 final class ReleaseCheck {
-  private static final int PREVIOUS_LEVEL = FeatureLevel.FIFTH;
+  /** Release 0.N has level N. */
+  private static final int PREVIOUS_LEVEL = FeatureLevel.LATEST - 1;
+
+  private static final Pattern RELEASE = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\..*");
   private static final String TOO_OLD =
-      "release 0.4 or older, and this release works only beside 0.5; upgrade to 0.5.1 first";
+      String.format(
+          Locale.ROOT,
+          "release 0.%d or older, and this release works only beside 0.%d; upgrade to 0.%d first",
+          PREVIOUS_LEVEL - 1,
+          PREVIOUS_LEVEL,
+          PREVIOUS_LEVEL);
 
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final Backoff PAUSES = new Backoff(100_000_000L, 5_000_000_000L);
@@ -35,8 +52,10 @@ final class ReleaseCheck {
   private final Scope life;
   private final Caller caller;
 
-  /** A silent node stays here until it answers as a newer release. */
-  private final TreeSet<Integer> tooOld = new TreeSet<>();
+  // A silent node stays in these until it answers as a newer release.
+  private final TreeSet<Integer> withoutLevel = new TreeSet<>();
+  private final TreeSet<Integer> ofOldRelease = new TreeSet<>();
+  private final Set<Integer> tooOld = Sets.union(withoutLevel, ofOldRelease);
 
   ReleaseCheck(NodeAccess node, PeerLinks links, Scope life) {
     this.node = node;
@@ -55,7 +74,8 @@ final class ReleaseCheck {
     if (!node.level().isKnown()) {
       again.run();
     } else if (node.level().value() >= PREVIOUS_LEVEL) {
-      tooOld.clear();
+      withoutLevel.clear();
+      ofOldRelease.clear();
     } else {
       Map<Integer, String> peers = NodeAddress.clients(node.directory().all());
       caller.askAll(
@@ -80,23 +100,48 @@ final class ReleaseCheck {
   private void greeted(int peer, HelloResponse hello) {
     if (hello.getFeatureLevel() == 0) {
       learn(peer, hello.getStore(), 0);
+    } else if (hello.getFeatureLevel() >= PREVIOUS_LEVEL) {
+      ofOldRelease.remove(peer);
+    } else if (isPeer(peer, hello.getStore())) {
+      caller.askAll(
+          ImmutableMap.of(peer, node.find(peer).orElseThrow().client()),
+          InternalApi.Monitor.HEALTH,
+          HealthRequest.getDefaultInstance(),
+          ASK_NANOS,
+          reports -> Result.responses(reports).forEach(this::reported));
+    }
+  }
+
+  /** From release 0.5 on, a node's health names its release. */
+  private void reported(int peer, NodeHealth health) {
+    Matcher release = RELEASE.matcher(health.getRelease());
+    if (release.matches()
+        && Integer.parseInt(release.group(1)) == 0
+        && Integer.parseInt(release.group(2)) < PREVIOUS_LEVEL) {
+      ofOldRelease.add(peer);
+    } else {
+      ofOldRelease.remove(peer);
     }
   }
 
   private void learn(int peer, long store, int namedLevel) {
     if (namedLevel > 0) {
-      tooOld.remove(peer);
-    } else if (node.find(peer).filter(known -> known.store() == store).isPresent()) {
-      // Without the store, this could be a node of another cluster that has taken the address.
-      tooOld.add(peer);
+      withoutLevel.remove(peer);
+    } else if (isPeer(peer, store)) {
+      withoutLevel.add(peer);
     }
+  }
+
+  /** Without the store, this could be a node of another cluster that has taken the address. */
+  private boolean isPeer(int peer, long store) {
+    return node.find(peer).filter(known -> known.store() == store).isPresent();
   }
 
   private void judge(Runnable again) {
     if (2 * tooOld.size() < node.directory().all().size()) {
       again.run();
     } else if (!life.isClosed()) {
-      node.listener().failed("nodes " + tooOld + " run " + TOO_OLD);
+      node.listener().failed("nodes " + new TreeSet<>(tooOld) + " run " + TOO_OLD);
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
@@ -32,7 +34,7 @@ final class SimServer {
   private Optional<ControllerRole> controller = Optional.empty();
   private boolean isStarted;
   private int featureLevel;
-  private boolean isTooOld;
+  private String release = "0." + FeatureLevel.LATEST + ".0";
 
   SimServer(
       Simulation simulation,
@@ -91,17 +93,25 @@ final class SimServer {
     return notices;
   }
 
-  /** From the next start on, its profile names no feature level, as up to release 0.4.0. */
-  void actTooOld(boolean isOld) {
-    isTooOld = isOld;
+  /** From the next start on, it describes itself as this release does. */
+  void actAs(String version) {
+    release = version;
   }
 
-  private static final class OldProfile implements NodeRole {
+  /** Release 0.4.0 names neither itself nor a feature level. */
+  private record Release(String version) implements NodeRole {
     @Override
     public void start(NodeAccess node) {
-      ProfileResponse old = ProfileResponse.newBuilder().setStore(node.identity().store()).build();
-      new LoopServer(node.seams().loop(), node.seams().server())
-          .answer(InternalApi.Node.PROFILE, request -> old);
+      LoopServer server = new LoopServer(node.seams().loop(), node.seams().server());
+      if (version.equals("0.4.0")) {
+        ProfileResponse old =
+            ProfileResponse.newBuilder().setStore(node.identity().store()).build();
+        server.answer(InternalApi.Node.PROFILE, request -> old);
+        server.answer(InternalApi.Monitor.HEALTH, request -> NodeHealth.getDefaultInstance());
+      } else {
+        NodeHealth health = NodeHealth.newBuilder().setRelease(version).build();
+        server.answer(InternalApi.Monitor.HEALTH, request -> health);
+      }
     }
 
     @Override
@@ -119,9 +129,7 @@ final class SimServer {
     controller = Optional.of(role);
     roles.add(role);
     roles.add(groups.role());
-    if (isTooOld) {
-      roles.add(new OldProfile());
-    }
+    roles.add(new Release(release));
     Seams seams =
         new Seams(
             process.loop("main"),
