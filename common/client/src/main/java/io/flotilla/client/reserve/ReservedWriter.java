@@ -3,6 +3,7 @@ package io.flotilla.client.reserve;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -35,6 +37,7 @@ public final class ReservedWriter {
   private final int count;
   private final Optional<Lineage> lineage;
   private final boolean isPastQuota;
+  private final Function<FlotillaException, CompletableFuture<Void>> whenFull;
 
   ReservedWriter(
       Reservations reservations,
@@ -42,6 +45,17 @@ public final class ReservedWriter {
       long id,
       Optional<Lineage> lineage,
       boolean isPastQuota) {
+    this(reservations, seen, id, lineage, isPastQuota, CompletableFuture::failedFuture);
+  }
+
+  private ReservedWriter(
+      Reservations reservations,
+      ReservationSnapshot seen,
+      long id,
+      Optional<Lineage> lineage,
+      boolean isPastQuota,
+      Function<FlotillaException, CompletableFuture<Void>> whenFull) {
+    this.whenFull = whenFull;
     this.reservations = reservations;
     this.seen = seen;
     this.id = id;
@@ -52,7 +66,7 @@ public final class ReservedWriter {
 
   /** The same writer, which stores {@code next} in each shard that it reserves or releases. */
   public ReservedWriter with(Lineage next) {
-    return new ReservedWriter(reservations, seen, id, Optional.of(next), isPastQuota);
+    return new ReservedWriter(reservations, seen, id, Optional.of(next), isPastQuota, whenFull);
   }
 
   /**
@@ -60,7 +74,17 @@ public final class ReservedWriter {
    * interval with it.
    */
   public ReservedWriter pastQuota() {
-    return new ReservedWriter(reservations, seen, id, lineage, true);
+    return new ReservedWriter(reservations, seen, id, lineage, true, whenFull);
+  }
+
+  /**
+   * The same writer, which repeats rows or a note after NO_SPACE, as soon as the future from {@code
+   * retry} completes. Such a step had no effect, so the writer need not start anew.
+   */
+  @Internal
+  public ReservedWriter waitingForSpace(
+      Function<FlotillaException, CompletableFuture<Void>> retry) {
+    return new ReservedWriter(reservations, seen, id, lineage, isPastQuota, retry);
   }
 
   /** What {@link ReservationSnapshot#writer} shows while this is the newest writer. */
@@ -232,7 +256,15 @@ public final class ReservedWriter {
   }
 
   private CompletableFuture<Void> take(int shard, ReservedStepRequest.Builder step) {
-    return ask(shard, step).thenAccept(answer -> {});
+    return ask(shard, step)
+        .thenAccept(answer -> {})
+        .exceptionallyCompose(
+            thrown ->
+                Futures.causeOf(thrown) instanceof FlotillaException failure
+                        && failure.code() == FlotillaException.Code.NO_SPACE
+                        && (step.hasWrite() || step.hasPutNote())
+                    ? whenFull.apply(failure).thenCompose(due -> take(shard, step))
+                    : CompletableFuture.failedFuture(thrown));
   }
 
   private CompletableFuture<ReservedStepResponse> ask(int shard, ReservedStepRequest.Builder step) {

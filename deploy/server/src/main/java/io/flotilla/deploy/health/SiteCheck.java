@@ -216,6 +216,10 @@ record SiteCheck(
               "the primary at " + primary + " does not respond, or rejects these credentials",
               "if it serves, " + MEND_MIRROR + "; if it is lost: flotilla ctl promote --dry-run"));
     }
+    // A full node has a finding of its own, and the mirror only waits for it.
+    if (reports.byNode().values().stream().anyMatch(node -> !node.getNoSpace().isEmpty())) {
+      return Optional.empty();
+    }
     if (isWithinACut(role)) {
       return Optional.of(
           new Problem(

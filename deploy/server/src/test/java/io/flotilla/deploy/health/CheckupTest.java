@@ -195,6 +195,11 @@ final class CheckupTest {
     nodesOfPrimary.put("west:1", primary.build());
     assertThat(problems().get(0).remedy()).startsWith("read the output of flotilla mirror");
 
+    node.setNoSpace("node 1 is low on space");
+    assertThat(problems()).singleElement().asString().contains("low on space");
+    assertThat(checkup().line()).contains("61.0 s behind");
+    node.clearNoSpace();
+
     primary.getTopologyBuilder().putNodes(2, "west:2").addGroupsBuilder().setGid(2).addReplicas(2);
     nodesOfPrimary.put("west:1", primary.build());
     assertThat(problems())

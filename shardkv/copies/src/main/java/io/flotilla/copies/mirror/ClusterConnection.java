@@ -85,6 +85,17 @@ record ClusterConnection(FlotillaClient client, CopySeams seams, String side) {
     }
   }
 
+  /** Whether a feed from this token would meet a gap at once. False if the cluster cannot say. */
+  boolean lacksChangesSince(String token) {
+    FeedSpec spec = FeedSpec.all().from(WatchToken.parse(token));
+    try (Feed feed = await(client.feedWithLockKeys(spec))) {
+      await(feed.next());
+      return false;
+    } catch (FlotillaException failure) {
+      return ResumeCheck.isGap(failure);
+    }
+  }
+
   /** How many writes of applications it has taken since a token, in words. */
   String writesSince(String token) {
     long[] writes = {0};

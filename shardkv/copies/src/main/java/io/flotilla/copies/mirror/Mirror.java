@@ -139,7 +139,8 @@ public final class Mirror {
     // A promotion may have been recorded since the look.
     if (standby.site.role() == ClusterRole.STANDBY) {
       checkPair(standby.site, name, facts.role());
-      begin(standby, name, target.standing().writer());
+      FullStandbyPolicy.waiting(
+          context, standby, () -> begin(standby, name, target.standing().writer()));
       new StandbyReplicator(context, standby, facts).run(name);
     }
   }

@@ -1,5 +1,6 @@
 package io.flotilla.copies.mirror;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
@@ -47,7 +48,8 @@ import java.util.stream.Stream;
  *   <li>The first copy reads a view of the primary. If it is interrupted, it continues from a newer
  *       view, and then applies all changes since the older one, so that both parts are of one
  *       moment.
- *   <li>In normal operation, the feed delivers the changes up to each cut.
+ *   <li>In normal operation, the feed delivers the changes up to each cut. A mirror that is behind
+ *       skips cuts; see {@link FeedAhead}.
  *   <li>After a <i>gap</i>, when the feed cannot continue, {@link KeyDiff} compares all keys with a
  *       view. The differences are the interval.
  * </ul>
@@ -68,6 +70,9 @@ final class StandbyReplicator {
 
   /** An interval that takes so much longer than planned is reported, and again after this time. */
   private static final long REPORT_NANOS = 20_000_000_000L;
+
+  /** A mirror that is behind waits at most so long for newer cuts than the one that it has. */
+  private static final long SKIP_NANOS_MAX = 1_000_000_000L;
 
   private static final int ERAS_MAX = 512;
 
@@ -105,7 +110,8 @@ final class StandbyReplicator {
       primary.withView(this::copy);
     }
     while (true) {
-      ClusterConnection.gapOf(this::follow).ifPresent(this::closeGap);
+      ClusterConnection.gapOf(() -> FullStandbyPolicy.waiting(context, standby, this::follow))
+          .ifPresent(this::closeGap);
     }
   }
 
@@ -306,7 +312,7 @@ final class StandbyReplicator {
   private void copy(View view) {
     context.listener().copying(false);
     standby.record(
-        at(view.cut()).toBuilder()
+        at(view.cut(), List.of()).toBuilder()
             .setPhase(StandbyState.Phase.COPYING)
             .clearToken()
             .clearCutMs()
@@ -326,22 +332,42 @@ final class StandbyReplicator {
             .warn(
                 "the primary keeps no history on disk, so the mirror must read all keys after a pause or a restart; set feed.history-size");
       }
+      FeedAhead events = new FeedAhead(primary, feed);
+      boolean isBehind = false;
       while (true) {
-        take(primary.await(feed.next()));
+        List<Cut> cuts = receiveInterval(events, isBehind);
+        long beganNanos = context.seams().nanoTime();
+        refreshFacts();
+        commit(cuts.get(cuts.size() - 1), cuts.subList(0, cuts.size() - 1));
+        isBehind = context.seams().nanoTime() - beganNanos > context.interval().toNanos();
       }
     }
   }
 
-  private void take(FeedEvent event) {
-    if (event instanceof FeedEvent.Changes batch) {
-      receive(batch.changes());
-    } else if (event instanceof FeedEvent.Resolved resolved) {
-      refreshFacts();
-      commit(resolved.cut());
-    } else {
-      context.listener().warn(ClusterConnection.PRIMARY + ((FeedEvent.Delayed) event).reason());
-      // A mirror whose primary is lost learns in this way that the standby was promoted.
-      standby.record(standby.state());
+  /** Stages the changes up to one or more cuts, and returns these. */
+  private List<Cut> receiveInterval(FeedAhead events, boolean isBehind) {
+    List<Cut> cuts = new ArrayList<>(List.of(receiveUpToCut(events)));
+    long endNanos =
+        context.seams().nanoTime() + Math.min(SKIP_NANOS_MAX, context.interval().toNanos());
+    while (isBehind && events.hasLaterCut(endNanos)) {
+      context.listener().skipped(cuts.get(cuts.size() - 1));
+      cuts.add(receiveUpToCut(events));
+    }
+    return cuts;
+  }
+
+  private Cut receiveUpToCut(FeedAhead events) {
+    while (true) {
+      FeedEvent event = events.next();
+      if (event instanceof FeedEvent.Resolved resolved) {
+        return resolved.cut();
+      } else if (event instanceof FeedEvent.Changes batch) {
+        receive(batch.changes());
+      } else {
+        context.listener().warn(ClusterConnection.PRIMARY + ((FeedEvent.Delayed) event).reason());
+        // A mirror whose primary is lost learns in this way that the standby was promoted.
+        standby.record(standby.state());
+      }
     }
   }
 
@@ -370,8 +396,12 @@ final class StandbyReplicator {
   }
 
   private void commit(Cut cut) {
+    commit(cut, List.of());
+  }
+
+  private void commit(Cut cut, List<Cut> skipped) {
     boolean isFirst = standby.state().getCutMs() == 0;
-    standby.commit(at(cut));
+    standby.commit(at(cut, skipped));
     if (isFirst) {
       recordNanos = context.seams().nanoTime();
     }
@@ -410,13 +440,18 @@ final class StandbyReplicator {
     }
   }
 
-  private StandbyState at(Cut cut) {
+  private static Stream<Integer> erasOf(Cut cut) {
+    return Stream.concat(
+        Arrays.stream(cut.eras()).boxed(), cut.entered().stream().map(EraMark::getEra));
+  }
+
+  private StandbyState at(Cut cut, List<Cut> skipped) {
     StandbyState before = standby.state();
     long highest = Arrays.stream(cut.positions()).max().orElseThrow();
     Stream<Integer> eras =
         Streams.concat(
-            Arrays.stream(cut.eras()).boxed(),
-            cut.entered().stream().map(EraMark::getEra),
+            erasOf(cut),
+            Lists.reverse(skipped).stream().flatMap(StandbyReplicator::erasOf),
             before.getErasList().stream());
     return before.toBuilder()
         .setPrimary(cut.cluster())

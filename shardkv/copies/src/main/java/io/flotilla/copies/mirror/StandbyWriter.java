@@ -54,6 +54,9 @@ final class StandbyWriter {
   /** A third of the time after which a mirror takes a silent command for dead. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  final SpaceWait space = new SpaceWait();
   final ReservedWriter writer;
 
   /** The cluster just after this writer has taken it. */
@@ -70,9 +73,12 @@ final class StandbyWriter {
   private int signsOfLife;
   private int notesAtOnce = 1;
 
+  /** The last round of an interval's changes that was sent. */
+  private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
+
   StandbyWriter(ReservedWriter writer, Site taken) {
     this.link = taken.link();
-    this.writer = writer;
+    this.writer = writer.waitingForSpace(space::refused);
     this.site = taken;
     this.state = taken.state().orElse(StandbyState.getDefaultInstance());
     this.recordedNanos = link.seams().nanoTime();
@@ -130,6 +136,11 @@ final class StandbyWriter {
     record(state.toBuilder().setFinishedWriter(writer.id()).build());
   }
 
+  /** Fails if another writer has come. A full standby rejects a write before it checks that. */
+  void requireUnfenced() {
+    link.await(writer.note(Integer.MAX_VALUE));
+  }
+
   /** Makes all later versions higher than {@code floor}. */
   void raise(long floor) {
     link.await(writer.reserve(Purpose.STANDBY, floor));
@@ -173,11 +184,12 @@ final class StandbyWriter {
     }
   }
 
-  /** Waits for megabytes, which may take minutes on a thin link. */
+  /** Waits for megabytes, which may take minutes on a thin link, or for space. */
   private <T> T awaitLong(CompletableFuture<T> call) {
     while (!call.isDone()) {
       showLife();
-      link.seams().awaitAtMost(call.handle((result, failure) -> true), SILENCE_MAX);
+      space.retry();
+      link.seams().awaitAtMost(call.handle((result, failure) -> true), RETRY);
     }
     return link.await(call);
   }
@@ -294,21 +306,26 @@ final class StandbyWriter {
    */
   private void apply(List<Rows> last) {
     keepAhead();
+    written = CompletableFuture.completedFuture(null);
     List<Integer> unknown =
         IntStream.rangeClosed(1, state.getStaged() - last.size()).boxed().toList();
-    inRounds(
-        unknown,
-        round ->
-            write(
-                awaitLong(Futures.all(round.stream().map(writer::note).toList())).stream()
-                    .map(note -> parse(Rows.parser(), note.orElseThrow(StandbyWriter::lost)))
-                    .toList()));
+    // A round is read while the one before is written. Otherwise a large interval would be slower
+    // than small ones, and a mirror that could keep up might never catch up.
+    inRounds(unknown, round -> write(read(round)));
     Lists.partition(last, NOTES_AT_ONCE).forEach(this::write);
+    awaitLong(written);
     record(state.toBuilder().clearStaged().build());
   }
 
+  private List<Rows> read(List<Integer> numbers) {
+    return awaitLong(Futures.all(numbers.stream().map(writer::note).toList())).stream()
+        .map(note -> parse(Rows.parser(), note.orElseThrow(StandbyWriter::lost)))
+        .toList();
+  }
+
   private void write(List<Rows> contents) {
-    awaitLong(
-        writer.write(contents.stream().flatMap(rows -> rows.getRowsList().stream()).toList()));
+    // SAFETY notes-apply-in-order: a later note may hold a newer value of the same key
+    awaitLong(written);
+    written = writer.write(contents.stream().flatMap(rows -> rows.getRowsList().stream()).toList());
   }
 }

@@ -20,7 +20,9 @@
  * StandbyReplicator                   brings a standby to the next cut, as one writer
  * ├ PrimaryMetadata, KeyDiff          read the primary: its map and users, or all its keys
  * ├ CommonHistory                     how much of the standby's history it still has
+ * ├ FeedAhead                         finds the cuts that a mirror may skip
  * └ StandbyWriter, IntervalBuffer     stages, records and applies an interval
+ *   └ SpaceWait, FullStandbyPolicy    hold its writes while the standby is full
  *
  * Site                                one cluster and its role
  * Lineages, Predecessors              which clusters it has replaced

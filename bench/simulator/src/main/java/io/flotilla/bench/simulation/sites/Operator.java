@@ -38,6 +38,8 @@ final class Operator {
   private long comparisons;
   private long warnings;
   private long statedLosses;
+  private long skippedCuts;
+  private long waitsForSpace;
   private String lastWarning = "none";
 
   Operator(SimStandby commands, SitesJudge judge, Duration interval) {
@@ -197,6 +199,14 @@ final class Operator {
     return statedLosses;
   }
 
+  long skippedCuts() {
+    return skippedCuts;
+  }
+
+  long waitsForSpace() {
+    return waitsForSpace;
+  }
+
   /** How often a command has read all keys. */
   long comparisons() {
     return comparisons;
@@ -225,6 +235,17 @@ final class Operator {
     @Override
     public void copying(boolean isAfterGap) {
       comparisons++;
+    }
+
+    @Override
+    public void skipped(Cut cut) {
+      skippedCuts++;
+    }
+
+    @Override
+    public void waitsForSpace(String problem) {
+      waitsForSpace++;
+      warn(problem);
     }
 
     @Override

@@ -188,6 +188,9 @@ public final class SitePair {
     if (isStandbyFilled) {
       new FullStandby(judge, operator, siteFaults, reached).play();
     }
+    if (operator.skippedCuts() > 0) {
+      reached.add(Situation.CUT_SKIPPED_BY_A_MIRROR);
+    }
     applications.finish();
     siteFaults.repair();
     rest();
