@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.drill.history.Backlog;
+import io.flotilla.bench.drill.history.LoadExtras;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.bench.drill.history.Request;
 import io.flotilla.client.FlotillaClient;
@@ -71,8 +72,8 @@ final class DrillLoad implements Closeable {
     this.shape = shape;
     this.prefix = habits.hot();
     this.banks = shape.transactions() ? Optional.of(new Banks(prefix)) : Optional.empty();
-    RecordedLoad.Extras extras =
-        new RecordedLoad.Extras(
+    LoadExtras extras =
+        new LoadExtras(
             shape.rate(),
             shape.valueBytes(),
             banks.map(accounts -> (isRead, random) -> accounts.start(client, isRead, random)),

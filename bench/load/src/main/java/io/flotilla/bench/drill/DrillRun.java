@@ -148,7 +148,8 @@ public final class DrillRun {
       boolean isWhole = attempt(context, () -> play(context, operator, load));
       context.load().abandon();
       load.reportRate(context);
-      if (!isCancelled) {
+      // A signal that has come too late for the steps must not skip the comparison unnoticed.
+      if (isWhole || !isCancelled) {
         drill.comparison().ifPresent(steps -> attempt(context, () -> steps.play(context)));
       }
       guest.flatMap(Guest::leave).ifPresent(context::doubt);

@@ -18,7 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -65,7 +64,7 @@ public final class RecordedLoad implements AutoCloseable {
   private final FlotillaClient client;
   private final List<String> keys;
   private final Habits habits;
-  private final Extras extras;
+  private final LoadExtras extras;
   private final PaddedValues values;
   private final SortedMap<String, ByteString> initialRows = new TreeMap<>();
   private final Path file;
@@ -98,7 +97,7 @@ public final class RecordedLoad implements AutoCloseable {
   public RecordedLoad(
       FlotillaClient client, SortedMap<String, String> loaded, Habits habits, Path file)
       throws IOException {
-    this(client, loaded, habits, Extras.NONE, file);
+    this(client, loaded, habits, LoadExtras.NONE, file);
   }
 
   /** Creates a load whose caller stores the {@link #initialRows}. */
@@ -106,7 +105,7 @@ public final class RecordedLoad implements AutoCloseable {
       FlotillaClient client,
       SortedMap<String, String> loaded,
       Habits habits,
-      Extras extras,
+      LoadExtras extras,
       Path file)
       throws IOException {
     this.extras = extras;
@@ -137,28 +136,6 @@ public final class RecordedLoad implements AutoCloseable {
    * @param isCrowded whether all clients sometimes contend on one key without pausing
    */
   public record Habits(long pauseNanos, long seed, String hot, boolean isCrowded) {}
-
-  /**
-   * What a drill adds to the plain load.
-   *
-   * @param rate the requests per second of all clients, instead of their pause
-   * @param valueBytes the size of the values that are put
-   */
-  public record Extras(
-      OptionalInt rate,
-      OptionalInt valueBytes,
-      Optional<Transactions> transactions,
-      Request.Watcher watcher) {
-    static final Extras NONE =
-        new Extras(
-            OptionalInt.empty(), OptionalInt.empty(), Optional.empty(), Request.Watcher.NONE);
-  }
-
-  /** Transactions that are checked outside the history. */
-  public interface Transactions {
-    /** Starts one, without blocking. */
-    CompletableFuture<?> start(boolean isRead, RandomGenerator random);
-  }
 
   /** A fault or change that is in progress. */
   public interface Fault {

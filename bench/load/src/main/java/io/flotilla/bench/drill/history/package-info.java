@@ -5,6 +5,7 @@
  * <pre>
  * RecordedLoad                   clients that read and write all the time
  * ├ RecordedClient, GrowingKeys  one of them; the keys for its appends
+ * ├ LoadExtras                   what a plan adds to them
  * ├ Request                      the kind and times of one request
  * ├ OpenLoop, Backlog            a fixed rate; how far it is behind
  * ├ PaddedValues                 large values with short names

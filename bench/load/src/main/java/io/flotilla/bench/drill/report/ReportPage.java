@@ -191,7 +191,7 @@ public final class ReportPage {
         figure.bar(
             each.atSeconds(),
             each.atSeconds() + each.seconds(),
-            each.cost().failed(),
+            (double) each.cost().failed(),
             String.format(
                 Locale.ROOT,
                 "at %s: %,d without effect, %,d with an unknown outcome",

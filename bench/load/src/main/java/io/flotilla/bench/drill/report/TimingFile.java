@@ -72,7 +72,9 @@ final class TimingFile implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (out) {
+    try {
+      out.close();
+    } finally {
       Files.deleteIfExists(file);
     }
   }
