@@ -57,7 +57,8 @@ public record Plan(
       List<String> zones,
       Map<String, String> settings,
       long dataBytes) {
-    public static final Cluster DEFAULT = new Cluster(3, 3, 6, 64, List.of(), Map.of(), 0);
+    public static final Cluster DEFAULT =
+        new Cluster(3, 3, 6, 64, List.of(), Collections.emptyMap(), 0);
 
     public Cluster {
       zones = List.copyOf(zones);

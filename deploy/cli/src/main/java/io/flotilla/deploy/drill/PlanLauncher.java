@@ -27,6 +27,7 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
       var unused = simulatedSetup();
     } else if (launcher.hasOwnCluster()) {
       PlanState.check(plan);
+      warnOfMissingKeys();
     } else {
       var unused = onGiven(drill(Path.of(plan.name())));
       DrillRunner.requireFit(launcher.endpoints(), launcher.tls().get());
@@ -96,6 +97,20 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
     return launcher.hasOwnCluster()
         ? SimulatedSetup.ofOwn(plan)
         : SimulatedSetup.ofGiven(plan, launcher.endpoints(), launcher.tls().get());
+  }
+
+  /** The plan may be meant for a running cluster, so this does not make it invalid. */
+  private void warnOfMissingKeys() {
+    for (String prefix : plan.preserve()) {
+      if (!DrillGround.mayHaveKeys(plan.cluster(), prefix)) {
+        launcher
+            .shell()
+            .warn(
+                "a local cluster has no keys below '"
+                    + prefix
+                    + "' to preserve, so this plan runs only with --endpoints");
+      }
+    }
   }
 
   private void warnOfIgnoredCluster() {

@@ -171,7 +171,7 @@ public final class PlanFile {
 
   private static List<String> zones(YamlSection cluster, StepReader reader) throws TextException {
     List<String> zones = texts(cluster, "zones", reader.document());
-    if (cluster.find("zones").orElse(null) instanceof ScalarNode) {
+    if (cluster.find("zones").filter(ScalarNode.class::isInstance).isPresent()) {
       throw cluster.wrong("zones", "takes a list of names, such as [a, b, c]");
     }
     for (String zone : zones) {

@@ -142,6 +142,12 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
         layout(dir, basePort, WITH_SPARE, GROUPS, SMALL_BUFFERS).withRedis(), false, progress);
   }
 
+  /** Whether the cluster of a plan may begin with keys below this prefix. */
+  public static boolean mayHaveKeys(Plan.Cluster shape, String prefix) {
+    return shape.dataBytes() > 0
+        && (StartingData.PREFIX.startsWith(prefix) || prefix.startsWith(StartingData.PREFIX));
+  }
+
   /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
     Layout largest = layout(Path.of("/"), basePort, WITH_SPARE, GROUPS, "").withRedis();

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
  * because compression would otherwise leave little to copy.
  */
 final class StartingData {
+  static final String PREFIX = "data/";
+
   private static final int VALUE_BYTES = 4 << 10;
   private static final int PUTS_IN_FLIGHT = 512;
   private static final long TELL_NANOS = 10_000_000_000L;
@@ -44,7 +46,7 @@ final class StartingData {
         }
         byte[] value = new byte[(int) Math.min(VALUE_BYTES, bytes - written)];
         random.nextBytes(value);
-        String key = String.format(Locale.ROOT, "data/%09d", written / VALUE_BYTES);
+        String key = String.format(Locale.ROOT, "%s%09d", PREFIX, written / VALUE_BYTES);
         puts.add(client.put(ByteString.copyFromUtf8(key), ByteString.copyFrom(value)));
         if (System.nanoTime() - told >= TELL_NANOS) {
           told = System.nanoTime();

@@ -47,6 +47,15 @@ final class PlanLauncherTest {
   }
 
   @Test
+  void checkWarnsOfPreservedKeysThatALocalClusterLacks() throws IOException {
+    String plan = "cluster: {data: 1MiB}\npreserve: [data/, orders/]\nsteps: [wait: 1s]";
+
+    assertThat(drill(plan, "--check").succeeded().err())
+        .hasLineCount(1)
+        .contains("no keys below 'orders/'");
+  }
+
+  @Test
   void onlyARunThatDidNotPassIsSetAside() throws IOException {
     for (String verdict : new String[] {"failed", "undecided"}) {
       Files.writeString(temp.resolve("report.json"), "{\"verdict\": \"" + verdict + "\"}");

@@ -185,11 +185,10 @@ public final class YamlDocument {
   }
 
   private Event noted(Event event) {
-    String tag =
-        event instanceof ScalarEvent value
-            ? value.getTag()
-            : event instanceof CollectionStartEvent start ? start.getTag() : null;
-    if (tag != null && firstTag.isEmpty()) {
+    boolean isTagged =
+        (event instanceof ScalarEvent scalar && scalar.getTag() != null)
+            || (event instanceof CollectionStartEvent start && start.getTag() != null);
+    if (isTagged && firstTag.isEmpty()) {
       firstTag =
           Optional.of(
               new TextException(
