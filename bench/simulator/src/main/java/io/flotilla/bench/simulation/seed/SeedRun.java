@@ -74,9 +74,6 @@ public final class SeedRun {
   /** Of so many seeds, one also ends with a {@link LostController}. */
   private static final int LOST_CONTROLLER_OF = 4 * ENDINGS;
 
-  /** Of so many seeds, one also checks the {@link HealthPromise}. */
-  private static final int HEALTH_OF = 4 * ENDINGS;
-
   /** Of so many seeds, one has a {@link SlowNode} before its ending. */
   private static final int SLOW_NODE_OF = 2 * ENDINGS;
 
@@ -248,9 +245,6 @@ public final class SeedRun {
     }
     if (exclusions.has(FaultKind.SIDE_SCENES)) {
       SideScenes.judge(simulation.seed(), run);
-      if (simulation.seed() % HEALTH_OF == 13) {
-        run.reached("lagging voter reported", HealthPromise.judge(simulation.seed()) ? 1 : 0);
-      }
     }
   }
 

@@ -41,6 +41,7 @@ final class SideScenes {
         Twins.judge(seed);
         run.reached("side scene of twins", 1);
       }
+      case 13 -> run.reached("lagging voter reported", HealthPromise.judge(seed) ? 1 : 0);
       default -> {}
     }
   }
