@@ -67,7 +67,7 @@ public final class FlotillaDb extends DB {
   }
 
   @Override
-  @SuppressWarnings("JdkObsolete") // The type of the result is YCSB's.
+  @SuppressWarnings({"JdkObsolete", "NonApiType"}) // The type of the result is YCSB's.
   public Status scan(
       String table,
       String startKey,

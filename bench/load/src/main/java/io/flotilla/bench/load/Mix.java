@@ -2,6 +2,8 @@ package io.flotilla.bench.load;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -25,8 +27,8 @@ public final class Mix {
   private final int[] shares;
 
   private Mix(Map<Step, Integer> shares) {
-    this.steps = shares.keySet().stream().filter(step -> shares.get(step) > 0).toList();
-    this.shares = steps.stream().mapToInt(shares::get).toArray();
+    this.steps = List.copyOf(shares.keySet());
+    this.shares = Ints.toArray(shares.values());
   }
 
   /**
@@ -51,7 +53,7 @@ public final class Mix {
     }
     int sum = shares.values().stream().mapToInt(Integer::intValue).sum();
     checkArgument(sum == WHOLE, "the shares of --mix add up to %s, not 100", percent(sum));
-    return new Mix(shares);
+    return new Mix(Maps.filterValues(shares, share -> share > 0));
   }
 
   /** The steps with a share above 0. */
