@@ -34,14 +34,24 @@ final class NoEarlyRepair {
   private final TreeMap<Integer, Long> timerStarts = new TreeMap<>();
   private final TreeMap<Integer, Integer> stepsRead = new TreeMap<>();
   private long repairs;
+  private long jumpedNanos;
 
   NoEarlyRepair(SimCluster cluster, long replaceAfterNanos) {
     this.cluster = cluster;
-    // The simulator's clocks run up to 500 ppm fast.
-    this.waitNanos = replaceAfterNanos - replaceAfterNanos / 2_000;
+    // The simulator's clocks run up to 1,000 ppm fast.
+    this.waitNanos = replaceAfterNanos - replaceAfterNanos / 1_000;
+    cluster
+        .simulation()
+        .trace()
+        .listen((name, label, nanos) -> jumpedNanos += label.equals("clock jump") ? nanos : 0);
   }
 
-  /** Takes the response to a request that was sent at {@code askedNanos}. */
+  /** The wait is measured on monotonic clocks, for which a jump is time that has passed. */
+  long now() {
+    return cluster.simulation().now() + jumpedNanos;
+  }
+
+  /** Takes the response to a request that was sent at {@code askedNanos}, by {@link #now}. */
   void saw(PlacementResponse placement, long askedNanos) {
     look();
     for (PlacedNode node : placement.getNodesList()) {
@@ -68,7 +78,7 @@ final class NoEarlyRepair {
       stepsRead.put(node.id(), steps.size());
     }
     if (cluster.nodes().stream().noneMatch(node -> node.process().isAlive())) {
-      cluster.nodes().forEach(node -> timerStarts.put(node.id(), cluster.simulation().now()));
+      cluster.nodes().forEach(node -> timerStarts.put(node.id(), now()));
     }
   }
 
@@ -82,7 +92,7 @@ final class NoEarlyRepair {
     Long start = repair.find() ? timerStarts.get(Integer.valueOf(repair.group(1))) : null;
     if (start != null) {
       repairs++;
-      long waited = cluster.simulation().now() - start;
+      long waited = now() - start;
       Check.that(waited >= waitNanos, "too early, after %d ms: %s", waited / 1_000_000, step);
     }
   }

@@ -124,7 +124,7 @@ public final class Placement implements Activity {
   }
 
   private static void look(Run run, NoEarlyRepair check) {
-    long askedNanos = run.simulation.now();
+    long askedNanos = check.now();
     run.then(
         run.cluster.operator().admin().placement(),
         answer ->
