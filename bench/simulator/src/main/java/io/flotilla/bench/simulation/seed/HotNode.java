@@ -96,7 +96,7 @@ public final class HotNode {
   }
 
   /** The side scene of a seed, in which load counts after three seconds. */
-  static void judge(long seed, Beside beside) {
+  public static void judge(long seed, Beside beside) {
     new HotNode(
             seed, 3 + Math.floorMod(seed / 16, 3), new Times(SECOND / 4, 25 * SECOND, 12 * SECOND))
         .relieve(beside);
@@ -104,22 +104,18 @@ public final class HotNode {
 
   /** Throws unless the node is relieved in time, and nothing moves afterwards. */
   public Relief relieve(Beside beside) {
-    Map<Integer, Integer> leaders = leaders();
-    int hot =
-        Collections.max(
-            leaders.values(),
-            Comparator.comparingInt(node -> Collections.frequency(leaders.values(), node)));
-    List<Integer> busy =
-        leaders.keySet().stream().filter(gid -> leaders.get(gid) == hot).limit(2).toList();
-    // A leader that was asked for by name does not go home, and enabling hands it back to
-    // placement.
-    busy.forEach(gid -> await(admin().transferLeader(gid, hot)));
-    enable();
+    int gid = anyOf(List.copyOf(leaders().keySet()));
     if (beside == Beside.COPY) {
-      beginCopy(anyOf(leaders.keySet().stream().filter(gid -> !busy.contains(gid)).toList()));
+      fill(gid);
     } else {
-      int dead = anyOf(nodesOf(busy.get(0)).stream().filter(node -> node != hot).toList());
-      cluster.nodes().get(dead - 1).process().crash(true);
+      cluster.nodes().get(anyOf(nodesOf(gid)) - 1).process().crash(true);
+    }
+    // The load of those writes fades, or the groups of that node find new leaders.
+    simulation.runFor(60 * SECOND);
+    keepLeaders();
+    List<Integer> busy = twoGroupsOfOneLeaderBeside(gid);
+    if (beside == Beside.COPY) {
+      beginCopy(gid);
     }
     List<Integer> shards = busy.stream().map(this::firstShardOf).toList();
     load.set(shard -> shards.contains(shard) ? BUSY_GETS_A_SECOND : 0);
@@ -144,10 +140,32 @@ public final class HotNode {
     return new Relief(seconds, taken.size() - steps, peakShare());
   }
 
-  /**
-   * An operator adds a node. The first copy to it outlasts the scene, and others wait behind it.
-   */
-  private void beginCopy(int gid) {
+  /** A leader that was asked for by name does not go home. Enabling hands it back to placement. */
+  private void keepLeaders() {
+    // The client may point at the dead node, and it retries only reads elsewhere.
+    await(admin().placement());
+    leaders().forEach((gid, leader) -> await(admin().transferLeader(gid, leader)));
+    enable();
+  }
+
+  /** Their leader is the node of group {@code gid} that leads the most other groups. */
+  private List<Integer> twoGroupsOfOneLeaderBeside(int gid) {
+    Map<Integer, Integer> leaders = leaders();
+    leaders.remove(gid);
+    int hot =
+        Collections.max(
+            nodesOf(gid),
+            Comparator.comparingInt(node -> Collections.frequency(leaders.values(), node)));
+    return leaders.entrySet().stream()
+        .filter(each -> each.getValue() == hot)
+        .map(Map.Entry::getKey)
+        .limit(2)
+        .toList();
+  }
+
+  /** Makes the group so large that its copy outlasts the scene. */
+  private void fill(int gid) {
+    steer(SteerPlacementRequest.newBuilder().setPaused(true).setCopyRate(COPY_RATE));
     String tag = load.tagOf(firstShardOf(gid));
     for (long second = 0; second < (times.reliefNanos() + times.restNanos()) / SECOND; second++) {
       byte[] value = new byte[COPY_RATE];
@@ -157,7 +175,10 @@ public final class HotNode {
               .operator()
               .put(ByteString.copyFromUtf8("{" + tag + "}" + second), ByteString.copyFrom(value)));
     }
-    steer(SteerPlacementRequest.newBuilder().setPaused(true).setCopyRate(COPY_RATE));
+  }
+
+  /** An operator adds a node, whose other copies wait behind that of this group. */
+  private void beginCopy(int gid) {
     int added = cluster.addNode().id();
     until(
         WAIT_NANOS_MAX,

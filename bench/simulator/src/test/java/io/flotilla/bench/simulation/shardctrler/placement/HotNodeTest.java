@@ -8,11 +8,20 @@ import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The scene of the seeds with the times of a server. It prints the figures of the manual. */
+/**
+ * The scene of the seeds, also with the times of a server, which give the figures of the manual.
+ */
 @Tag("slow")
 final class HotNodeTest {
   private static final long MINUTE = 60_000_000_000L;
+
+  @ParameterizedTest
+  @EnumSource
+  void theSceneOfTheSeedsHolds(HotNode.Beside beside) {
+    HotNode.judge(1, beside);
+  }
 
   @ParameterizedTest(name = "{0} nodes, {1}")
   @CsvSource({"3, COPY", "9, COPY", "30, COPY", "3, DEAD_NODE", "9, DEAD_NODE", "30, DEAD_NODE"})
