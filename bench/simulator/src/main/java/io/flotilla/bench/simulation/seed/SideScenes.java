@@ -42,6 +42,12 @@ final class SideScenes {
         run.reached("side scene of twins", 1);
       }
       case 13 -> run.reached("lagging voter reported", HealthPromise.judge(seed) ? 1 : 0);
+      case 7, 15 -> {
+        HotNode.Beside beside =
+            Math.floorMod(seed, PERIOD) == 7 ? HotNode.Beside.COPY : HotNode.Beside.DEAD_NODE;
+        HotNode.judge(seed, beside);
+        run.reached(beside.label(), 1);
+      }
       default -> {}
     }
   }

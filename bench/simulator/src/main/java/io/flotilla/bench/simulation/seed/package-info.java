@@ -12,6 +12,7 @@
  * │   ├ DivergedReplicas          a flipped bit during a move or a replacement
  * │   ├ Twins                     a second machine with the id or an address of a node
  * │   ├ HealthPromise             the verdict of health against the next failure
+ * │   ├ HotNode                   leaders follow load beside a copy or a dead node
  * │   └ RefusedAttempts           a client whose attempts are refused or unanswered
  * ├ ScenarioRun, Scenario, Scene  one scripted run, its script, its cluster
  * ├ SeedResult, Failure           the result and the violated rule
