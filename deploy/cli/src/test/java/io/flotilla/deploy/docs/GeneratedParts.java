@@ -31,7 +31,9 @@ public final class GeneratedParts {
       throws IOException {
     Path file = Checkout.ROOT.resolve(page);
     String text = Files.readString(file);
-    assertThat(text).containsPattern(PART);
+    assertThat(PART.matcher(text).results().map(part -> part.group(2)))
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
     String current =
         PART.matcher(text)
             .replaceAll(
