@@ -119,11 +119,7 @@ final class ClusterWatch {
     record(now, "after " + label);
     checkMajority(now, step);
     require(survivors(now), " still runs the process that a step should have ended");
-    List<String> restarted = restarts(now);
-    if (!hasRunCommand) {
-      require(restarted, " has restarted, although no step has asked for that");
-    }
-    restarted.forEach(node -> note(node + " has restarted, as seen after " + label));
+    checkRestarts(now, "after " + label);
   }
 
   /**
@@ -152,7 +148,7 @@ final class ClusterWatch {
       return false;
     }
     if (isWhole) {
-      restarts(now).forEach(node -> note(node + " has restarted, as seen at the end"));
+      checkRestarts(now, "at the end");
     }
     // With a fault of the plan, health would list all of its effects.
     if (faults.isEmpty()) {
@@ -247,6 +243,14 @@ final class ClusterWatch {
     } else {
       log.problems().accept(loss + "; a budget with max-pause would allow that");
     }
+  }
+
+  private void checkRestarts(Survey now, String when) {
+    List<String> restarted = restarts(now);
+    if (!hasRunCommand) {
+      require(restarted, " has restarted, although no step has asked for that");
+    }
+    restarted.forEach(node -> note(node + " has restarted, as seen " + when));
   }
 
   /** A node that was only slow to respond looks like a dead one for a while. */
