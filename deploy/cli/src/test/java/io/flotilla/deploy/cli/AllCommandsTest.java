@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.flotilla.bench.load.ValueSizes;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.ValueSizesConverter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -253,7 +255,10 @@ final class AllCommandsTest {
       boolean isTime =
           List.of(option.auxiliaryTypes()).contains(Duration.class)
               || name.matches(".*(seconds|minutes|warmup)");
-      if (isTime || name.endsWith("bytes")) {
+      if (name.equals("--value-bytes")) {
+        // It takes a range, which JMH's parameter shares.
+        assertThat(ValueSizesConverter.convert("4KiB")).isEqualTo(ValueSizes.of(4_096));
+      } else if (isTime || name.endsWith("bytes")) {
         assertThat(option.converters()).as(name).hasSize(1);
         assertThat(option.converters()[0].convert(isTime ? "1h30m" : "4KiB"))
             .as(name)
