@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * What one leader of the controller has observed of the nodes. A new leader continues the timers
- * that protect data from the {@link Handover}, and restarts the others. So an election can delay a
- * step but never bring one forward. Owned by the loop.
+ * that protect data from the {@link InheritedTimers}, and restarts the others. So an election can
+ * delay a step but never bring one forward. Owned by the loop.
  */
 final class NodeObservations {
   private static final long SECOND = 1_000_000_000L;
@@ -76,9 +76,10 @@ final class NodeObservations {
         .removeIf(track -> !track.address.equals(state.nodes().get(track.address.node())));
     boolean isFirst = tracks.isEmpty();
     long starting = state.placement().groupsMade() == 0 ? FIRST_STARTING_NANOS : STARTING_NANOS;
-    Handover handover = isFirst ? Handover.of(reports, replaceAfterNanos) : Handover.NONE;
+    InheritedTimers inherited =
+        isFirst ? InheritedTimers.of(reports, replaceAfterNanos) : InheritedTimers.NONE;
     for (NodeAddress node : state.nodes().values()) {
-      Track track = tracks.computeIfAbsent(node.node(), id -> takeOver(node, handover));
+      Track track = tracks.computeIfAbsent(node.node(), id -> takeOver(node, inherited));
       if (reports.responds(node) != track.responds()) {
         track.sinceNanos = nanos;
       }
@@ -86,7 +87,7 @@ final class NodeObservations {
       if (reports.responds(node)) {
         track.health =
             track.health == Health.UP || duration >= starting ? Health.UP : Health.STARTING;
-        track.isSteady |= isFirst && !handover.wasSilent(node);
+        track.isSteady |= isFirst && !inherited.wasSilent(node);
         track.isPaused = reports.profile(node.node()).getPaused();
       } else {
         track.isSteady = false;
@@ -97,11 +98,11 @@ final class NodeObservations {
     }
   }
 
-  private Track takeOver(NodeAddress node, Handover handover) {
-    long silentNanos = handover.silentNanos(node);
+  private Track takeOver(NodeAddress node, InheritedTimers inherited) {
+    long silentNanos = inherited.silentNanos(node);
     Track track = new Track(node, nanos - silentNanos);
     track.health = silentNanos > 0 ? Health.SILENT : Health.STARTING;
-    handover
+    inherited
         .failedCopy(node)
         .ifPresent(
             timers -> {

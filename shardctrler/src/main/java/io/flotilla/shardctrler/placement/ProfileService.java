@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Reports this node's settings and free disk space to the controller, and keeps the note for the
- * {@link Handover} to its next leader. Owned by the loop.
+ * {@link InheritedTimers} to its next leader. Owned by the loop.
  */
 public final class ProfileService {
   /** Reported until the first measurement has ended. */

@@ -5,7 +5,7 @@
  * ({@code ProfileService} is their side) and updates the {@code NodeObservations}. {@code
  * FactsBuilder} turns both into the planner's input, and the driver starts the next steps of the
  * plan. {@code LoadSum} adds up the reported load, {@code CopyTracker} follows the copies, and
- * {@code PlacementGauges} exports both. A {@code Handover} carries the timers over an election, and
- * {@code RepairForecast} says when they will start a repair.
+ * {@code PlacementGauges} exports both. {@code InheritedTimers} carries the timers over an
+ * election, and {@code RepairForecast} says when they will start a repair.
  */
 package io.flotilla.shardctrler.placement;

@@ -10,9 +10,9 @@ import java.util.Optional;
  *
  * @param kind the verdict
  * @param text its explanation, one or more lines
- * @param sighting where on the timeline the explained violation showed
+ * @param violationTime where on the timeline the explained violation showed
  */
-public record Judgement(Kind kind, String text, Optional<Sighting> sighting) {
+public record Judgement(Kind kind, String text, Optional<ViolationTime> violationTime) {
   public Judgement(Kind kind, String text) {
     this(kind, text, Optional.empty());
   }
@@ -23,7 +23,7 @@ public record Judgement(Kind kind, String text, Optional<Sighting> sighting) {
    * @param atSeconds since the first operation
    * @param step the number of the last step that had begun; 0 before the first
    */
-  public record Sighting(String key, double atSeconds, int step) {}
+  public record ViolationTime(String key, double atSeconds, int step) {}
 
   /** The possible verdicts. */
   public enum Kind {
@@ -48,7 +48,7 @@ public record Judgement(Kind kind, String text, Optional<Sighting> sighting) {
             .violation()
             .map(
                 found ->
-                    new Sighting(
+                    new ViolationTime(
                         found.key(),
                         timeline.seconds(found.seenNanos()),
                         timeline.step(found.seenNanos()))));

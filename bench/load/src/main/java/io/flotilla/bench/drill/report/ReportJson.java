@@ -37,8 +37,8 @@ public final class ReportJson {
     json.writeStringField("drill", report.drill());
     json.writeStringField("verdict", report.verdict());
     json.writeStringField("explanation", report.judgement().text());
-    if (report.judgement().sighting().isPresent()) {
-      violation(report.judgement().sighting().get());
+    if (report.judgement().violationTime().isPresent()) {
+      violation(report.judgement().violationTime().get());
     }
     for (Map.Entry<String, String> field : report.origin().fields().entrySet()) {
       json.writeStringField(field.getKey(), field.getValue());
@@ -71,7 +71,7 @@ public final class ReportJson {
     json.writeEndObject();
   }
 
-  private void violation(Judgement.Sighting seen) throws IOException {
+  private void violation(Judgement.ViolationTime seen) throws IOException {
     json.writeObjectFieldStart("violation");
     json.writeStringField("key", seen.key());
     number("at_s", seen.atSeconds());

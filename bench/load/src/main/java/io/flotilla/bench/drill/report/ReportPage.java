@@ -217,7 +217,7 @@ public final class ReportPage {
   private Figure marked(Figure figure) {
     report
         .judgement()
-        .sighting()
+        .violationTime()
         .ifPresent(
             seen ->
                 figure.alarm(

@@ -38,7 +38,7 @@ final class AnalysisTest {
   private final List<String> doubts = new ArrayList<>();
   private Budget budget = Budget.NONE;
   private Optional<TestCase> excess = Optional.empty();
-  private Optional<Judgement.Sighting> sighting = Optional.empty();
+  private Optional<Judgement.ViolationTime> violationTime = Optional.empty();
   private long end = 1_000 * MILLI;
 
   AnalysisTest() {
@@ -101,9 +101,9 @@ final class AnalysisTest {
 
   @Test
   void violationStandsOnTheTimeline() throws IOException {
-    sighting = Optional.of(new Judgement.Sighting("k", 0.7, 1));
+    violationTime = Optional.of(new Judgement.ViolationTime("k", 0.7, 1));
     assertThat(page()).contains("violation, seen at 0.7 s (step 1)");
-    sighting = Optional.of(new Judgement.Sighting("k", 1.1, 1));
+    violationTime = Optional.of(new Judgement.ViolationTime("k", 1.1, 1));
     assertThat(page()).contains("violation, seen in the final reads");
   }
 
@@ -218,9 +218,9 @@ final class AnalysisTest {
         Plan.Load.of(64),
         0,
         new Judgement(
-            sighting.isEmpty() ? Judgement.Kind.LINEARIZABLE : Judgement.Kind.VIOLATION,
+            violationTime.isEmpty() ? Judgement.Kind.LINEARIZABLE : Judgement.Kind.VIOLATION,
             words,
-            sighting),
+            violationTime),
         seen(end),
         new WriteAudit(0, 0, 0),
         List.of(MoveMessage.newBuilder().setBytes(5).setPauseMs(1.5).build()),

@@ -53,13 +53,13 @@ public final class HotNode {
   }
 
   /** The time between two samples of the load, and how long relief may take and rest is watched. */
-  public record Times(long sampleNanos, long reliefNanos, long restNanos) {}
+  public record Times(long sampleNanos, long waitNanos, long restNanos) {}
 
   /**
    * The busiest node's share of the load at the end, as {@code ctl placement} shows it, and what
    * the relief has taken.
    */
-  public record Relief(long seconds, int steps, double share) {}
+  public record Result(long seconds, int steps, double share) {}
 
   private final Simulation simulation;
   private final SimCluster cluster;
@@ -103,7 +103,7 @@ public final class HotNode {
   }
 
   /** Throws unless the node is relieved in time, and nothing moves afterwards. */
-  public Relief relieve(Beside beside) {
+  public Result relieve(Beside beside) {
     int gid = anyOf(List.copyOf(leaders().keySet()));
     if (beside == Beside.COPY) {
       fill(gid);
@@ -123,7 +123,7 @@ public final class HotNode {
     int steps = cluster.placementSteps().size();
     long began = simulation.now();
     until(
-        times.reliefNanos(),
+        times.waitNanos(),
         "the busy groups have two leaders",
         () -> busy.stream().map(leaders()::get).filter(Objects::nonNull).distinct().count() == 2);
     long seconds = (simulation.now() - began) / SECOND;
@@ -137,7 +137,7 @@ public final class HotNode {
     requireRest();
     Check.that(
         beside != Beside.COPY || isCopying(), "scenario: the copy has ended too soon for the test");
-    return new Relief(seconds, taken.size() - steps, peakShare());
+    return new Result(seconds, taken.size() - steps, peakShare());
   }
 
   /** A leader that was asked for by name does not go home. Enabling hands it back to placement. */
@@ -167,7 +167,7 @@ public final class HotNode {
   private void fill(int gid) {
     steer(SteerPlacementRequest.newBuilder().setPaused(true).setCopyRate(COPY_RATE));
     String tag = load.tagOf(firstShardOf(gid));
-    for (long second = 0; second < (times.reliefNanos() + times.restNanos()) / SECOND; second++) {
+    for (long second = 0; second < (times.waitNanos() + times.restNanos()) / SECOND; second++) {
       byte[] value = new byte[COPY_RATE];
       random.nextBytes(value);
       await(

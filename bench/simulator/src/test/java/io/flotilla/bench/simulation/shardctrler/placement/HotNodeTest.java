@@ -29,16 +29,16 @@ final class HotNodeTest {
     long rest = Long.getLong("flotilla.restMinutes", 2) * MINUTE;
     var times = new HotNode.Times(PlacementConfig.DEFAULT.sampleNanos(), 5 * MINUTE, rest);
 
-    HotNode.Relief relief = new HotNode(1, nodes, times).relieve(beside);
+    HotNode.Result result = new HotNode(1, nodes, times).relieve(beside);
 
     System.out.printf(
         Locale.ROOT,
         "%d nodes, %s: %.0f %% after %d s and %d steps%n",
         nodes,
         beside,
-        100 * relief.share(),
-        relief.seconds(),
-        relief.steps());
-    assertThat(relief.share()).isLessThan(0.6);
+        100 * result.share(),
+        result.seconds(),
+        result.steps());
+    assertThat(result.share()).isLessThan(0.6);
   }
 }

@@ -25,8 +25,8 @@ import java.util.Optional;
  * <p>Nodes cannot simply report for how long they have missed a peer. The only survivor of an hour
  * without power would report that hour, and the last node to boot would lose its replicas.
  */
-final class Handover {
-  static final Handover NONE = new Handover(List.of());
+final class InheritedTimers {
+  static final InheritedTimers NONE = new InheritedTimers(List.of());
 
   /** Covers the pause between two surveys and several elections. */
   private static final long AGE_NANOS_MAX = 30_000_000_000L;
@@ -34,12 +34,12 @@ final class Handover {
   /** The newest first. */
   private final List<TimerNote> notes;
 
-  private Handover(List<TimerNote> notes) {
+  private InheritedTimers(List<TimerNote> notes) {
     this.notes = notes;
   }
 
   /** Reads the responses to a leader's first survey. */
-  static Handover of(SurveyReports reports, long replaceAfterNanos) {
+  static InheritedTimers of(SurveyReports reports, long replaceAfterNanos) {
     // A node may have been back while nobody watched, but not for longer than this.
     long ageMax = Math.min(AGE_NANOS_MAX, replaceAfterNanos / 2);
     List<TimerNote> fresh =
@@ -49,7 +49,7 @@ final class Handover {
             .filter(note -> note.getAgeNanos() <= ageMax)
             .sorted(Comparator.comparingLong(TimerNote::getAgeNanos))
             .toList();
-    return 2 * fresh.size() < reports.profiles().size() ? NONE : new Handover(fresh);
+    return 2 * fresh.size() < reports.profiles().size() ? NONE : new InheritedTimers(fresh);
   }
 
   /** Whether any note calls the node silent. */
