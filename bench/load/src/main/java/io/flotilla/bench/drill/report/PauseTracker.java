@@ -1,10 +1,10 @@
 package io.flotilla.bench.drill.report;
 
 import io.flotilla.bench.drill.history.Request;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
 
 /**
  * The rule for pauses, for a drill that is running and for one that has ended. One thread.
@@ -22,9 +22,9 @@ final class PauseTracker {
   /** If nobody asks for longer, nothing shows that the shard still pauses. */
   private static final long UNASKED_NANOS_MAX = 1_000_000_000L;
 
-  private static final int KINDS = Request.Kind.values().length;
+  private record LaneId(Request.Kind kind, int shard) {}
 
-  private final Map<Integer, Lane> lanes = new TreeMap<>();
+  private final Map<LaneId, Lane> lanes = new LinkedHashMap<>();
 
   void begin(OperationTiming call) {
     lane(call).waiting.add(call.call());
@@ -49,8 +49,7 @@ final class PauseTracker {
 
   private Lane lane(OperationTiming call) {
     return lanes.computeIfAbsent(
-        call.shard() * KINDS + call.kind().ordinal(),
-        unused -> new Lane(call.kind(), call.shard()));
+        new LaneId(call.kind(), call.shard()), id -> new Lane(id.kind(), id.shard()));
   }
 
   /** The calls of one kind on one shard. */
