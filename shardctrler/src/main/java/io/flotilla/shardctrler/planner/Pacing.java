@@ -7,6 +7,7 @@ import io.flotilla.shardctrler.rebalance.CopyLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,6 +56,8 @@ final class Pacing {
         lines.add(name + " is being drained");
       } else if (node.responds() && !node.isDrained() && !node.backoff().isEmpty()) {
         lines.add(name + " will be tried again");
+      } else if (node.isUnstable() && !node.isDrained() && hasUnevenCounts(facts)) {
+        lines.add(name + " keeps crashing, which holds up balancing until it has stayed up");
       }
     }
     facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is unresponsive"));
@@ -78,6 +81,16 @@ final class Pacing {
       lines.add("there is no group");
     }
     return lines;
+  }
+
+  private static boolean hasUnevenCounts(ClusterFacts facts) {
+    LongSummaryStatistics counts =
+        facts.dataNodes().stream()
+            .mapToLong(
+                node ->
+                    facts.groups().stream().filter(group -> group.nodes().contains(node)).count())
+            .summaryStatistics();
+    return counts.getCount() > 0 && counts.getMax() - counts.getMin() > 1;
   }
 
   /** A drained node's leaders leave together, because each would stay once its copy has begun. */

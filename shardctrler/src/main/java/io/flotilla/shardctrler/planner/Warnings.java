@@ -320,7 +320,10 @@ public final class Warnings {
   }
 
   private boolean willEvenOut(Supplier<Plan> plan) {
-    return isAutomatic && (!facts.isHealthy() || !plan.get().steps().isEmpty());
+    return isAutomatic
+        && (!facts.isHealthy()
+            || facts.nodes().values().stream().anyMatch(NodeFacts::isUnstable)
+            || !plan.get().steps().isEmpty());
   }
 
   private String balanceAdvice() {

@@ -203,7 +203,11 @@ final class PlannerTest {
   void aNodeThatKeepsCrashingGetsAReplicaOnlyIfARepairNeedsIt() {
     ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     cluster.add("", "crashing").isUnstable = true;
-    assertThat(cluster.converge()).isEmpty();
+    assertThat(Planner.plan(cluster.facts()).steps()).isEmpty();
+    assertThat(Planner.plan(cluster.facts()).waiting())
+        .singleElement()
+        .asString()
+        .startsWith("node 4 keeps crashing");
 
     cluster.machines.get(1).health = Health.LOST;
     cluster.add("", "sound");

@@ -46,6 +46,8 @@ public final class ClusterHealth implements JsonText {
   private static final String REMOVE_CAUSE =
       "node.log gives the cause, and the replicas open by themselves once it is gone; their"
           + " files are kept, so do not empty a disk or force a recovery";
+  private static final String AWAIT_ELECTION =
+      "an election takes seconds; if it lasts: " + SEE_EVENTS;
   private static final String MAKE_UNIQUE =
       "give that node its own node.id and addresses, and an empty data directory";
   private static final String RENEW =
@@ -231,6 +233,11 @@ public final class ClusterHealth implements JsonText {
     remedies.add(new Problem(urgency, text, remedy));
   }
 
+  private void note(String text, String remedy) {
+    warnings.add(text);
+    remedies.add(new Problem(Urgency.NOTE, text, remedy));
+  }
+
   /** Replication protects only from independent faults, so the same one twice is critical. */
   private void addStoreProblems() {
     List<Integer> damaged = nodesWhere(NodeHealth::getDamagedRecently);
@@ -252,10 +259,7 @@ public final class ClusterHealth implements JsonText {
   private void addClashes() {
     List<String> rejected =
         nodes.values().stream().flatMap(node -> node.getClashesList().stream()).distinct().toList();
-    for (String line : rejected) {
-      warnings.add(line);
-      remedies.add(new Problem(Urgency.NOTE, line, MAKE_UNIQUE));
-    }
+    rejected.forEach(line -> note(line, MAKE_UNIQUE));
     for (NodeHealth node : nodes.values()) {
       String address = node.getRedisCluster();
       List<Integer> sharing =
@@ -380,10 +384,15 @@ public final class ClusterHealth implements JsonText {
         Urgency.CRITICAL,
         this::regainMajority);
     addProblem(
-        group -> group.hasMajority() && !group.hasLeader(),
+        group -> group.hasMajority() && !group.hasLeader() && group.causesOutage(),
         group -> "has no leader",
         Urgency.CRITICAL,
-        group -> "an election takes seconds; if it lasts: " + SEE_EVENTS);
+        group -> AWAIT_ELECTION);
+    // Adding a node creates such groups, and no key depends on them yet.
+    List<Integer> empty = gids(group -> !group.hasLeader() && !group.causesOutage());
+    if (!empty.isEmpty()) {
+      note("groups " + empty + " have no shards and no leader yet", AWAIT_ELECTION);
+    }
     addProblem(
         GroupHealth::isStalled,
         group -> "cannot commit writes" + faults(group),

@@ -53,7 +53,7 @@ public final class PlacementText {
     }
     IntSummaryStatistics counts =
         placement.getNodesList().stream()
-            .filter(node -> node.getHoldsData() && !node.getState().equals("drained"))
+            .filter(node -> node.getHoldsData() && node.getState().equals("up"))
             .mapToInt(PlacedNode::getReplicas)
             .summaryStatistics();
     return counts.getCount() > 0 && counts.getMax() - counts.getMin() > 1

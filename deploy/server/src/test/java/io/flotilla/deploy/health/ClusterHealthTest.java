@@ -72,13 +72,13 @@ final class ClusterHealthTest {
   }
 
   @Test
-  void theElectionOfAGroupWithoutShardsIsNoOutage() {
+  void theElectionOfAGroupWithoutShardsIsOnlyNoted() {
     topology.getGroupsBuilder(0).setShards(0);
 
     ClusterHealth health = judge(node(1, 0), node(2, 0), node(3, 0));
 
-    assertThat(health.status()).isEqualTo(Status.DEGRADED);
-    assertThat(health.problems()).containsExactly("group 1 has no leader");
+    assertThat(health.status()).isEqualTo(Status.OK);
+    assertThat(health.remedies()).singleElement().asString().contains("no leader yet");
     assertThat(judge(node(1, 0)).status()).isEqualTo(Status.UNAVAILABLE);
   }
 

@@ -33,6 +33,7 @@ final class PlacementTextTest {
   void unevenReplicaCountsAreNotCalledBalanced() {
     assertThat(headline("up", 11)).endsWith(", balanced");
     assertThat(headline("drained", 0)).endsWith(", balanced");
+    assertThat(headline("lost", 0)).endsWith(", balanced");
     assertThat(headline("up", 6)).doesNotContain("balanced").contains("uneven");
   }
 
