@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record Step(String place, String name, Action action, Duration limit) {
   public static final Duration DEFAULT_LIMIT = Duration.ofMinutes(10);
 
-  Stream<Step> withInnerSteps() {
+  public Stream<Step> withInnerSteps() {
     return action instanceof Action.Repeat repeat
         ? Stream.concat(Stream.of(this), repeat.steps().stream().flatMap(Step::withInnerSteps))
         : Stream.of(this);

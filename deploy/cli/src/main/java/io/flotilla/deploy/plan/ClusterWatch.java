@@ -28,7 +28,8 @@ import java.util.function.Predicate;
  * can tell. But it cannot simply be required to be healthy after each step. An election follows
  * every kill, and waiting for it would change the plan's timing. And a {@code run} step may stop a
  * node that a later one starts. So a step fails only for what nothing can explain: a node that has
- * gone silent or restarted before any {@code run} step. All else must be over at the end.
+ * gone silent or restarted before any {@code run} step, or has crashed while no command was
+ * running. All else must be over at the end.
  */
 final class ClusterWatch {
   /** A busy node responds within this time. */
@@ -66,6 +67,9 @@ final class ClusterWatch {
   /** The nodes whose process a step has ended, and whose next one has not been seen yet. */
   private final Set<Integer> ended = new TreeSet<>();
 
+  /** The unplanned restarts of each node, as last seen since the last command. */
+  private final Map<Integer, Integer> crashes = new TreeMap<>();
+
   private final Set<String> said = new TreeSet<>();
   private List<String> earlierHealth = List.of();
   private boolean hasRunCommand;
@@ -85,6 +89,7 @@ final class ClusterWatch {
     Survey first = cluster.survey(faults);
     inherited.addAll(first.findings(faults));
     runs.putAll(first.runs());
+    crashes.putAll(first.crashes());
     for (String text : earlierHealth.isEmpty() ? texts(inherited) : earlierHealth) {
       log.notes().accept("before the drill: " + text);
     }
@@ -97,7 +102,11 @@ final class ClusterWatch {
 
   /** A step is about to begin. */
   void expect(Step step) {
-    hasRunCommand |= step.action() instanceof Action.Run;
+    if (step.action() instanceof Action.Run) {
+      hasRunCommand = true;
+      // The command may kill any node.
+      crashes.clear();
+    }
   }
 
   /** Fails the step if the cluster has changed in a way that no step explains. */
@@ -245,12 +254,28 @@ final class ClusterWatch {
     }
   }
 
+  /**
+   * A command may start restarts that go on after it, as a rollout does, but those are graceful.
+   */
   private void checkRestarts(Survey now, String when) {
-    List<String> restarted = restarts(now);
+    List<Integer> restarted = restarts(now);
+    Map<Integer, Integer> before = new TreeMap<>(crashes);
+    crashes.putAll(now.crashes());
     if (!hasRunCommand) {
-      require(restarted, " has restarted, although no step has asked for that");
+      require(named(restarted), " has restarted, although no step has asked for that");
     }
-    restarted.forEach(node -> note(node + " has restarted, as seen " + when));
+    List<Integer> crashed =
+        restarted.stream()
+            .filter(
+                node ->
+                    crashes.getOrDefault(node, 0) > before.getOrDefault(node, Integer.MAX_VALUE))
+            .toList();
+    require(named(crashed), " has crashed and restarted, while no command was running");
+    named(restarted).forEach(node -> note(node + " has restarted, as seen " + when));
+  }
+
+  private static List<String> named(List<Integer> nodes) {
+    return nodes.stream().map(node -> "node " + node).toList();
   }
 
   /** A node that was only slow to respond looks like a dead one for a while. */
@@ -262,14 +287,14 @@ final class ClusterWatch {
   }
 
   /** Remembers the nodes' processes, and returns the nodes whose new one no step has started. */
-  private List<String> restarts(Survey now) {
-    List<String> restarted = new ArrayList<>();
+  private List<Integer> restarts(Survey now) {
+    List<Integer> restarted = new ArrayList<>();
     now.runs()
         .forEach(
             (node, run) -> {
               String earlier = runs.put(node, run);
               if (!ended.remove(node) && earlier != null && !earlier.equals(run)) {
-                restarted.add("node " + node);
+                restarted.add(node);
               }
             });
     return restarted;

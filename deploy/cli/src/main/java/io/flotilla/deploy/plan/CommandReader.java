@@ -43,6 +43,8 @@ record CommandReader(String file, YamlDocument document, Consumer<String> warnin
   private static final Pattern ENDS_OPEN = Pattern.compile("(\\\\|\\||&&)$");
   private static final Pattern ENDS_COMMAND = Pattern.compile("([;&|({]|\\b(do|then|else))$");
   private static final Pattern CONTINUES = Pattern.compile("-\\S|[|&<>;)}]|2>");
+  private static final Pattern TEE =
+      Pattern.compile("(?m)^(?!\\s*(echo|printf)\\b).*[^|]\\|\\s*tee\\s");
   private static final Pattern STOPS_AT_FAILURE =
       Pattern.compile("(?m)(^|[;&])\\s*set\\s+([^;#\\n]*\\s)?(-[a-zA-Z]*e|errexit)");
 
@@ -168,6 +170,10 @@ record CommandReader(String file, YamlDocument document, Consumer<String> warnin
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .filter(line -> !ENDS_OPEN.matcher(line).find())
             .toList();
+    if (TEE.matcher(script).find() && !script.contains("pipefail")) {
+      warn(
+          text, "the exit code of a pipeline is that of 'tee'; commands.log has the output anyway");
+    }
     if (ends.size() < 2) {
       return;
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -37,6 +38,11 @@ final class NodeOperator {
 
   /** The links that were down before the partitions. They prove neither a cut nor its end. */
   private final Set<Link> broken = new LinkedHashSet<>();
+
+  /** The settings that steps have given to each node. It must keep them when it restarts. */
+  private final Map<Integer, NodeSettings> expected = new TreeMap<>();
+
+  private final Set<String> changedKeys = new TreeSet<>();
 
   private Optional<Integer> reserved = Optional.empty();
 
@@ -70,6 +76,7 @@ final class NodeOperator {
       case START -> {
         brake.act(() -> command(verb, nodes));
         awaitReady(nodes);
+        nodes.forEach(this::requireSettings);
       }
       case THAW -> {
         brake.act(() -> command(verb, nodes));
@@ -86,7 +93,8 @@ final class NodeOperator {
 
   void roll(Step step, Map<String, String> change, Consumer<String> warn) throws IOException {
     settings.putAll(change);
-    NodeSettings expected = PlanState.effectOf(step, settings);
+    changedKeys.addAll(change.keySet());
+    NodeSettings effect = PlanState.effectOf(step, settings);
     List<Integer> nodes =
         cluster.processes().stream().filter(node -> !faults.isStopped(node)).toList();
     List<Integer> changed = new ArrayList<>();
@@ -96,9 +104,9 @@ final class NodeOperator {
             node,
             () -> {
               changed.add(node);
+              expected.put(node, effect);
               machines.set(node, change);
             });
-        requireSettings(node, change, expected);
       }
     } finally {
       if (!changed.isEmpty() && changed.size() < nodes.size()) {
@@ -123,6 +131,12 @@ final class NodeOperator {
               .findFirst()
               .orElse("");
         });
+  }
+
+  /** A user's command may change any setting on purpose, and so may a clean-up. */
+  void forgetSettings() {
+    expected.clear();
+    changedKeys.clear();
   }
 
   /** A reserved stop that has not happened would hold up the restarts of other nodes. */
@@ -171,19 +185,24 @@ final class NodeOperator {
     cluster.awaitOtherRun(node, before);
     reserved = Optional.empty();
     cluster.awaitReady(node);
+    requireSettings(node);
   }
 
-  private void requireSettings(int node, Map<String, String> change, NodeSettings expected) {
+  private void requireSettings(int node) {
+    NodeSettings given = expected.get(node);
+    if (given == null) {
+      return;
+    }
     NodeSettings found = cluster.settings(node);
     for (Keys key : Keys.values()) {
-      if (change.containsKey(key.path()) && !found.get(key).equals(expected.get(key))) {
+      if (changedKeys.contains(key.path()) && !found.get(key).equals(given.get(key))) {
         throw CommandFailure.of(
             Exit.NO,
             "node %d has restarted with %s %s, not %s",
             node,
             key.path(),
             found.get(key),
-            expected.get(key));
+            given.get(key));
       }
     }
   }

@@ -54,6 +54,7 @@ record Operator(
     } else if (action instanceof Action.Wait wait) {
       Await.pause(wait.time().toMillis());
     } else if (action instanceof Action.Run run) {
+      nodes.forgetSettings();
       for (String command : run.commands()) {
         brake.act(() -> shell.run(command, List.of(Map.of())));
       }

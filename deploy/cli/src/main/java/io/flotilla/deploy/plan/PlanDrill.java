@@ -75,7 +75,8 @@ public final class PlanDrill {
                 PlanState.Start.of(plan.cluster()),
                 new OwnMachines(ground),
                 cluster,
-                shell);
+                shell,
+                keys);
           }
         },
         keys::compare);
@@ -101,7 +102,13 @@ public final class PlanDrill {
         keys::remember,
         report -> {
           try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
-            play(report, start, new UserMachines(plan.commands(), shell, cluster), cluster, shell);
+            play(
+                report,
+                start,
+                new UserMachines(plan.commands(), shell, cluster),
+                cluster,
+                shell,
+                keys);
           }
         },
         keys::compare);
@@ -117,14 +124,16 @@ public final class PlanDrill {
       PlanState.Start start,
       Machines machines,
       ClusterProbe cluster,
-      UserShell shell) {
+      UserShell shell,
+      Preservation keys) {
     Ctl ctl = ctl(cluster);
     Faults faults = new Faults(cluster::processOf);
     Brake brake = new Brake(report::exceeded);
     ClusterWatch watch = new ClusterWatch(cluster, ctl, faults, report, budget.allowsOutage());
     NodeOperator nodes = new NodeOperator(machines, ctl, faults, watch, brake, start.settings());
     Operator operator = new Operator(nodes, ctl, cluster, shell, faults, brake, report.notes());
-    new PlanRun(operator, machines, watch, budget.abort(), report, progress).play(plan);
+    new PlanRun(operator, machines, watch, budget.abort(), report, progress)
+        .play(plan, () -> keys.compareBeforeFinally(report));
   }
 
   /** The plan is not refused, because it may stop a node for good. */

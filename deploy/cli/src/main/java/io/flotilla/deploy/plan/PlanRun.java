@@ -61,7 +61,10 @@ final class PlanRun {
     this.progress = progress;
   }
 
-  void play(Plan plan) {
+  /**
+   * @param comparison checks the user's keys before a final command can restore them
+   */
+  void play(Plan plan, Work comparison) {
     boolean isWhole = false;
     try {
       within(Step.DEFAULT_LIMIT, false, watch::begin)
@@ -69,6 +72,10 @@ final class PlanRun {
           .ifPresent(why -> log.notes().accept("warning: the first health check failed: " + why));
       operator.brake().arm(aborts);
       isWhole = passAll(plan.steps()) && mayGoOn();
+      if (isWhole && hasCommand(plan.finalSteps())) {
+        within(Step.DEFAULT_LIMIT, false, comparison).ifPresent(progress);
+        isWhole = mayGoOn();
+      }
     } finally {
       hasFailed = !isWhole;
       close(plan.finalSteps());
@@ -87,10 +94,17 @@ final class PlanRun {
     }
   }
 
+  private static boolean hasCommand(List<Step> steps) {
+    return steps.stream()
+        .flatMap(Step::withInnerSteps)
+        .anyMatch(step -> step.action() instanceof Action.Run);
+  }
+
   private void close(List<Step> finalSteps) {
     isClosing = true;
     operator.brake().arm(false);
     if (hasFailed) {
+      operator.nodes().forgetSettings();
       within(Step.DEFAULT_LIMIT, !machines.isOwn(), operator.nodes()::releaseReservation)
           .ifPresent(progress);
       undo();

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.plan;
 
+import com.google.common.collect.Maps;
 import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.NodeReports;
@@ -57,6 +58,13 @@ final class Survey {
 
   Map<Integer, String> runs() {
     return runs;
+  }
+
+  /** The recent unplanned restarts of each node that has started. */
+  Map<Integer, Integer> crashes() {
+    return Maps.transformValues(
+        Maps.filterKeys(nodes, node -> hasStarted(node) && runs.containsKey(node)),
+        report -> report.getFitness().getUnplannedRestarts());
   }
 
   List<Integer> members() {

@@ -108,6 +108,7 @@ final class CommandReaderTest {
           |¶set -o pipefail¶false¶echo done   → begin it with 'set -e'
           |¶set -e¶! true¶echo done           → ignores a line that begins with '!'
           echo checking¶false                 → joins these lines
+          migrate | tee log                   → is that of 'tee'
           notify #ops                         → '#ops' is a comment
           """)
   void doubtfulCommandGetsOneWarning(String typed, String warning) throws IOException {

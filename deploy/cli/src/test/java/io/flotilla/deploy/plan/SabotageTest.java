@@ -152,7 +152,11 @@ final class SabotageTest {
     }
     return Stream.of(
             ROWS.stream().map(row -> dynamicTest(row.kind(), () -> fails(cluster, row))),
-            Stream.of(dynamicTest("rolling", () -> abortsBetweenNodes(cluster))),
+            Stream.of(
+                dynamicTest("rolling", () -> abortsBetweenNodes(cluster)),
+                dynamicTest("rollback", () -> rollbackHidesNoDamage(cluster)),
+                dynamicTest("crash", () -> commandExcusesNoLaterCrash(cluster)),
+                dynamicTest("lost setting", () -> restartMustKeepASetting(cluster))),
             Stream.of(LIMITS, ABORT, LENIENT)
                 .map(budget -> dynamicTest("twins " + budget, () -> twinsPass(cluster, budget))))
         .flatMap(Function.identity())
@@ -170,8 +174,7 @@ final class SabotageTest {
     }
     CommandResult result = results.get(key);
 
-    assertThat(result.out() + result.err()).contains(row.reasons());
-    assertThat(result.exit()).as(result.out()).isOne();
+    fails(result, row.reasons().toArray(String[]::new));
     if (row.budget().equals(ABORT)) {
       assertThat(result.out()).doesNotContain("the plan leaves node", "(undo");
     }
@@ -191,6 +194,40 @@ final class SabotageTest {
     assertThat(temp.resolve("done")).as(result.out()).hasContent("3\nfinally");
     assertThat(result.out()).contains("the plan was aborted").doesNotContain("(start: 2) failed");
     assertThat(result.exit()).isOne();
+  }
+
+  private static void rollbackHidesNoDamage(SabotagedCluster cluster) throws IOException {
+    String plan =
+        plan(LENIENT, List.of("run: " + ask("delete-order")))
+            + "\nfinally: [run: "
+            + ask("put-order")
+            + "]";
+
+    fails(cluster.drill(plan, "", ""), "before 'finally', preserved keys differ: 1 missing");
+  }
+
+  private static void commandExcusesNoLaterCrash(SabotagedCluster cluster) throws IOException {
+    String plan = plan(LENIENT, List.of("run: 'true'", "wait: 5s"));
+
+    fails(
+        cluster.drill(plan, "", "wait: 5s", List.of("kill 2", "start 2")),
+        "node 2 has crashed and restarted");
+    cluster.repair();
+  }
+
+  private static void restartMustKeepASetting(SabotagedCluster cluster) throws IOException {
+    String plan = plan(LENIENT, List.of("set: {log.slow-operation: 2s}", "wait: 1s", "restart: 3"));
+
+    fails(
+        cluster.drill(plan, "", "wait: 1s", List.of("set 3 log.slow-operation 100ms")),
+        "(restart: 3) failed",
+        "slow-operation 100ms, not 2s");
+    cluster.repair();
+  }
+
+  private static void fails(CommandResult result, String... reasons) {
+    assertThat(result.out() + result.err()).contains(reasons);
+    assertThat(result.exit()).as(result.out()).isOne();
   }
 
   private static void twinsPass(SabotagedCluster cluster, String budget) throws IOException {

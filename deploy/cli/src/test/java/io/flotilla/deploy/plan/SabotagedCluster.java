@@ -90,6 +90,12 @@ final class SabotagedCluster implements AutoCloseable {
    * @param cue the test restarts node 3 when the drill has printed this; empty for never
    */
   CommandResult drill(String plan, String broken, String cue) throws IOException {
+    return drill(plan, broken, cue, List.of("restart 3"));
+  }
+
+  /** The same, but the test carries out these requests at the cue. */
+  CommandResult drill(String plan, String broken, String cue, List<String> requests)
+      throws IOException {
     String load = "\nload: {clients: 4, rate: 40}\npreserve: [orders/]\n";
     String whole = plan + load + (plan.contains("commands:") ? "" : commands(broken));
     Path file = Files.writeString(home.resolve("p" + ++drills + ".yaml"), whole);
@@ -114,7 +120,9 @@ final class SabotagedCluster implements AutoCloseable {
       serveRequests();
       if (awaitsCue && err.toString(UTF_8).contains(cue)) {
         awaitsCue = false;
-        machines.control(Verb.RESTART, List.of(3));
+        for (String request : requests) {
+          serve(request.split(" ", -1));
+        }
       }
       Await.pause(50);
     }
@@ -178,6 +186,10 @@ final class SabotagedCluster implements AutoCloseable {
   private void serve(String... words) throws IOException {
     if (words[0].equals("delete-order")) {
       CommandResult.run("delete", ORDER, endpoints()).succeeded();
+      return;
+    }
+    if (words[0].equals("put-order")) {
+      CommandResult.run("put", ORDER, "paid", endpoints()).succeeded();
       return;
     }
     List<Integer> nodes = Stream.of(words[1].split(",", -1)).map(Integer::valueOf).toList();

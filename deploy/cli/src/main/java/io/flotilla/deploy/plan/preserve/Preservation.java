@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * The {@code preserve} of a plan. It reads before the drill's clients start and after they have
- * stopped, so its scans cost the budget nothing. Without prefixes it does nothing. One thread.
+ * stopped, so that its scans cost the budget nothing. Without prefixes it does nothing. One thread
+ * at a time.
  */
 public final class Preservation {
   /** The file in the report's directory that lists every key that differs. */
@@ -73,6 +74,34 @@ public final class Preservation {
           Exit.UNDECIDED,
           "preserve could not read the keys, so no step was run: %s",
           Reasons.of(failure));
+    }
+  }
+
+  /**
+   * A command under {@code finally} may restore the keys, and so hide what the steps did to them.
+   * The steps may also have left the cluster down on purpose, so failing to read is no doubt here.
+   */
+  public void compareBeforeFinally(DrillScript.PlanLog report) {
+    if (before.isEmpty()) {
+      return;
+    }
+    progress.accept("comparing the keys to preserve before 'finally'");
+    try (FlotillaClient client = FlotillaClient.connect(cluster)) {
+      PreservedKeys.Comparison comparison = before.get().compare(client);
+      if (comparison.differences().isPresent()) {
+        report.compared().accept(comparison.scope());
+        report.problems().accept("before 'finally', " + comparison.differences().get());
+        // A second comparison would replace the list.
+        PreservedKeys keys = before.get();
+        before = Optional.empty();
+        keys.close();
+      }
+    } catch (IOException | FlotillaException failure) {
+      report
+          .notes()
+          .accept(
+              "warning: preserve could not compare your keys before 'finally': "
+                  + Reasons.of(failure));
     }
   }
 
