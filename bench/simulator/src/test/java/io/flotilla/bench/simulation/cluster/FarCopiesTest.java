@@ -46,9 +46,15 @@ final class FarCopiesTest {
     assertThat(slowest.get()).isLessThan(PUT_NANOS_MAX);
   }
 
+  /** A third group gets its 21 shards. Each of these moves takes several round trips. */
   @Test
   void smallShardsMoveTogether() {
-    assertThat(join(TRIP)).isLessThan(join(0) * 3 / 2);
+    FarCluster far = new FarCluster(2, 64);
+    far.fill("key", 8);
+    far.stretch(TRIP, FAST);
+    far.keepWriting("other");
+
+    assertThat(far.time(() -> far.join(1)) / TRIP).isLessThan(44);
   }
 
   /** Their 5 MiB cross a link of 10 Mbit/s three times: to the leader, and to its followers. */
@@ -93,7 +99,8 @@ final class FarCopiesTest {
     far.await(
         far.admin.setPlacement(
             SetPlacementRequest.newBuilder().setEnabled(true).setReplicas(3).build()));
-    far.simulation.runFor(6 * SECOND);
+    far.simulation.runFor(5 * SECOND);
+    assertThat(far.map().groups().values()).as("no copy has begun").noneMatch(g -> g.isOn(4));
     return far;
   }
 
@@ -103,14 +110,5 @@ final class FarCopiesTest {
           far.await(far.admin.drain(3));
           far.until(() -> far.map().groups().values().stream().noneMatch(group -> group.isOn(3)));
         });
-  }
-
-  /** The time in which a third group gets its 21 shards, while a client works. */
-  private static long join(long tripNanos) {
-    FarCluster far = new FarCluster(2, 64);
-    far.fill("key", 8);
-    far.stretch(tripNanos, FAST);
-    far.keepWriting("other");
-    return far.time(() -> far.join(1));
   }
 }

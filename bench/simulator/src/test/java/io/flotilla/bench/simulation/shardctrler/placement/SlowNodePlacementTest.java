@@ -99,6 +99,8 @@ final class SlowNodePlacementTest {
     cluster.configure(3, "far", "node3:7300");
     scene.restart(3);
     scene.pass(10 * SECOND);
+    // A group under load goes to its home once, and placement may have to correct that.
+    writeWithoutSlowNode();
     cluster.awaitBalance();
 
     requireCalm(() -> {});
@@ -156,6 +158,11 @@ final class SlowNodePlacementTest {
   private void requireCalm(Runnable strike) {
     long terms = terms();
     strike.run();
+    writeWithoutSlowNode();
+    assertThat(terms()).isEqualTo(terms);
+  }
+
+  private void writeWithoutSlowNode() {
     for (int second = 0; second < 60; second++) {
       for (int key = 0; key < 8; key++) {
         var unused = scene.operator().put("k" + key, "v");
@@ -163,7 +170,6 @@ final class SlowNodePlacementTest {
       scene.pass(SECOND);
       assertThat(slowNodes(scene)).isEmpty();
     }
-    assertThat(terms()).isEqualTo(terms);
   }
 
   private static List<Integer> slowNodes(Scene scene) {
