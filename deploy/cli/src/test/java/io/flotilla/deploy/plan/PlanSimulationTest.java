@@ -209,11 +209,11 @@ final class PlanSimulationTest {
     try (SingleNode node =
         new SingleNode(temp.resolve("cluster"), false, "raft: {election: 500ms-1s}\n")) {
       String endpoints = "--endpoints=" + node.endpoint();
-      simulate("[wait: 1s]", "--simulate=1", endpoints).refused("placement is off");
+      simulateFile("steps: [wait: 1s]", "--simulate=1", endpoints).refused("placement is off");
       node.run("ctl", "placement", "enable", "--replicas=1", "--wait").succeeded();
-      simulate("[kill: 2]", "--simulate=1", endpoints).refused("there is no node 2");
+      simulateFile("steps: [kill: 2]", "--simulate=1", endpoints).refused("there is no node 2");
 
-      CommandResult result = simulate("[wait: 1s]", "--simulate=1", endpoints);
+      CommandResult result = simulateFile("steps: [wait: 1s]", "--simulate=1", endpoints);
 
       assertThat(result.err()).contains("nodes: 1, replicas: 1", "fails for 10s");
       assertThat(result.out()).contains("2 of 2 runs");

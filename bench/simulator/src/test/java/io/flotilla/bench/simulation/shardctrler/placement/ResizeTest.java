@@ -214,9 +214,14 @@ final class ResizeTest {
     assertThat(scene.cluster().placementSteps()).hasSize(before);
 
     resize(shrinkTo(3));
-    cluster.awaitBalance();
+    scene.pass(60 * SECOND);
 
+    assertThat(cluster.state().map().groups().values()).allMatch(g -> g.nodes().size() == 3);
     assertThat(cluster.replicasOn(2)).isZero();
+    assertThat(cluster.placement().getWaitingList())
+        .singleElement()
+        .asString()
+        .startsWith("node 2 keeps crashing");
   }
 
   @Test
