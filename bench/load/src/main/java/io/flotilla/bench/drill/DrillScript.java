@@ -103,6 +103,8 @@ public record DrillScript(
   }
 
   /**
+   * A drill whose steps come from a plan, which also compares keys of the user.
+   *
    * @param comparison runs after the clients have stopped, however the steps have ended, unless a
    *     signal has cancelled the drill
    */
