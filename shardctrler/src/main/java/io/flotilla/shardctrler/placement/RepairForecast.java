@@ -44,7 +44,9 @@ final class RepairForecast {
   /** The links to a node that has just died are not reported as down yet. */
   private SurveyReports withLinksDown(SurveyReports reports) {
     List<Integer> waiting =
-        silences.keySet().stream().filter(node -> silences.get(node) < replaceAfterNanos).toList();
+        silences.keySet().stream()
+            .filter(node -> silences.getOrDefault(node, 0L) < replaceAfterNanos)
+            .toList();
     var links = new TreeMap<>(reports.links());
     links.replaceAll((node, own) -> own.toBuilder().addAllDown(waiting).build());
     return new SurveyReports(reports.profiles(), reports.replicas(), links);

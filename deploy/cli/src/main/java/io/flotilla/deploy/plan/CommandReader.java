@@ -194,10 +194,11 @@ record CommandReader(String file, YamlDocument document, Consumer<String> warnin
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
       char closer = closers.isEmpty() ? '\0' : closers.element();
+      if (closer == '\'' && each != closer) {
+        continue;
+      }
       if (each == closer) {
         closers.pop();
-      } else if (closer == '\'') {
-        continue;
       } else if (each == '\\') {
         i++;
       } else if (each == '(' && (closer != '"' || text.charAt(i - 1) == '$')) {

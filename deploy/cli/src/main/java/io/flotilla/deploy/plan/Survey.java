@@ -187,8 +187,8 @@ final class Survey {
 
   /** The nodes need seconds to report a link as down, and to report it as up again. */
   private boolean hasMajority(GroupHealth group, Faults faults) {
-    for (int voter : group.voters()) {
-      Predicate<Integer> isOnItsSide = node -> hasStarted(node) && !faults.separates(voter, node);
+    for (int node : group.voters()) {
+      Predicate<Integer> isOnItsSide = other -> hasStarted(other) && !faults.separates(node, other);
       if (group.hasMajorityOn(isOnItsSide)) {
         return true;
       }

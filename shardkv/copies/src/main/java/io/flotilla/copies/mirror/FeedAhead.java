@@ -76,7 +76,7 @@ final class FeedAhead {
   }
 
   private static long bytesOf(FeedChange change) {
-    return OBJECT_BYTES
+    return (long) OBJECT_BYTES
         + change.key().size()
         + change.storedBytes().map(ByteString::size).orElse(0);
   }

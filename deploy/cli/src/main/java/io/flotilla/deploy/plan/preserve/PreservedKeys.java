@@ -1,5 +1,7 @@
 package io.flotilla.deploy.plan.preserve;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import com.google.protobuf.ByteString;
@@ -143,11 +145,11 @@ final class PreservedKeys implements Closeable {
       long expired = 0;
       for (long index = 0; index < keys; index++) {
         Fingerprint old = Fingerprint.read(in);
-        while (now.hasNext() && ORDER.compare(now.peek().key(), old.key()) < 0) {
-          differences.add(Differences.Kind.ADDED, now.next().key());
+        while (now.hasNext() && ORDER.compare(requireNonNull(now.peek()).key(), old.key()) < 0) {
+          differences.add(Differences.Kind.ADDED, requireNonNull(now.next()).key());
         }
-        if (now.hasNext() && now.peek().key().equals(old.key())) {
-          compareKey(old, now.next(), differences);
+        if (now.hasNext() && requireNonNull(now.peek()).key().equals(old.key())) {
+          compareKey(old, requireNonNull(now.next()), differences);
         } else if (old.hasExpiredAt(view.cut().time().toEpochMilli())) {
           expired++;
         } else {
@@ -155,7 +157,7 @@ final class PreservedKeys implements Closeable {
         }
       }
       while (now.hasNext()) {
-        differences.add(Differences.Kind.ADDED, now.next().key());
+        differences.add(Differences.Kind.ADDED, requireNonNull(now.next()).key());
       }
       return describe(differences, expired);
     }
