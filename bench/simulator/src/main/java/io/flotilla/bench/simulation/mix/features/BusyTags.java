@@ -69,7 +69,7 @@ final class BusyTags {
 
   /** Requires a time without steps, in the middle of which the controller changes its leader. */
   void requireRest() {
-    changeControllerLeader();
+    changeControllerLeader(run);
     int steps;
     int tries = 0;
     do {
@@ -79,13 +79,13 @@ final class BusyTags {
           run.cluster.placementSteps());
       steps = run.cluster.placementSteps().size();
       run.simulation.runFor(QUIET_NANOS);
-      changeControllerLeader();
+      changeControllerLeader(run);
       run.simulation.runFor(QUIET_NANOS);
     } while (run.cluster.placementSteps().size() > steps);
   }
 
   /** A transfer may fail, as one to a slow node does. */
-  private void changeControllerLeader() {
+  static void changeControllerLeader(Run run) {
     run.truth.controller().flatMap(state -> state.group(Seats.GID)).orElseThrow().nodeIds().stream()
         .filter(node -> !leadsController(run.cluster.nodes().get(node - 1)))
         .findFirst()

@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.mix.features;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -24,24 +23,20 @@ import java.util.stream.Stream;
  * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
  * groups for a few kilobytes. The last node runs in the process of the first, if no group begins on
  * both. In half of the runs, the faults begin while it spreads {@link BusyTags}, and it must come
- * to rest afterwards. In half of the others, the cluster has counted enough calls to give a node
- * its leaderships one by one.
+ * to rest afterwards. The other half ends with a {@link LongOutage}.
  */
 public final class Placement implements Activity {
   private static final int REPLICAS = 3;
 
   private static final long SECOND = 1_000_000_000L;
 
-  /** A cluster with 6,000 calls in a minute is busy, and a node that crashes forgets its part. */
-  private static final int BUSY_WAVES = 150;
-
-  private static final int WAVE_CALLS = 64;
+  private static final int LOOKS_PER_REQUEST = 5;
 
   private final RandomGenerator random;
   private final boolean hasBusyTags;
   private Optional<BusyTags> tags = Optional.empty();
   private long replaceAfterNanos;
-  private Optional<NoEarlyRepair> timers = Optional.empty();
+  private boolean isWatched;
 
   Placement(RandomGenerator random) {
     this.random = random;
@@ -96,34 +91,34 @@ public final class Placement implements Activity {
     if (hasBusyTags) {
       placeUntilBalanced(run);
       tags = Optional.of(new BusyTags(run));
-    } else if (random.nextBoolean()) {
-      makeBusy(run);
-    }
-  }
-
-  private static void makeBusy(Run run) {
-    for (int wave = 0; wave < BUSY_WAVES; wave++) {
-      CompletableFuture<?>[] gets =
-          IntStream.range(0, WAVE_CALLS)
-              .mapToObj(key -> run.cluster.operator().get(ByteString.copyFromUtf8("busy/" + key)))
-              .toArray(CompletableFuture<?>[]::new);
-      run.await("a wave of gets ends", CompletableFuture.allOf(gets)::isDone);
     }
   }
 
   @Override
   public void start(Run run, long nanos) {
-    NoEarlyRepair check = new NoEarlyRepair(run.cluster, replaceAfterNanos);
-    timers = Optional.of(check);
-    for (long at = 0; at < nanos; at += NoEarlyRepair.LOOK_NANOS) {
-      run.simulation.at(at, "look at the repairs", check::look);
-    }
-    for (long at = SECOND; at < nanos; at += SECOND) {
-      run.simulation.at(at, "look at the placement", () -> look(run, check));
-    }
+    watch(run);
   }
 
-  private static void look(Run run, NoEarlyRepair check) {
+  /** Looks at the placement as an operator does, until it is turned off. */
+  private void watch(Run run) {
+    isWatched = true;
+    look(run, new NoEarlyRepair(run.cluster, replaceAfterNanos), 0);
+  }
+
+  private void look(Run run, NoEarlyRepair check, long looks) {
+    check.look();
+    if (!isWatched) {
+      run.reached("repair after the full wait", check.repairs());
+      return;
+    }
+    if (looks % LOOKS_PER_REQUEST == 0) {
+      ask(run, check);
+    }
+    run.simulation.at(
+        NoEarlyRepair.LOOK_NANOS, "look at the placement", () -> look(run, check, looks + 1));
+  }
+
+  private static void ask(Run run, NoEarlyRepair check) {
     long askedNanos = check.now();
     run.then(
         run.cluster.operator().admin().placement(),
@@ -145,6 +140,7 @@ public final class Placement implements Activity {
   @Override
   public void finish(Run run) {
     tags.ifPresent(BusyTags::stop);
+    isWatched = false;
     run.await(enable(run, false));
   }
 
@@ -156,9 +152,15 @@ public final class Placement implements Activity {
       BusyTags busy = new BusyTags(run);
       busy.requireRest();
       busy.stop();
-      run.await(enable(run, false));
-      run.liveness.await(Run.WAIT_NANOS_MAX);
+    } else {
+      placeUntilBalanced(run);
+      watch(run);
+      LongOutage.play(run, replaceAfterNanos);
+      isWatched = false;
+      run.simulation.runFor(NoEarlyRepair.LOOK_NANOS);
     }
+    run.await(enable(run, false));
+    run.liveness.await(Run.WAIT_NANOS_MAX);
     run.reached("placement rests under load", hasBusyTags ? 1 : 0);
     run.reached("leader moved for load", BusyTags.stepsForLoad(run, "the leader"));
   }
@@ -201,7 +203,6 @@ public final class Placement implements Activity {
     sibling(run)
         .ifPresent(
             node -> run.truth.controller().ifPresent(state -> requireApart(state, node.id())));
-    run.reached("repair after the full wait", timers.map(NoEarlyRepair::repairs).orElse(0L));
     run.reached("placement step", run.cluster.placementSteps().size());
     run.reached("shard moved for load beside faults", BusyTags.stepsForLoad(run, "shard"));
   }

@@ -17,6 +17,7 @@
  * ├ KeySurveys                              asks for hot keys and usage, and judges the answers
  * ├ Placement, WrongClock, OldLevel         features of the nodes
  * │ ├ NoEarlyRepair                         checks the wait before a silent node is replaced
+ * │ ├ LongOutage                            keeps a node down for that long, and brings it back
  * │ └ BusyTags                              load for placement to follow, and the judge of its rest
  * ├ Resizes                                 grows, shrinks, drains, pauses and undoes
  * ├ Quota, Compactions, LargeValues         features of their disks
