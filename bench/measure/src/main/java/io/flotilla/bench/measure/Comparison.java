@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * The one way to compare. The sides take short turns, forwards and then backwards, so that a steady
  * drift of the machine's speed cancels out. The turns of one pass are a pair for a {@link Ratio}.
- * Only the width of the intervals and the clock end a comparison, never the ratios themselves.
+ * Only the width of the intervals, the number of calls and the clock end a comparison, never the
+ * ratios themselves.
  *
  * <p>Merges and compactions outlast a turn. So the next turn waits until all servers rest, and what
  * they did meanwhile lengthens their own last turn. If they work during a rival's turn, that is
@@ -44,6 +45,9 @@ final class Comparison {
 
   /** A side that has failed so often gets no more turns, which would each wait for a deadline. */
   static final int FAILURES_MAX = 3;
+
+  /** Sides that lack calls may extend a comparison to this multiple of its time limit. */
+  static final int OVERTIME_MAX = 6;
 
   /** The clock and the processors, which tests replace. */
   interface Machine {
@@ -120,21 +124,45 @@ final class Comparison {
     } while (passes < PASSES_MIN || goesOn((machine.seconds() - start) / passes * (passes + 2)));
     rest(OUTER_REST_TURNS_MAX);
     for (Side side : coldFrom(firstCounted())) {
-      var unused =
-          attempt.test(
-              "The warm-up of " + side.name(),
-              () -> {
-                throw new IOException("its compilers stayed busy; give it more time with --longer");
-              });
+      reportLackOfTime("The warm-up of " + side.name(), "its compilers stayed busy");
+    }
+    for (Side side : lackingCalls()) {
+      reportLackOfTime(
+          Text.line("Reaching %,d calls of %s", side.callsMin(), side.name()), "it was too slow");
     }
     return counted();
   }
 
+  private void reportLackOfTime(String what, String why) {
+    var unused =
+        attempt.test(
+            what,
+            () -> {
+              throw new IOException(why + "; give it more time with --longer");
+            });
+  }
+
   /** Whether to add two passes, after which the comparison will have taken so long. */
   private boolean goesOn(double seconds) {
+    if (!lackingCalls().isEmpty()) {
+      return seconds <= OVERTIME_MAX * schedule.limit();
+    }
     return coldFrom(firstCounted()).isEmpty()
         ? !isNarrow() && seconds <= schedule.limit()
         : seconds <= schedule.limit() + schedule.warm();
+  }
+
+  /** The sides with too few calls in the passes that count, except those that have failed. */
+  private List<Side> lackingCalls() {
+    int first = firstCounted();
+    return sides.stream()
+        .filter(side -> failures.count(side) < FAILURES_MAX)
+        .filter(side -> callsIn(takenFrom(first, side)) < side.callsMin())
+        .toList();
+  }
+
+  private double callsIn(List<Account> taken) {
+    return taken.stream().mapToDouble(account -> account.turn.calls() * schedule.turn()).sum();
   }
 
   private void take(Side side) throws InterruptedException {

@@ -85,7 +85,10 @@ final class Driver {
             schedule.turn() * scale,
             schedule.limit() * scale * patience);
     double shareMax = scale < 1 ? Double.POSITIVE_INFINITY : Work.BUSY_SHARE;
-    Text.say("The benchmark rounds take up to about %.0f s", scaled.limit());
+    long calls = sides.stream().mapToLong(Side::callsMin).max().orElse(0);
+    Text.say(
+        "The benchmark rounds take up to about %.0f s%s",
+        scaled.limit(), calls == 0 ? "" : Text.line(", or as long as %,d calls need", calls));
     List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::attempt).run();
     for (int i = 0; i < sides.size(); i++) {
       List<String> rates = all.get(i).all().stream().map(Driver::describe).toList();
@@ -251,7 +254,7 @@ final class Driver {
             LoadConfig.TIMEOUT_DEFAULT,
             Linux.processes(store.pids()));
     List<LoadReport> reports =
-        LoadRun.runOn(List.of(store.client()), List.of(config), false, Progress.NONE);
+        LoadRun.runOn(store.clients(), List.of(config), false, Progress.NONE);
     Optional<String> problem = LoadReport.problem(reports);
     if (problem.isPresent() && load.rate() == 0) {
       throw new IOException(store.name() + ", " + load + ": " + problem.get());

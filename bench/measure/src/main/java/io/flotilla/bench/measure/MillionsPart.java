@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -44,6 +45,13 @@ final class MillionsPart {
   /** A store that reads this share of its files from the disk has not had them in the cache. */
   private static final double UNCACHED_SHARE = 0.05;
 
+  /** The calls of {@link #putting} decide how long these comparisons really take. */
+  private static final TurnSchedule PUTS = new TurnSchedule(60, 8, 200);
+
+  /** The sides that are too slow for a whole cycle of merges get this share of a turn. */
+  private static final double SLOW_TURN_SHARE = 0.25;
+
+  private static final int SMALL_CLIENTS = 64;
   private static final int SCANS_OUTSTANDING = 16;
   private static final double SCAN_LAYOUT_SECONDS = 6;
 
@@ -52,6 +60,7 @@ final class MillionsPart {
   private final int keys;
 
   private final Map<Store, ProcessScope> scopes = new LinkedHashMap<>();
+  private final List<Servers> releases = new ArrayList<>();
   private final Map<Store, Long> readBytes = new HashMap<>();
   private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
   private final List<String> uncached = new ArrayList<>();
@@ -64,7 +73,13 @@ final class MillionsPart {
       new Table("operation", "store", "ops/s", "p50, ms", "p99, ms", "server CPU, µs/op");
   private final Table sincePrevious =
       new Table(
-          "operation", "ops/s", "p50, ms", "p99, ms", "server CPU, µs/op", "speed-up since then");
+          "operation",
+          "ops/s",
+          "p50, ms",
+          "p99, ms",
+          "server CPU, µs/op",
+          "speed-up since then",
+          "server CPU, now over then");
   private final Table held = footprintTable();
   private final Table heldByPrevious = footprintTable();
 
@@ -115,6 +130,7 @@ final class MillionsPart {
     Servers servers = testbed.start(Setup.PLAIN.withHeap(HEAP_MIB));
     Store ours = servers.store();
     scopes.put(ours, servers.scope);
+    releases.add(servers);
     startPeers();
     String memory = limitMemory();
     fill();
@@ -122,10 +138,14 @@ final class MillionsPart {
       throw new IOException("Flotilla has not taken its keys");
     }
     Store unary = servers.unary();
-    Ratio batchedPuts = compareWithUnary("put", unary, Load.PUT_MANY, new TurnSchedule(80, 5, 280));
+    List<Store> withUnary = new ArrayList<>(stores());
+    withUnary.add(unary);
+    Ratio batchedPuts = addUnary("put", unary, compare("put", withUnary, this::putting, PUTS));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    Ratio batchedGets = compareWithUnary("get", unary, Load.GET_MANY, new TurnSchedule(30, 2, 80));
+    TurnSchedule gets = new TurnSchedule(30, 2, 80);
+    Ratio batchedGets =
+        addUnary("get", unary, compare("get", withUnary, overAll(Load.GET_MANY), gets));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
@@ -134,6 +154,7 @@ final class MillionsPart {
     compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), single);
     compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), single);
     measureFootprints();
+    compareSmallClients();
     // The last two loads change the rows that the others read.
     prepareReads();
     List<Store> transactional =
@@ -143,11 +164,7 @@ final class MillionsPart {
         transactional,
         Load.TRANSFERS,
         new TurnSchedule(90, 4, 100));
-    compare(
-        "put of a new key",
-        stores().stream().map(NewKeys::of).toList(),
-        overAll(Load.PUT_MANY),
-        new TurnSchedule(30, 5, 170));
+    compare("put of a new key", stores().stream().map(NewKeys::of).toList(), this::putting, PUTS);
     write(section, memory, batchedPuts, batchedGets);
   }
 
@@ -172,6 +189,7 @@ final class MillionsPart {
           () -> {
             Servers previous = testbed.startPrevious(Setup.PLAIN.withHeap(HEAP_MIB));
             scopes.put(previous.store(), previous.scope);
+            releases.add(previous);
             previousName = previous.store().name();
           });
     }
@@ -237,12 +255,36 @@ final class MillionsPart {
         });
   }
 
-  /** Returns the speed-up that batching gives Flotilla. */
-  private Ratio compareWithUnary(String call, Store unary, Load load, TurnSchedule schedule)
-      throws Exception {
-    List<Store> stores = new ArrayList<>(scopes.keySet());
-    stores.add(unary);
-    Map<String, Turns> turns = compare(call, stores, overAll(load), schedule);
+  /**
+   * A store rewrites all its rows about once in as many puts as it has keys. A shorter comparison
+   * would either miss that merge or be dominated by it.
+   */
+  private Side putting(Store store) {
+    Side side = cached(store, overAll(Load.PUT_MANY));
+    if (!List.of(Setup.PLAIN.name(), previousName, Peers.RHEA_KV).contains(store.name())) {
+      return side.shortened(SLOW_TURN_SHARE);
+    }
+    return testbed.options.isSmoke ? side : side.making(keys);
+  }
+
+  /** Clients that have nothing to batch, and whose sessions alternate in each shard. */
+  private void compareSmallClients() throws InterruptedException {
+    ProcessScope clients = testbed.scope().child();
+    List<Store> crowded =
+        releases.stream()
+            .filter(servers -> scopes.containsKey(servers.store()))
+            .map(servers -> servers.crowded(clients, SMALL_CLIENTS))
+            .toList();
+    compare(
+        "put, " + SMALL_CLIENTS + " small clients",
+        crowded,
+        overAll(Load.of(Workload.PUT, SMALL_CLIENTS)),
+        new TurnSchedule(30, 2, 50));
+    clients.clear();
+  }
+
+  /** Adds the rows of the unbatched side. Returns the speed-up that batching gives Flotilla. */
+  private Ratio addUnary(String call, Store unary, Map<String, Turns> turns) {
     Turns batched = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
     Turns unbatched = Objects.requireNonNull(turns.get(unary.name()));
     headline.row(call + ", batched", batched.rate(), cell(batched, turns, Peers.RHEA_KV), "");
@@ -274,10 +316,14 @@ final class MillionsPart {
   private Map<String, Turns> compare(
       String call, List<Store> stores, Load load, TurnSchedule schedule)
       throws InterruptedException {
+    return compare(call, stores, store -> cached(store, load), schedule);
+  }
+
+  private Map<String, Turns> compare(
+      String call, List<Store> stores, Function<Store, Side> side, TurnSchedule schedule)
+      throws InterruptedException {
     Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
-    List<Turns> all =
-        testbed.driver.compare(
-            stores.stream().map(store -> cached(store, load)).toList(), schedule);
+    List<Turns> all = testbed.driver.compare(stores.stream().map(side).toList(), schedule);
     Map<String, Turns> byName = new HashMap<>();
     Turns ours = all.get(0);
     for (int i = 0; i < stores.size(); i++) {
@@ -291,13 +337,16 @@ final class MillionsPart {
             turns.p50Millis(),
             turns.p99Millis(),
             turns.serverMicros(),
-            ours.over(turns));
+            ours.over(turns),
+            ours.serverMicrosOver(turns));
       } else {
         rates.row(
             call, name, turns.rate(), turns.p50Millis(), turns.p99Millis(), turns.serverMicros());
       }
       if (i > 0) {
-        Text.say("=> %s: speed-up of %s over %s", call, ours.over(turns), name);
+        Text.say(
+            "=> %s: speed-up of %s over %s, with %s times its server CPU",
+            call, ours.over(turns), name, ours.serverMicrosOver(turns));
       }
     }
     addSpeedUps(ratios, call, byName);

@@ -98,6 +98,12 @@ final class Servers {
             scope.own(new Crowd(1, Protocol.UNARY, config)).targets().get(0));
   }
 
+  /** The same, called by many clients with a session each. They end with {@code owner}. */
+  Store crowded(ProcessScope owner, int clients) {
+    Crowd crowd = owner.own(new Crowd(clients, Protocol.LIBRARY, config));
+    return new Store(setup.name(), store().pids(), crowd.targets());
+  }
+
   List<Integer> ids() {
     return List.copyOf(nodes.keySet());
   }

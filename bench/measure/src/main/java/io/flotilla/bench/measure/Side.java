@@ -6,8 +6,23 @@ import java.util.List;
  * One of the things that a {@link Comparison} compares.
  *
  * @param pids the servers that do its work; sides that share servers name the same list
+ * @param callsMin the comparison goes on until the side's counted turns have made so many calls
  */
-record Side(String name, List<Long> pids, Step step) {
+record Side(String name, List<Long> pids, Step step, long callsMin) {
+  Side(String name, List<Long> pids, Step step) {
+    this(name, pids, step, 0);
+  }
+
+  /** The same load, of which at least so many calls must count. */
+  Side making(long calls) {
+    return new Side(name, pids, step, calls);
+  }
+
+  /** The same load for only a share of each turn. */
+  Side shortened(double share) {
+    return new Side(name, pids, seconds -> step.run(share * seconds));
+  }
+
   /** A load that runs for about so long. */
   interface Step {
     Turn run(double seconds) throws Exception;

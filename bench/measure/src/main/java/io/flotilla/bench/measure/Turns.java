@@ -41,6 +41,11 @@ record Turns(List<Turn> all) {
     return Ratio.of(contributions(), other.contributions());
   }
 
+  /** The same for {@link #serverMicros}, so less is better. */
+  Ratio serverMicrosOver(Turns other) {
+    return Ratio.of(serverContributions(), other.serverContributions());
+  }
+
   /**
    * One value for each turn, such that their mean is {@link #rate} and has its variance. This is
    * the delta method for a quotient of two sums. Turns of equal weight keep their own rates.
@@ -49,6 +54,12 @@ record Turns(List<Turn> all) {
     double rate = rate();
     double weight = mean(Turn::weight);
     return values(turn -> rate + (turn.rate() - rate) * turn.weight() / weight);
+  }
+
+  private double[] serverContributions() {
+    double micros = serverMicros();
+    double calls = mean(Turn::calls);
+    return values(turn -> micros + (turn.serverMicros() - micros) * turn.calls() / calls);
   }
 
   private double mean(ToDoubleFunction<Turn> figure) {

@@ -190,6 +190,48 @@ final class ComparisonTest {
     assertThat(noisy.now).isCloseTo(MINUTE.limit(), withinPercentage(5));
   }
 
+  /** The cold turns of the first 30 s do not count, so their calls do not either. */
+  @Test
+  void itGoesOnUntilASideHasMadeItsCalls() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+    machine.drift = 0;
+
+    List<Turns> turns =
+        machine.compare(
+            MINUTE,
+            machine.store(0, 10, 0).shortened(0.25),
+            machine.compiling(1, 30).making(9_000));
+
+    assertThat(turns.get(1).all()).hasSize(90);
+    assertThat(turns.get(1).over(turns.get(0)).value()).isCloseTo(10, within(1e-9));
+    assertThat(machine.cpuSeconds[0]).isEqualTo(machine.cpuSeconds[1] / 4);
+    assertThat(machine.driver.hasGaps()).isFalse();
+  }
+
+  @Test
+  void aSideThatIsTooSlowForItsCallsIsReported() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+
+    machine.compare(MINUTE, machine.store(0, 100, 0), machine.store(1, 1, 0).making(9_000));
+
+    assertThat(machine.now)
+        .isCloseTo(Comparison.OVERTIME_MAX * MINUTE.limit(), withinPercentage(5));
+    assertThat(machine.driver.takeRemarks()).containsExactly("Reaching 9,000 calls of 1 failed.");
+  }
+
+  @Test
+  void theRatioOfProcessorTimeWeighsEachTurnByItsCalls() {
+    Turn many = new Turn(300, 1, 1, 1, 10, 0, 1);
+    Turn few = new Turn(100, 1, 1, 1, 10, 0, 1);
+    Turn dear = new Turn(100, 1, 1, 1, 40, 0, 1);
+
+    Ratio ratio =
+        new Turns(List.of(many, few.stretched(5), many, few.stretched(5)))
+            .serverMicrosOver(new Turns(List.of(dear, dear, dear, dear)));
+
+    assertThat(ratio.value()).isCloseTo(0.5, within(1e-9));
+  }
+
   /** The last of these merges outlasts the wait after its turn, and runs into the rival's. */
   @Test
   void deferredWorkIsChargedToItsOwnStore() throws Exception {
