@@ -280,18 +280,19 @@ public final class DrillRun {
         load.refusals(),
         context.problems(),
         context.doubts(),
-        notes(context),
+        notes(context, isWhole),
         context.compared(),
         context.trends());
   }
 
   /** A built-in drill on its own cluster meets no keys but its own. */
-  private List<String> notes(DrillContext context) {
+  private List<String> notes(DrillContext context, boolean isWhole) {
     List<String> notes = new ArrayList<>(context.notes());
     notes.addAll(context.compared());
     if (context.compared().isEmpty()
         && (site.nodes().isEmpty() || drill.comparison().isPresent())) {
-      notes.add(OWN_KEYS_ONLY);
+      notes.add(
+          isWhole ? OWN_KEYS_ONLY : "the drill was cut short, so your keys were not compared");
     }
     return notes;
   }
