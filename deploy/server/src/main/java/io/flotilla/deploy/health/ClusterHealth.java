@@ -117,8 +117,7 @@ public final class ClusterHealth implements JsonText {
                     ? "if it runs, check its tls settings; a new CA needs the runbook's steps ("
                         + reports.tlsFailures().get(address)
                         + ")"
-                    : "start it"
-                        + (canDrain ? adviseDrain("; if it is lost for good", node) : "")));
+                    : "start it" + (canDrain ? adviseLoss(node) : "")));
     addStoreProblems();
     addClashes();
     unstable.forEach(this::addCrashes);
@@ -366,6 +365,14 @@ public final class ClusterHealth implements JsonText {
           Part.LINK.of(node) + " is slow",
           "check its network and its processor, give a distant node its own node.zone" + drain);
     }
+  }
+
+  /** There is nothing to drain once placement has replaced the node's replicas. */
+  private String adviseLoss(int node) {
+    String lost = "; if it is lost for good";
+    return groups.stream().anyMatch(group -> group.voters().contains(node))
+        ? adviseDrain(lost, node)
+        : lost + ": flotilla ctl nodes forget " + node;
   }
 
   private String adviseDrain(String when, int node) {

@@ -59,6 +59,19 @@ public final class MonitorClient {
     return new Search().run(seeds, SEARCHES_MAX);
   }
 
+  /**
+   * Asks a node and all that it names. If it gives no report, as while it stops, the search begins
+   * at {@code others}, because the silence of one node says nothing about the cluster.
+   */
+  public CompletableFuture<NodeReports> reports(String own, List<String> others) {
+    return reports(List.of(own))
+        .thenCompose(
+            found ->
+                found.byAddress().isEmpty() && !others.isEmpty()
+                    ? reports(others)
+                    : CompletableFuture.completedFuture(found));
+  }
+
   /** The report of one node, if it answers. Never fails. */
   public CompletableFuture<Optional<NodeHealth>> report(String address) {
     return ask(address, Monitor.HEALTH, HealthRequest.getDefaultInstance())

@@ -37,6 +37,9 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
   /** Not the node's own client: a stalled loop must not stall the report about it. */
   private final GrpcRpc rpc;
 
+  /** The nodes that gave a report the last time. */
+  private volatile List<String> responders = List.of();
+
   /**
    * @param endpoint the client port of this node
    * @param notReady why this node is not ready; empty if it is
@@ -68,7 +71,8 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
 
   private void answer(HttpExchange exchange, String path) {
     MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
-    CompletionStage<NodeReports> found = reports.get(() -> monitor.reports(List.of(endpoint)));
+    CompletionStage<NodeReports> found =
+        reports.get(() -> monitor.reports(endpoint, responders).thenApply(this::remember));
     if (path.equals(HEALTH)) {
       found
           .thenApplyAsync(all -> new ClusterHealth(all, notReady.get()), threads)
@@ -88,6 +92,11 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
           .get(() -> found.thenCompose(monitor::events))
           .thenAcceptAsync(timeline -> send(exchange, true, timeline), threads);
     }
+  }
+
+  private NodeReports remember(NodeReports found) {
+    responders = List.copyOf(found.byAddress().keySet());
+    return found;
   }
 
   private static void send(HttpExchange exchange, boolean isOk, JsonText body) {

@@ -306,13 +306,13 @@ final class CheckupTest {
   }
 
   @Test
-  void aDeadNodeIsToBeDrainedOnlyWhileEveryGroupHasAMajority() {
+  void aDeadNodeIsToBeGivenUpOnlyWhileEveryGroupHasAMajority() {
     node.getTopologyBuilder().putNodes(2, "n2");
-    assertThat(problems()).anyMatch(each -> each.remedy().endsWith("ctl drain 2"));
+    assertThat(problems()).anyMatch(each -> each.remedy().endsWith("ctl nodes forget 2"));
 
     node.getTopologyBuilder().addGroupsBuilder().setGid(2).addReplicas(2);
     assertThat(problems().get(0).remedy()).endsWith("ctl recover");
-    assertThat(problems()).noneMatch(each -> each.remedy().contains("drain"));
+    assertThat(problems()).noneMatch(each -> each.remedy().matches(".*(drain|forget).*"));
   }
 
   @Test

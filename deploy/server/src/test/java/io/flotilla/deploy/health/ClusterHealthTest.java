@@ -93,6 +93,28 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aStoppingNodeReportsTheClusterAsTheOthersSeeIt() {
+    ScriptedNodes nodes =
+        new ScriptedNodes(Map.of("n2", List.of(node(2, 2)), "n3", List.of(node(3, 2))));
+
+    NodeReports found =
+        new MonitorClient(nodes, MonitorClient.TIMEOUT).reports("n1", List.of("n1", "n2")).join();
+
+    assertThat(new ClusterHealth(found, "stopping").status()).isEqualTo(Status.DEGRADED);
+  }
+
+  @Test
+  void aLostNodeWithoutReplicasIsForgottenAndNotDrained() {
+    topology.putNodes(4, "n4");
+
+    assertThat(judge(node(1, 1), node(2, 1)).remedies())
+        .extracting(Problem::remedy)
+        .contains(
+            "start it; if it is lost for good: flotilla ctl drain 3",
+            "start it; if it is lost for good: flotilla ctl nodes forget 4");
+  }
+
+  @Test
   void aLeaderThatStaysAwayIsAnOutage() {
     ScriptedNodes nodes =
         new ScriptedNodes(Map.of("n1", List.of(node(1, 3)), "n2", List.of(node(2, 3))));
