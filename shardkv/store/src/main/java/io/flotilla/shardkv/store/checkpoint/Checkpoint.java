@@ -271,21 +271,30 @@ public final class Checkpoint {
   }
 
   /** One walk for each layer that is visible for the namespace, starting at a key. */
-  public static List<LayerWalk> walks(
+  private static List<LayerWalk> walks(
       List<Layer> newestFirst,
       Namespace namespace,
       RowKind kind,
       ByteString start,
       Direction direction) {
     List<LayerWalk> walks = new ArrayList<>();
+    for (Layer layer : visible(newestFirst, namespace)) {
+      walks.add(layer.walk(namespace, kind, start, direction));
+    }
+    return walks;
+  }
+
+  /** The layers that may have entries of the namespace, down to one that hides the others. */
+  public static List<Layer> visible(List<Layer> newestFirst, Namespace namespace) {
+    List<Layer> visible = new ArrayList<>();
     for (Layer layer : newestFirst) {
       if (layer.covers(namespace)) {
-        walks.add(layer.walk(namespace, kind, start, direction));
+        visible.add(layer);
       }
       if (layer.hidesBelow(namespace)) {
         break;
       }
     }
-    return walks;
+    return visible;
   }
 }

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.BlockRange;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
@@ -174,6 +175,15 @@ public final class Layer {
     return new TableWalk(tableOf(to), TableKey.of(namespace, kind, ByteString.EMPTY), to, false);
   }
 
+  /** Walks all entries of a namespace and kind, for a merge. */
+  public EntryWalk entries(Namespace namespace, RowKind kind) {
+    byte[] from = TableKey.of(namespace, kind, ByteString.EMPTY);
+    byte[] to = TableKey.endOf(namespace, kind);
+    int last = tableOf(to);
+    int end = last >= 0 && Arrays.equals(tables.get(last).firstKey(), to) ? last : last + 1;
+    return TableFile.entries(tables.subList(Math.max(0, tableOf(from)), end), from, to);
+  }
+
   /** The blocks with the data rows of a range, for each table that has any. */
   public List<BlockRange> blockRanges(Namespace namespace, KeyRange range) throws StoreDamage {
     byte[] from = TableKey.of(namespace, RowKind.DATA, range.from());
@@ -210,7 +220,7 @@ public final class Layer {
   }
 
   /** Walks the layer's tables in order. It decodes only the rows that are asked for. */
-  public final class TableWalk implements LayerWalk {
+  private final class TableWalk implements LayerWalk {
     private final byte[] from;
     private final byte[] to;
     private final boolean isForward;
@@ -241,15 +251,10 @@ public final class Layer {
     @Override
     public Optional<StoredRow> row() {
       if (!isDecoded) {
-        row = encoded().row();
+        row = found.orElseThrow().row();
         isDecoded = true;
       }
       return row;
-    }
-
-    /** The current entry, which is valid until the next {@link #advance}. */
-    public TableFile.Encoded encoded() {
-      return found.orElseThrow();
     }
 
     @Override

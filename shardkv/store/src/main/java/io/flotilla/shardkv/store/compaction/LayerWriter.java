@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.compaction;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
@@ -8,7 +9,6 @@ import io.flotilla.shardkv.store.checkpoint.Layer;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.Overlay;
-import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -18,11 +18,13 @@ import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.table.TableWriter;
-import io.flotilla.shardkv.store.walk.LayerWalk;
-import io.flotilla.shardkv.store.walk.MergedWalk;
+import io.flotilla.shardkv.store.walk.EntryMerge;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +50,8 @@ public final class LayerWriter {
   private final List<NamespaceEntry> namespaces = new ArrayList<>();
   private final List<Long> numbers = new ArrayList<>();
   private Optional<TableWriter> writer = Optional.empty();
-  private Optional<MergedWalk> walk = Optional.empty();
+  private Optional<EntryMerge> walk = Optional.empty();
+  private final byte[] ownerValue = new byte[Integer.BYTES];
   private long tableBytesMax;
   private long indexBytes;
 
@@ -101,20 +104,32 @@ public final class LayerWriter {
               || layers.stream().anyMatch(layer -> layer.hidesBelow(namespace)));
     }
 
-    private MergedWalk walk(Part part) {
-      List<LayerWalk> walks = new ArrayList<>();
-      walks.add(overlay.sorted(part.namespace(), part.kind()));
-      if (!overlay.hidesBelow(part.namespace())) {
-        walks.addAll(
-            Checkpoint.walks(
-                layers, part.namespace(), part.kind(), ByteString.EMPTY, Direction.FORWARD));
+    private EntryMerge walk(Namespace namespace, RowKind kind) {
+      List<EntryWalk> walks = new ArrayList<>();
+      walks.add(overlay.sorted(namespace, kind));
+      if (!overlay.hidesBelow(namespace)) {
+        Checkpoint.visible(layers, namespace)
+            .forEach(layer -> walks.add(layer.entries(namespace, kind)));
       }
-      return new MergedWalk(walks);
+      return new EntryMerge(walks);
     }
   }
 
-  /** One table of one namespace. */
-  private record Part(Namespace namespace, RowKind kind) {}
+  /** One table of one namespace, and what was written of it. */
+  private static final class Part {
+    final Namespace namespace;
+    final RowKind kind;
+    final byte[] prefix;
+    long rows;
+    long removed;
+    long bytes;
+
+    Part(Namespace namespace, RowKind kind) {
+      this.namespace = namespace;
+      this.kind = kind;
+      this.prefix = TableKey.of(namespace, kind, ByteString.EMPTY);
+    }
+  }
 
   /** Writes only the namespaces of {@code wanted}, which ascend. */
   LayerWriter(CheckpointDirectory directory, Sources sources, Collection<Namespace> wanted) {
@@ -137,15 +152,14 @@ public final class LayerWriter {
       }
       Part part = parts.getFirst();
       if (walk.isEmpty()) {
-        walk = Optional.of(begin(part));
+        walk = Optional.of(sources.walk(part.namespace, part.kind));
       }
-      MergedWalk keys = walk.get();
-      keys.advance();
-      if (keys.atEnd()) {
-        parts.removeFirst();
-        walk = Optional.empty();
+      EntryMerge entries = walk.get();
+      if (entries.next()) {
+        budget -= KEY_COST_BYTES + (isStale(part, entries) ? 0 : write(part, entries));
       } else {
-        budget -= KEY_COST_BYTES + write(part, keys.winner());
+        count(parts.removeFirst());
+        walk = Optional.empty();
       }
     }
     return false;
@@ -167,40 +181,43 @@ public final class LayerWriter {
     numbers.forEach(directory::discard);
   }
 
-  private MergedWalk begin(Part part) {
-    Namespace namespace = part.namespace();
-    int last = namespaces.size() - 1;
-    if (last < 0 || !namespaces.get(last).namespace().equals(namespace)) {
-      namespaces.add(new NamespaceEntry(namespace, sources.hidesBelow(namespace), 0, 0, 0));
+  /** Whether the current entry is one of the directory of keys that has outlived its shard. */
+  private boolean isStale(Part part, EntryMerge entries) {
+    if (!DirectoryEntries.areIn(part.namespace)) {
+      return false;
     }
-    return sources.walk(part);
+    EntryView entry = entries.entry();
+    if (part.kind == RowKind.DATA && entry.isPlain()) {
+      entry.copyValue(ownerValue, 0);
+      return !sources.owners().contains(DirectoryEntries.ownerOf(ownerValue, entry.counter()));
+    }
+    Optional<StoredRow> row = entries.row();
+    return row.isPresent()
+        && DirectoryEntries.isStale(part.kind, row.get().row(), sources.owners());
   }
 
-  /** Writes the entry at which {@code source} stands, and returns how many bytes that has moved. */
-  private long write(Part part, LayerWalk source) throws DiskException, StoreDamage {
-    if (DirectoryEntries.areIn(part.namespace())
-        && source
-            .row()
-            .filter(entry -> DirectoryEntries.isStale(part.kind(), entry.row(), sources.owners()))
-            .isPresent()) {
-      return 0;
-    }
-    ByteString key = source.key();
-    if (source instanceof Layer.TableWalk filed && filed.encoded().isPlain()) {
-      long bytes = (long) key.size() + table().copy(filed.encoded());
-      count(part.kind(), 1, bytes);
+  /** Writes the current entry, and returns how many bytes that has moved. */
+  private long write(Part part, EntryMerge entries) throws DiskException, StoreDamage {
+    EntryView entry = entries.entry();
+    if (entry.isPlain()) {
+      table().copy(part.prefix, entry);
+      int bytes = entry.keyBytes() + entry.valueBytes();
+      part.rows++;
+      part.bytes += bytes;
       return bytes;
     }
-    Optional<StoredRow> row = source.row();
-    if (row.isEmpty() && sources.isOldest()) {
+    Optional<StoredRow> row = entries.row();
+    if (row.isPresent()) {
+      part.rows++;
+      part.bytes += entry.keyBytes() + row.get().valueBytes();
+    } else if (sources.isOldest()) {
       return 0;
+    } else {
+      part.removed++;
     }
-    count(
-        part.kind(),
-        row.isPresent() ? 1 : 0,
-        row.isPresent() ? key.size() + row.get().valueBytes() : 0);
-    byte[] tableKey = TableKey.of(part.namespace(), part.kind(), key);
-    return (long) key.size() + table().put(tableKey, row, sources.staying());
+    byte[] tableKey = Arrays.copyOf(part.prefix, part.prefix.length + entry.keyBytes());
+    entry.copyKey(tableKey, part.prefix.length);
+    return (long) entry.keyBytes() + table().put(tableKey, row, sources.staying());
   }
 
   /** The table for the next entry. */
@@ -217,12 +234,15 @@ public final class LayerWriter {
     return writer.get();
   }
 
-  /** Counts one entry, which is the marker of a removed key if {@code rows} is 0. */
-  private void count(RowKind kind, int rows, long bytes) {
+  /** Adds a finished part to the entry of its namespace. */
+  private void count(Part part) {
+    Namespace namespace = part.namespace;
+    if (namespaces.isEmpty() || !Iterables.getLast(namespaces).namespace().equals(namespace)) {
+      namespaces.add(new NamespaceEntry(namespace, sources.hidesBelow(namespace), 0, 0, 0));
+    }
     int last = namespaces.size() - 1;
-    NamespaceEntry entry = namespaces.get(last);
-    namespaces.set(last, entry.plus(rows, 1 - rows, bytes));
-    indexBytes += kind == RowKind.EXPIRY ? LayerEntry.sizeOf(rows, bytes) : 0;
+    namespaces.set(last, namespaces.get(last).plus(part.rows, part.removed, part.bytes));
+    indexBytes += part.kind == RowKind.EXPIRY ? LayerEntry.sizeOf(part.rows, part.bytes) : 0;
   }
 
   private void finishTable() throws DiskException, StoreDamage {

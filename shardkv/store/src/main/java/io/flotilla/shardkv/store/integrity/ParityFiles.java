@@ -25,7 +25,8 @@ import java.util.function.Consumer;
  * The manifest does not list the parities, and any of them may be missing. On the file loop.
  *
  * <p>A parity is made from the finished file, because its columns depend on the length, and because
- * this pass is also the first check of what was written.
+ * this pass is also the first check of the whole file. Making it while the table is written would
+ * save a few percent of a merge, and leave that check to the {@link Scrubber}, up to days later.
  */
 public final class ParityFiles {
   private static final String PREFIX = "parity-";

@@ -7,6 +7,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.util.ArrayList;
@@ -297,7 +298,7 @@ public final class Overlay {
   }
 
   /** See {@link RowTable#sorted}. */
-  public LayerWalk sorted(Namespace namespace, RowKind kind) {
+  public EntryWalk sorted(Namespace namespace, RowKind kind) {
     return table(namespace, kind).sorted();
   }
 

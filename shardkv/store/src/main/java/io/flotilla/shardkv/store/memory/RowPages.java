@@ -7,6 +7,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.walk.EntryView;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -180,6 +181,18 @@ final class RowPages {
       return Slot.of(Row.of(stored.substring(lifetime.headerBytes()), counter, lifetime));
     }
     return Slot.of(state == TOMBSTONE ? Row.tombstone(counter) : Row.of(value(page, at), counter));
+  }
+
+  /** Shows the entry in a record. */
+  void show(int address, EntryView view) {
+    byte[] page = page(address);
+    int at = at(address);
+    int valueAt = at + KEY + keyBytes(page, at);
+    view.showKey(page, at + KEY, valueAt);
+    if (state(page, at) == PRESENT && (int) INT.get(page, at + CAPACITY) != ELSEWHERE) {
+      long counter = (long) LONG.get(page, at + COUNTER);
+      view.showPlain(counter, page, valueAt, valueAt + (int) INT.get(page, at + VALUE));
+    }
   }
 
   /** Whether the key of a record has a row. */

@@ -6,6 +6,8 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.Arrays;
@@ -160,40 +162,43 @@ final class RowTable {
   }
 
   /** Walks all keys in a private sorted copy that shares no state with {@link #walk}. */
-  LayerWalk sorted() {
+  EntryWalk sorted() {
     return new RecordWalk(RecordSort.byKey(pages, records().toArray()));
   }
 
   /** A walk over records of a frozen table. It needs no lookups, because no record moves. */
-  private final class RecordWalk implements LayerWalk {
+  private final class RecordWalk implements EntryWalk {
+    /** Records lie in the order of their writes, so the walk waits for this many at once. */
+    private static final int AHEAD_RECORDS = 16;
+
     private final int[] records;
+
+    /** Takes the touched bytes, so that the compiler keeps their loads. */
+    private final int[] touched = new int[1];
+
     private int next;
-    private int record = RowPages.NONE;
-    private ByteString key = ByteString.EMPTY;
 
     RecordWalk(int[] records) {
       this.records = records;
     }
 
     @Override
-    public boolean atEnd() {
-      return record == RowPages.NONE;
-    }
-
-    @Override
-    public ByteString key() {
-      return key;
+    public boolean next(EntryView view) {
+      if (next == records.length) {
+        return false;
+      }
+      if (next % AHEAD_RECORDS == 0) {
+        for (int i = next; i < Math.min(records.length, next + AHEAD_RECORDS); i++) {
+          touched[0] += pages.touch(records[i], kind);
+        }
+      }
+      pages.show(records[next++], view);
+      return true;
     }
 
     @Override
     public Optional<StoredRow> row() {
-      return pages.slot(record).row().map(StoredRow::inMemory);
-    }
-
-    @Override
-    public void advance() {
-      record = next < records.length ? records[next++] : RowPages.NONE;
-      key = atEnd() ? ByteString.EMPTY : pages.key(record);
+      return pages.slot(records[next - 1]).row().map(StoredRow::inMemory);
     }
   }
 

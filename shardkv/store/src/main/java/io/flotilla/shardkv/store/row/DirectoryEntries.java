@@ -29,6 +29,11 @@ public final class DirectoryEntries {
     return new Namespace(entry.value().asReadOnlyByteBuffer().getInt(), entry.counter());
   }
 
+  /** The same for an entry with this value and counter. */
+  public static Namespace ownerOf(byte[] value, long counter) {
+    return new Namespace(Ints.fromByteArray(value), counter);
+  }
+
   /**
    * Whether a checkpoint needs this row of the directory no more, if only {@code owners} have rows
    * in it. The mark goes with the last of them, so that an empty store has no files.

@@ -31,7 +31,7 @@ public final class KeyPrefixes {
   public static int end(byte[] key, int from, int depth) {
     int end = from;
     for (int i = 0; i < depth; i++) {
-      int next = next(key, end);
+      int next = next(key, end, key.length);
       if (next == NONE) {
         break;
       }
@@ -40,9 +40,9 @@ public final class KeyPrefixes {
     return end;
   }
 
-  /** The end of the first separator from {@code from} on. */
-  public static int next(byte[] key, int from) {
-    for (int at = from; at < key.length; at++) {
+  /** The end of the first separator from {@code from} on, in a key of this length. */
+  public static int next(byte[] key, int from, int length) {
+    for (int at = from; at < length; at++) {
       // A longer run of zeros, as in a small number, counts once.
       boolean endsText =
           key[at] == 0 && at > 0 && key[at - 1] == 0 && (at == 1 || key[at - 2] != 0);

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
-import io.flotilla.base.check.Crc;
+import io.flotilla.shardkv.store.walk.EntryView;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -34,17 +34,24 @@ final class Block {
   private char[] offsets = {};
   private int size;
 
-  /** Appends a record to the unpacked bytes of a new block. */
-  static void append(ByteBuffer block, byte[] key, ByteBuffer record) {
-    block.putChar((char) key.length).putChar((char) record.remaining()).put(key);
+  /** Appends a record to the unpacked bytes of a new block, and returns where its key starts. */
+  static int append(ByteBuffer block, byte[] key, int keyBytes, ByteBuffer record) {
+    int keyAt = block.putInt(keyBytes << Short.SIZE | record.remaining()).position();
+    block.put(key, 0, keyBytes);
     block.put(record.array(), record.arrayOffset() + record.position(), record.remaining());
+    return keyAt;
   }
 
-  /** The value in the map of a block with these {@linkplain Compression packed} records. */
-  static byte[] encode(byte[] start, byte[] end, ByteBuffer packed) {
-    ByteBuffer out = ByteBuffer.allocate(END_AT + end.length + packed.remaining());
-    out.putInt(0).putChar((char) end.length).put(end).put(packed);
-    return out.putInt(0, Crc.of(start, out.array(), Integer.BYTES)).array();
+  /**
+   * Fills {@code out} with the value in the map of a block with these {@linkplain Compression
+   * packed} records, and returns it.
+   */
+  static ByteBuffer encode(byte[] start, byte[] end, ByteBuffer packed, ByteBuffer out) {
+    out.clear().putInt(0).putChar((char) end.length).put(end).put(packed).flip();
+    CRC32C crc = new CRC32C();
+    crc.update(start);
+    crc.update(out.array(), Integer.BYTES, out.limit() - Integer.BYTES);
+    return out.putInt(0, (int) crc.getValue());
   }
 
   /** Copies a pair of the map, because a checksum over an unreadable page would kill the JVM. */
@@ -146,6 +153,14 @@ final class Block {
   ByteBuffer record(int index) {
     int at = offsets[index];
     return ByteBuffer.wrap(bytes, recordAt(at), length(bytes, at + Short.BYTES));
+  }
+
+  /** Shows an entry, until the next block is read. */
+  void show(int index, EntryView view) {
+    int at = offsets[index];
+    int recordAt = recordAt(at);
+    view.showKey(bytes, at + LENGTHS_BYTES + TableKey.PREFIX_BYTES, recordAt);
+    TableRecord.show(bytes, recordAt, recordAt + length(bytes, at + Short.BYTES), view);
   }
 
   private int endAt() {

@@ -116,6 +116,11 @@ final class BlockRecords implements Records {
   }
 
   @Override
+  public Entries entries(byte[] from, byte[] to) {
+    return new BlockEntries(file, search, from, to);
+  }
+
+  @Override
   public TableSearch index(int page) throws StoreDamage {
     announce(page * TableFile.PAGE_BYTES, INDEX_BYTES);
     return search;

@@ -17,30 +17,41 @@ final class BlockSink {
   /** While blocks do not compress, only one of so many is tried. */
   private static final int TRIED_OF = 8;
 
-  private final BiConsumer<byte[], byte[]> map;
+  private final BiConsumer<byte[], ByteBuffer> map;
   private final TableFormat format;
   private final ByteBuffer block = ByteBuffer.allocate(Block.BYTES_MAX);
   private final byte[] packed = Compression.bufferFor(Block.BYTES_MAX);
+
+  /** Has room for a whole block and for the key at which it ends. */
+  private final ByteBuffer value = ByteBuffer.allocate(2 * Block.BYTES_MAX);
+
   private int rows;
   private int blocks;
   private boolean isCompressing = true;
   private byte[] start = UNBOUNDED;
-  private byte[] last = UNBOUNDED;
 
-  BlockSink(BiConsumer<byte[], byte[]> map, TableFormat format) {
+  /** Where the block's last key lies. */
+  private int lastAt;
+
+  private int lastBytes;
+
+  /** {@code map} must not keep a value, because the next block reuses its bytes. */
+  BlockSink(BiConsumer<byte[], ByteBuffer> map, TableFormat format) {
     this.map = map;
     this.format = format;
   }
 
-  void put(byte[] key, ByteBuffer record) {
+  /** The key is the first {@code keyBytes} of the array. */
+  void put(byte[] key, int keyBytes, ByteBuffer record) {
     boolean wantsMore = isCompressing && rows < ROWS_ENOUGH;
     if (block.position() >= (wantsMore ? Block.BYTES : SMALL_BYTES)) {
       // The shortest key that is above the last one keeps the index small.
-      end(Arrays.copyOf(key, Arrays.mismatch(last, key) + 1));
+      int shared = Arrays.mismatch(block.array(), lastAt, lastAt + lastBytes, key, 0, keyBytes);
+      end(Arrays.copyOf(key, shared + 1));
     }
-    Block.append(block, key, record);
+    lastAt = Block.append(block, key, keyBytes, record);
+    lastBytes = keyBytes;
     rows++;
-    last = key;
   }
 
   /** Writes the last block. */
@@ -51,10 +62,10 @@ final class BlockSink {
   private void end(byte[] next) {
     boolean isTried = isCompressing || ++blocks % TRIED_OF == 0;
     TableFormat tried = isTried ? format : TableFormat.BLOCKS;
-    byte[] value =
-        Block.encode(start, next, Compression.pack(block.array(), block.position(), tried, packed));
+    Block.encode(
+        start, next, Compression.pack(block.array(), block.position(), tried, packed), value);
+    isCompressing = value.remaining() < block.position();
     map.accept(start, value);
-    isCompressing = value.length < block.position();
     rows = 0;
     block.clear();
     start = next;

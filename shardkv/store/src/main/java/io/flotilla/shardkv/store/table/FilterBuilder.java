@@ -22,7 +22,11 @@ final class FilterBuilder {
   private final List<Fingerprints> prefixes = new ArrayList<>();
 
   private int prefixCount;
+
+  /** Starts with the last data key. */
   private byte[] last = {};
+
+  private int lastBytes;
 
   private static final class Fingerprints {
     long[] all = new long[1 << 6];
@@ -48,16 +52,21 @@ final class FilterBuilder {
     }
   }
 
-  void add(byte[] tableKey) {
-    keys.add(KeyFilter.fingerprint(tableKey));
-    if (!TableKey.isOfData(tableKey) || TableKey.isOfDirectory(tableKey)) {
+  /** Adds the first {@code length} bytes of the array, which it does not keep. */
+  void add(byte[] tableKey, int length) {
+    keys.add(KeyFilter.fingerprint(tableKey, length));
+    if (prefixes.isEmpty() || !TableKey.isOfData(tableKey) || TableKey.isOfDirectory(tableKey)) {
       return;
     }
-    int shared = Arrays.mismatch(last, tableKey);
-    last = tableKey;
+    int shared = Arrays.mismatch(last, 0, lastBytes, tableKey, 0, length);
+    if (last.length < length) {
+      last = new byte[2 * length];
+    }
+    System.arraycopy(tableKey, 0, last, 0, length);
+    lastBytes = length;
     int end = TableKey.PREFIX_BYTES;
     for (int depth = 0; depth < prefixes.size(); depth++) {
-      end = KeyPrefixes.next(tableKey, end);
+      end = KeyPrefixes.next(tableKey, end, length);
       if (end == KeyPrefixes.NONE) {
         break;
       }

@@ -38,10 +38,14 @@ public final class KeyFilter {
   /** How many prefixes of each key it holds at most. */
   private final int depth;
 
+  /** 2^64 divided by the number of bits. */
+  private final long inverse;
+
   private KeyFilter(int probes, long[] words, int depth) {
     this.probes = probes;
     this.words = words;
     this.depth = depth;
+    this.inverse = Long.divideUnsigned(-1, (long) words.length * Long.SIZE);
   }
 
   /** An empty filter. The prefixes get bits of their own, so that keys see no more errors. */
@@ -109,8 +113,8 @@ public final class KeyFilter {
     long hash = avalanche(block + Long.BYTES) + second;
     long stride = hash + second;
     for (int i = 0; i < count; i++) {
-      long bit = ((hash + i * stride) & Long.MAX_VALUE) % ((long) words.length * Long.SIZE);
-      int word = (int) (bit / Long.SIZE);
+      long bit = bitOf((hash + i * stride) & Long.MAX_VALUE);
+      int word = (int) (bit >>> 6);
       if (isAdded) {
         words[word] |= 1L << bit;
       } else if ((words[word] & (1L << bit)) == 0) {
@@ -118,6 +122,17 @@ public final class KeyFilter {
       }
     }
     return true;
+  }
+
+  /**
+   * The remainder of a number by the number of bits, by Barrett's reduction. A division for each
+   * probe would take a quarter of a merge's time.
+   */
+  private long bitOf(long number) {
+    long bits = (long) words.length * Long.SIZE;
+    // The quotient is right or one too low. A branch on that would often be mispredicted.
+    long rest = number - Math.multiplyHigh(number, inverse) * bits - bits;
+    return rest + ((rest >> 63) & bits);
   }
 
   private static long avalanche(long word) {

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.store.table;
 
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -31,6 +33,15 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
     Optional<Pair> next() throws StoreDamage;
   }
 
+  /** A walk for a merge, in one namespace and kind. Not thread-safe. */
+  interface Entries {
+    /** See {@link EntryWalk#next}. */
+    boolean next(EntryView view) throws StoreDamage;
+
+    /** The current record, which is valid until the next step. */
+    ByteBuffer record();
+  }
+
   /** False if a filter in memory rules the key out. Reads no file. */
   boolean mayContain(long fingerprint);
 
@@ -43,6 +54,33 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
 
   /** Walks the pairs from {@code from} on that lie before {@code to}. */
   Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage;
+
+  /** The same forward, for a merge. {@code from} lies before {@code to}. */
+  default Entries entries(byte[] from, byte[] to) throws StoreDamage {
+    Pairs pairs = walk(from, to, Direction.FORWARD);
+    return new Entries() {
+      private Optional<Pair> pair = Optional.empty();
+
+      @Override
+      public boolean next(EntryView view) throws StoreDamage {
+        pair = pairs.next();
+        if (pair.isEmpty()) {
+          return false;
+        }
+        byte[] key = pair.get().key;
+        ByteBuffer record = record();
+        int at = record.arrayOffset() + record.position();
+        view.showKey(key, TableKey.PREFIX_BYTES, key.length);
+        TableRecord.show(record.array(), at, at + record.remaining(), view);
+        return true;
+      }
+
+      @Override
+      public ByteBuffer record() {
+        return pair.orElseThrow().record;
+      }
+    };
+  }
 
   /** The index, for a look at the keys of one page. */
   TableSearch index(int page) throws StoreDamage;

@@ -6,6 +6,8 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
 import java.nio.ByteBuffer;
@@ -41,7 +43,7 @@ public final class TableFile {
   /** The entry at which a {@link Cursor} stands. Only its key outlasts the cursor's next step. */
   public final class Encoded {
     public final byte[] key;
-    final ByteBuffer record;
+    private final ByteBuffer record;
 
     private Encoded(Records.Pair pair) {
       this.key = pair.key;
@@ -51,11 +53,6 @@ public final class TableFile {
     /** Decodes a copy of the row; empty for the marker of a removed key. */
     public Optional<StoredRow> row() {
       return rowOf(TableRecord.decode(record));
-    }
-
-    /** Whether {@link TableWriter#copy} takes it. */
-    public boolean isPlain() {
-      return TableRecord.isPlain(record);
     }
   }
 
@@ -176,16 +173,49 @@ public final class TableFile {
 
   /** Walks the keys from {@code from} on that lie before {@code to}. */
   public Cursor walk(byte[] from, byte[] to, Direction direction) throws StoreDamage {
-    byte[] start = from;
-    // SAFETY merged-keys-are-gone: the file still has their old rows, and markers may be gone
-    if (Arrays.compareUnsigned(from, firstKey) < 0) {
-      start = firstKey;
-    }
+    byte[] start = notBelowFirst(from);
     if (Arrays.compareUnsigned(start, to) >= 0) {
       return Optional::empty;
     }
     Records.Pairs pairs = records.walk(start, to, direction);
     return () -> pairs.next().map(Encoded::new);
+  }
+
+  /**
+   * Walks the keys of one namespace and kind for a merge.
+   *
+   * @param tables neighbours in a layer, each with a first key below {@code to}
+   */
+  public static EntryWalk entries(List<TableFile> tables, byte[] from, byte[] to) {
+    return new EntryWalk() {
+      private int at = -1;
+      private Optional<Records.Entries> entries = Optional.empty();
+
+      @Override
+      public boolean next(EntryView view) throws StoreDamage {
+        while (entries.isEmpty() || !entries.get().next(view)) {
+          if (++at == tables.size()) {
+            return false;
+          }
+          TableFile file = tables.get(at);
+          entries = Optional.of(file.records.entries(file.notBelowFirst(from), to));
+        }
+        return true;
+      }
+
+      @Override
+      public Optional<StoredRow> row() {
+        return tables.get(at).rowOf(TableRecord.decode(entries.orElseThrow().record()));
+      }
+    };
+  }
+
+  private byte[] notBelowFirst(byte[] key) {
+    // SAFETY merged-keys-are-gone: the file still has their old rows, and markers may be gone
+    if (Arrays.compareUnsigned(key, firstKey) < 0) {
+      return firstKey;
+    }
+    return key;
   }
 
   /** Looks at the index of one page. */

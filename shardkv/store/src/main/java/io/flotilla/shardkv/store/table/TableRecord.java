@@ -4,8 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Crc;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.walk.EntryView;
 import io.flotilla.shardkv.store.walk.Slot;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
@@ -23,10 +27,14 @@ record TableRecord(Slot slot, Optional<Place> large) {
 
   private static final int CRC_BYTES = 4;
   private static final int HEAD_BYTES = 1 + 8;
+  private static final byte PLAIN = 0;
   private static final byte TOMBSTONE = 1;
   private static final byte LARGE = 2;
   private static final byte REMOVED = 4;
   private static final byte TYPED = 8;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
 
@@ -86,14 +94,22 @@ record TableRecord(Slot slot, Optional<Place> large) {
         : Optional.empty();
   }
 
-  /** Whether an encoded record is a row that holds its value and has no lifetime. */
-  static boolean isPlain(ByteBuffer encoded) {
-    return encoded.get(encoded.position()) == 0;
+  /**
+   * Adds an encoded record to the view of its key, if it is {@linkplain EntryView#isPlain plain}.
+   */
+  static void show(byte[] bytes, int from, int to, EntryView view) {
+    if (bytes[from] == PLAIN) {
+      view.showPlain((long) LONG.get(bytes, from + 1), bytes, from + HEAD_BYTES, to);
+    }
   }
 
-  /** The length of the value in such a record. */
-  static int plainValueBytes(ByteBuffer encoded) {
-    return encoded.remaining() - HEAD_BYTES;
+  /** Does what {@link #encode} does, for a plain row and without a record. */
+  static ByteBuffer encodePlain(EntryView plain, ByteBuffer out) {
+    byte[] bytes = out.array();
+    bytes[0] = PLAIN;
+    LONG.set(bytes, 1, plain.counter());
+    plain.copyValue(bytes, HEAD_BYTES);
+    return out.clear().limit(HEAD_BYTES + plain.valueBytes());
   }
 
   /** Decodes verified bytes. It neither consumes nor keeps them. */

@@ -7,10 +7,12 @@ import io.flotilla.base.runtime.MappedReads;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableRecord.Place;
+import io.flotilla.shardkv.store.walk.EntryView;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.mapdb.SortedTableMap;
@@ -36,9 +38,10 @@ public final class TableWriter implements AutoCloseable {
   private final TableCache cache;
   private final AppendFile table;
   private final TableVolume volume;
-  private final SortedTableMap.Sink<byte[], byte[]> sink;
+  private final SortedTableMap.Sink<byte[], ByteBuffer> sink;
   private final Optional<BlockSink> blocks;
   private final ByteBuffer encoded = ByteBuffer.allocate(Block.BYTES);
+  private byte[] plainKey = {};
   private ByteString start = ByteString.EMPTY;
   private long storedBytes;
   private long unpackedBytes;
@@ -63,8 +66,9 @@ public final class TableWriter implements AutoCloseable {
     this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
     this.volume = new TableVolume(table, hasBlocks);
     this.sink =
-        SortedTableMap.create(volume, BytesSerializer.BYTES, BytesSerializer.BYTES)
+        SortedTableMap.create(volume, BytesSerializer.BYTES, new ValueSerializer())
             .pageSize(TableFile.PAGE_BYTES)
+            // MapDB serializes a full node at once, so the next block may reuse the buffer.
             .nodeSize(hasBlocks ? 1 : NODE_ROWS)
             .createFromSink();
     this.blocks = hasBlocks ? Optional.of(new BlockSink(this::store, format)) : Optional.empty();
@@ -105,12 +109,21 @@ public final class TableWriter implements AutoCloseable {
     return whole.value().size();
   }
 
-  /** Adds a plain entry of another table as it is, and returns the length of its value. */
-  public int copy(TableFile.Encoded plain) throws DiskException {
-    int valueBytes = TableRecord.plainValueBytes(plain.record);
-    append(plain.key, plain.record);
-    unpackedBytes += valueBytes;
-    return valueBytes;
+  /**
+   * Does what {@link #put} does for a {@linkplain EntryView#isPlain plain} row, without making
+   * objects for it.
+   *
+   * @param prefix the table key of the empty key in the row's namespace and kind
+   */
+  public void copy(byte[] prefix, EntryView plain) throws DiskException {
+    int keyBytes = prefix.length + plain.keyBytes();
+    if (plainKey.length < keyBytes) {
+      plainKey = new byte[2 * keyBytes];
+    }
+    System.arraycopy(prefix, 0, plainKey, 0, prefix.length);
+    plain.copyKey(plainKey, prefix.length);
+    append(plainKey, keyBytes, TableRecord.encodePlain(plain, encoded));
+    unpackedBytes += plain.valueBytes();
   }
 
   /** Whether a table with blocks would leave the row's value where it is. */
@@ -124,20 +137,21 @@ public final class TableWriter implements AutoCloseable {
   }
 
   private void put(byte[] key, TableRecord record) throws DiskException {
-    append(key, record.encode(encoded));
+    append(key, key.length, record.encode(encoded));
   }
 
-  private void append(byte[] key, ByteBuffer record) throws DiskException {
-    keys.add(key);
+  private void append(byte[] key, int keyBytes, ByteBuffer record) throws DiskException {
+    keys.add(key, keyBytes);
     if (size++ == 0 && blocks.isPresent()) {
-      start = ByteString.copyFrom(key);
+      start = ByteString.copyFrom(key, 0, keyBytes);
     }
-    unpackedBytes += key.length;
+    unpackedBytes += keyBytes;
     try {
       if (blocks.isPresent()) {
-        blocks.get().put(key, record);
+        blocks.get().put(key, keyBytes, record);
       } else {
-        store(key, TableRecord.withChecksum(key, record));
+        byte[] own = Arrays.copyOf(key, keyBytes);
+        store(own, ByteBuffer.wrap(TableRecord.withChecksum(own, record)));
       }
     } catch (UncheckedIOException e) {
       throw unwrapped(e);
@@ -174,8 +188,8 @@ public final class TableWriter implements AutoCloseable {
     values.close();
   }
 
-  private void store(byte[] key, byte[] value) {
-    storedBytes += key.length + value.length;
+  private void store(byte[] key, ByteBuffer value) {
+    storedBytes += key.length + value.remaining();
     sink.put(key, value);
   }
 

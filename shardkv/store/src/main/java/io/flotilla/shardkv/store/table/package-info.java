@@ -7,6 +7,7 @@
  * ├ LargeValue                            reads a value from a values file
  * ├ Records                               the two layouts
  * │ ├ BlockRecords, Block, Compression    compressed blocks, verified when they are read
+ * │ ├ BlockEntries                        one block after another, for a merge
  * │ ├ PairRecords                         one pair for each row
  * │ └ IntactRecords                       either, without what cannot be read
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys and prefixes
@@ -21,6 +22,7 @@
  * TableWriter, TableFormat                write a table
  * ├ FilterBuilder                         gathers its keys and their prefixes
  * ├ BlockSink, ValuesSink                 gather its blocks; its large values
+ * ├ ValueSerializer                       hands blocks to MapDB
  * └ TableVolume, AppendFile               files while they are written
  * </pre>
  */

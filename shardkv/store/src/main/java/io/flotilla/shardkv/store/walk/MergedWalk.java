@@ -68,7 +68,7 @@ public final class MergedWalk implements LayerWalk {
   }
 
   /** The walk that has the current entry. */
-  public LayerWalk winner() {
+  private LayerWalk winner() {
     return atKey[Objects.checkIndex(0, count)];
   }
 }

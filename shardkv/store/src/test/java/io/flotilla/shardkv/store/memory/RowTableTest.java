@@ -12,6 +12,8 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.util.ArrayList;
@@ -203,6 +205,18 @@ final class RowTableTest {
 
   private static int storedBytes(Row row) {
     return row.value().size() + (row.lifetime().isLimited() ? Lifetime.HEADER_BYTES : 0);
+  }
+
+  private static List<Map.Entry<ByteString, Slot>> entries(EntryWalk walk) throws StoreDamage {
+    List<Map.Entry<ByteString, Slot>> entries = new ArrayList<>();
+    EntryView view = new EntryView();
+    while (walk.next(view)) {
+      byte[] key = new byte[view.keyBytes()];
+      view.copyKey(key, 0);
+      Slot slot = walk.row().map(row -> Slot.of(row.row())).orElse(Slot.REMOVED);
+      entries.add(Map.entry(ByteString.copyFrom(key), slot));
+    }
+    return entries;
   }
 
   private static List<Map.Entry<ByteString, Slot>> entries(LayerWalk walk) throws StoreDamage {

@@ -30,7 +30,7 @@ final class KeyFilterTest {
     BloomFilter<Long> guava = BloomFilter.create(Funnels.longFunnel(), keys, 0.01);
     FilterBuilder builder = new FilterBuilder(false);
     for (int i = 0; i < keys; i++) {
-      builder.add(Ints.toByteArray(i));
+      builder.add(Ints.toByteArray(i), Integer.BYTES);
       guava.put(KeyFilter.fingerprint(Ints.toByteArray(i)));
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -108,7 +108,10 @@ final class KeyFilterTest {
   /** The filter as a reader gets it. */
   private static KeyFilter filterOf(IntFunction<String> keys) {
     FilterBuilder builder = new FilterBuilder(true);
-    IntStream.range(0, KEYS).mapToObj(keys).sorted().forEach(key -> builder.add(key(key)));
+    IntStream.range(0, KEYS)
+        .mapToObj(keys)
+        .sorted()
+        .forEach(key -> builder.add(key(key), key(key).length));
     return KeyFilter.decode(builder.build(KeyFilter.FALSE_POSITIVES).encode()).orElseThrow();
   }
 

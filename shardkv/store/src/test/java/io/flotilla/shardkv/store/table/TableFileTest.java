@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
@@ -8,6 +9,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.EntryView;
+import io.flotilla.shardkv.store.walk.EntryWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
@@ -146,6 +149,46 @@ final class TableFileTest {
     assertThat(damaged).isGreaterThan(FLIPS / 10);
   }
 
+  /** The merge would delete the table, and with it the only copy of the rows that it missed. */
+  @Test
+  void aMergeMissesNoRowOfATableWithADamagedIndex() throws Exception {
+    fill(600, TableKey.PREFIX_BYTES, 300);
+    TableFile whole = write(TableFormat.BLOCKS);
+    byte[] intact = bytes(whole, true).array();
+    assertThat(intact.length).isGreaterThan(2 * TableFile.PAGE_BYTES);
+    int damaged = 0;
+    for (int page = 0; page < 2; page++) {
+      for (int bit = 0; bit < 100 * Byte.SIZE; bit++) {
+        byte[] table = intact.clone();
+        table[page * TableFile.PAGE_BYTES + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+        MappedFile mapped = new MappedFile("t", ByteBuffer.wrap(table));
+        try {
+          assertThat(merged(TableFile.of(whole.entry(), mapped, List.of(), cache)))
+              .isEqualTo(List.copyOf(rows.values()));
+        } catch (StoreDamage damage) {
+          damaged++;
+        }
+      }
+    }
+    assertThat(damaged).isPositive();
+  }
+
+  /** The index names the third block in place of the second, so every checksum is right. */
+  @Test
+  void aMergeRefusesAnIndexThatSkipsABlock() throws Exception {
+    fill(100, TableKey.PREFIX_BYTES, 300);
+    TableFile whole = write(TableFormat.BLOCKS);
+    ByteBuffer table = bytes(whole, true);
+    int nodes = table.getInt(TableChecksum.HEAD_BYTES);
+    for (int part : List.of(1, nodes + 1)) {
+      int at = TableChecksum.HEAD_BYTES + (1 + part) * Integer.BYTES;
+      table.putInt(at, table.getInt(at + Integer.BYTES));
+    }
+    TableFile file = TableFile.of(whole.entry(), new MappedFile("t", table), List.of(), cache);
+
+    assertThatThrownBy(() -> merged(file)).hasMessageContaining("wrong block");
+  }
+
   @Test
   void packedBytesThatLieAboutTheirSizeAreRefused() {
     ByteBuffer packed = Compression.pack(new byte[5_000], TableFormat.COMPRESSED);
@@ -165,10 +208,10 @@ final class TableFileTest {
     byte[] key = {1};
     for (int lie : List.of(0, 19, 21, 0xffff)) {
       ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
-      Block.append(block, key, ByteBuffer.wrap(noise(20).toByteArray()));
-      assertThat(decode(key, Block.encode(key, key, packed(block)))).isPresent();
+      Block.append(block, key, key.length, ByteBuffer.wrap(noise(20).toByteArray()));
+      assertThat(decode(key, encoded(key, block))).isPresent();
       block.putChar(Character.BYTES, (char) lie);
-      assertThat(decode(key, Block.encode(key, key, packed(block)))).isEmpty();
+      assertThat(decode(key, encoded(key, block))).isEmpty();
     }
   }
 
@@ -230,8 +273,11 @@ final class TableFileTest {
         .filter(Block::unpack);
   }
 
-  private static ByteBuffer packed(ByteBuffer block) {
-    return Compression.pack(Arrays.copyOf(block.array(), block.position()), TableFormat.COMPRESSED);
+  private static byte[] encoded(byte[] key, ByteBuffer block) {
+    ByteBuffer packed =
+        Compression.pack(Arrays.copyOf(block.array(), block.position()), TableFormat.COMPRESSED);
+    ByteBuffer value = Block.encode(key, key, packed, ByteBuffer.allocate(Block.BYTES));
+    return Arrays.copyOf(value.array(), value.limit());
   }
 
   private void flip(ByteBuffer bytes, int at) {
@@ -253,6 +299,15 @@ final class TableFileTest {
     List<Row> found = new ArrayList<>();
     for (var next = cursor.next(); next.isPresent(); next = cursor.next()) {
       found.add(next.get().row().orElseThrow().whole());
+    }
+    return found;
+  }
+
+  private static List<Row> merged(TableFile file) throws StoreDamage {
+    EntryWalk walk = TableFile.entries(List.of(file), file.firstKey(), TableKey.aboveAll());
+    List<Row> found = new ArrayList<>();
+    for (EntryView view = new EntryView(); walk.next(view); ) {
+      found.add(walk.row().orElseThrow().whole());
     }
     return found;
   }
