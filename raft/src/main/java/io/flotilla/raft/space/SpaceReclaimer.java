@@ -7,11 +7,12 @@ import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.wal.Wal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -20,11 +21,14 @@ import java.util.function.Consumer;
  *
  * <p>A round visits the replicas one after the other, so that it needs spare space for only one of
  * them, and then trims the log. Rounds stop while nothing happens on the node.
+ *
+ * <p>A round can take minutes, and a pause of seconds starts it. So it looks at the load again
+ * after each visit, and leaves the remaining work of a quiet node for the next pause.
  */
 public final class SpaceReclaimer {
   private static final long REST_NANOS = 5_000_000_000L;
 
-  /** A node or replica is quiet if it has applied less than this since the last round. */
+  /** A node or replica is quiet if it has applied less than this since the last look. */
   private static final long QUIET_BYTES = 256 << 10;
 
   /** A quiet node writes checkpoints until at most this much of its log is needed. */
@@ -47,8 +51,8 @@ public final class SpaceReclaimer {
   private long absenceBeginNanos;
   private long absenceEndNanos;
 
-  /** One replica's part of a round. */
-  private record Visit(GroupRunner<?> runner, Thrift thrift) {}
+  /** One replica's part of a round, and whether a trim of the log needs its checkpoint. */
+  private record Visit(GroupRunner<?> runner, boolean holdsLog) {}
 
   /**
    * @param runners a live view of the open replicas
@@ -109,42 +113,64 @@ public final class SpaceReclaimer {
   private final class Round {
     private final List<Consumer<Optional<DiskException>>> waiting = List.copyOf(requests);
     private final ArrayDeque<Visit> visits = new ArrayDeque<>();
-    private final Thrift ofLog;
+    private final Set<GroupRunner<?>> busy = new LinkedHashSet<>();
+    private Thrift ofLog;
     private Optional<Visit> current = Optional.empty();
     private Optional<DiskException> failure = Optional.empty();
 
     Round(boolean isUrgent) {
       requests.clear();
+      ofLog = isUrgent ? Thrift.URGENT : Thrift.QUIET;
+      noticeLoad();
       List<GroupRunner<?>> byLog = new ArrayList<>(runners);
       byLog.sort(Comparator.<GroupRunner<?>>comparingLong(GroupRunner::logBytes).reversed());
-      long[] applied = byLog.stream().mapToLong(GroupRunner::takeAppliedBytes).toArray();
-      ofLog = thrift(isUrgent, Arrays.stream(applied).sum());
-      // A busy node gets another round, in which it may be quiet.
-      hasWork |= ofLog == Thrift.BUSY;
       long logBytes = byLog.stream().mapToLong(GroupRunner::logBytes).sum();
-      for (int i = 0; i < byLog.size(); i++) {
-        GroupRunner<?> runner = byLog.get(i);
-        boolean freesLog = ofLog != Thrift.BUSY && logBytes > (isUrgent ? 0 : QUIET_LOG_BYTES);
+      for (GroupRunner<?> runner : byLog) {
+        visits.add(new Visit(runner, logBytes > (isUrgent ? 0 : QUIET_LOG_BYTES)));
         logBytes -= runner.logBytes();
-        Thrift thrift = thrift(isUrgent, applied[i]);
-        if (freesLog || runner.wastesSpace(thrift)) {
-          visits.add(new Visit(runner, thrift));
-        }
       }
     }
 
-    private static Thrift thrift(boolean isUrgent, long appliedBytes) {
-      if (isUrgent) {
+    /** Whoever has been busy since the last look counts as busy for the rest of the round. */
+    private void noticeLoad() {
+      long sum = 0;
+      for (GroupRunner<?> runner : runners) {
+        long appliedBytes = runner.takeAppliedBytes();
+        sum += appliedBytes;
+        if (appliedBytes >= QUIET_BYTES) {
+          busy.add(runner);
+        }
+      }
+      if (sum >= QUIET_BYTES && ofLog != Thrift.URGENT) {
+        ofLog = Thrift.BUSY;
+        // A busy node gets another round, in which it may be quiet.
+        hasWork = true;
+      }
+    }
+
+    private Thrift thriftOf(GroupRunner<?> runner) {
+      if (ofLog == Thrift.URGENT) {
         return Thrift.URGENT;
       }
-      return appliedBytes < QUIET_BYTES ? Thrift.QUIET : Thrift.BUSY;
+      return busy.contains(runner) ? Thrift.BUSY : Thrift.QUIET;
+    }
+
+    private boolean isWorthwhile(Visit visit) {
+      GroupRunner<?> runner = visit.runner();
+      return !runner.isClosed()
+          && ((visit.holdsLog() && ofLog != Thrift.BUSY) || runner.wastesSpace(thriftOf(runner)));
     }
 
     void next() {
+      while (!visits.isEmpty() && !isWorthwhile(visits.element())) {
+        visits.remove();
+      }
       current = Optional.ofNullable(visits.poll());
       if (current.isPresent()) {
         Visit visit = current.get();
-        visit.runner().freeSpace(visit.thrift(), result -> loop.execute(() -> left(visit, result)));
+        visit
+            .runner()
+            .freeSpace(thriftOf(visit.runner()), result -> loop.execute(() -> left(visit, result)));
       } else if (ofLog == Thrift.BUSY) {
         end();
       } else if (ofLog == Thrift.QUIET && awaitsPeer()) {
@@ -165,6 +191,7 @@ public final class SpaceReclaimer {
     private void left(Visit visit, Optional<DiskException> result) {
       if (current.equals(Optional.of(visit))) {
         failure = failure.or(() -> result);
+        noticeLoad();
         next();
       }
     }

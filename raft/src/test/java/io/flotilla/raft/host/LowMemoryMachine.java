@@ -18,6 +18,8 @@ import java.util.List;
 /** An empty state machine that reports low memory on demand, and opens its own group. */
 public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
   public final List<CheckpointDone> asked = new ArrayList<>();
+  public final List<CheckpointDone> freeing = new ArrayList<>();
+  public boolean hasDeadRows;
   public int requests;
   public boolean isShort;
   public long fileBytes;
@@ -81,6 +83,16 @@ public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
   @Override
   public void checkpoint(SnapshotHeader header, CheckpointDone done) {
     asked.add(done);
+  }
+
+  @Override
+  public boolean wastesSpace(Thrift thrift) {
+    return hasDeadRows && thrift != Thrift.BUSY;
+  }
+
+  @Override
+  public void freeSpace(Thrift thrift, CheckpointDone done) {
+    freeing.add(done);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
 import io.flotilla.shardkv.store.checkpoint.Layer;
+import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.Manifest;
 import io.flotilla.shardkv.store.compaction.CheckpointWriter;
 import io.flotilla.shardkv.store.compaction.CheckpointWriter.Heading;
@@ -100,12 +101,31 @@ final class CompactionScheduler {
         takesAll
             ? Optional.of(new MergeRules.Run(0, free))
             : MergeRules.due(manifest.layers(), free, seams.sizes());
-    due.ifPresent(
-        run -> {
-          Merge merge = new Merge(files.newest().layers().subList(run.from(), run.to()), then);
-          merges.add(merge);
-          merge.step(Optional.empty());
-        });
+    due.ifPresent(run -> merge(files.newest().layers().subList(run.from(), run.to()), then));
+  }
+
+  /** Whether there are layers to merge, and merging all would not make the node refuse writes. */
+  boolean mayMergeAll() {
+    List<LayerEntry> layers = files.newest().manifest().layers();
+    return layers.size() > 1
+        && MergeRules.mayReserve(layers.size())
+        && MergeRules.spaceNeeded(layers, stepTableBytes()) <= seams.space().spareBytes();
+  }
+
+  /** Starts a merge of all layers. No checkpoint, merge or sweep may be running. */
+  void mergeAll(Consumer<Optional<DiskException>> then) {
+    merge(files.newest().layers(), then);
+  }
+
+  private void merge(List<Layer> inputs, Consumer<Optional<DiskException>> then) {
+    Merge merge = new Merge(inputs, then);
+    merges.add(merge);
+    merge.step(Optional.empty());
+  }
+
+  /** The old manifest cannot say that a part of a table is gone, so its merges have one step. */
+  private long stepTableBytes() {
+    return format() == TableFormat.PAIRS ? Long.MAX_VALUE : seams.sizes().fileBytes();
   }
 
   /** Counts the {@link MergeRules#waste} of a read. */
@@ -208,9 +228,7 @@ final class CompactionScheduler {
 
     void step(Optional<Namespace> first) {
       LayerWriter.Sources sources = sources(new Overlay(seams.memory()), inputs);
-      // The old manifest cannot say that a part of a table is gone.
-      long tableBytes =
-          sources.format() == TableFormat.PAIRS ? Long.MAX_VALUE : sources.tableBytesMax();
+      long tableBytes = stepTableBytes();
       MergeRules.Step step =
           MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
       next = step.next();

@@ -19,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * Knows when a store needs a checkpoint or a sweep, and puts its checkpoints, merges and sweeps in
@@ -47,8 +46,8 @@ final class StoreMaintenance {
   /** Whether any row was removed since then. */
   private boolean hasRemovals;
 
-  /** Starts the sweep that waits for the end of a checkpoint or merge. */
-  private Optional<Runnable> wantedSweep = Optional.empty();
+  /** Starts the freeing of space that waits for the end of a checkpoint or merge. */
+  private Optional<Runnable> wantedFreeing = Optional.empty();
 
   private record Begun(Heading heading, long restores, Runnable onWritten, CheckpointDone done) {}
 
@@ -160,20 +159,57 @@ final class StoreMaintenance {
     return (long) (Math.min(1, share) * listed.size());
   }
 
+  /**
+   * A sweep looks each row up in all newer layers, which costs several times as much as a merge of
+   * all layers. But it needs room for only one table, skips those with few dead rows, and moves
+   * large values. So it does the urgent work, and whatever a merge cannot do.
+   */
   void freeSpace(Thrift thrift, LiveRows live, CheckpointDone done) {
-    Consumer<Optional<DiskException>> ended =
-        failure -> failure.ifPresentOrElse(done::failed, done::durable);
-    wantedSweep =
-        Optional.of(
-            () -> {
-              // The checkpoint or merge before may have done the work.
-              if (wastesSpace(thrift, live)) {
-                files.compactions().sweep(ended);
+    whenIdle(
+        () -> {
+          if (thrift != Thrift.URGENT
+              && wastesSpace(thrift, live)
+              && files.compactions().mayMergeAll()) {
+            mergeAndSweep(thrift, live, done);
+          } else {
+            sweep(thrift, live, done);
+          }
+        });
+  }
+
+  private void mergeAndSweep(Thrift thrift, LiveRows live, CheckpointDone done) {
+    long index = files.header().position().index();
+    Runnable sweepRest =
+        () -> {
+          // A checkpoint during the merge shows that the load is back, with new dead rows.
+          boolean isBusy = files.header().position().index() != index;
+          sweep(isBusy ? Thrift.BUSY : thrift, live, done);
+        };
+    files
+        .compactions()
+        .mergeAll(
+            failure -> {
+              if (failure.isEmpty() || failure.get() instanceof DiskException.Full) {
+                whenIdle(sweepRest);
               } else {
-                files.afterReads(() -> seams.loop().execute(done::durable));
+                done.failed(failure.get());
               }
+              merged(failure);
             });
-    maybeSweep();
+  }
+
+  private void sweep(Thrift thrift, LiveRows live, CheckpointDone done) {
+    // The checkpoint or merge before may have done the work.
+    if (wastesSpace(thrift, live)) {
+      files.compactions().sweep(failure -> failure.ifPresentOrElse(done::failed, done::durable));
+    } else {
+      files.afterReads(() -> seams.loop().execute(done::durable));
+    }
+  }
+
+  private void whenIdle(Runnable freeing) {
+    wantedFreeing = Optional.of(freeing);
+    maybeFree();
   }
 
   void checkpoint(Heading heading, CheckpointDone done) {
@@ -211,18 +247,18 @@ final class StoreMaintenance {
 
   /** The merge's layer may complete a run of the next size. */
   private void merged(Optional<DiskException> failure) {
-    maybeSweep();
+    maybeFree();
     if (failure.isEmpty() && !isCheckpointing) {
       files.compactions().maybeMerge(this::merged);
     }
   }
 
-  private void maybeSweep() {
+  private void maybeFree() {
     // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
     if (!isCheckpointing && !files.compactions().isMerging()) {
-      Optional<Runnable> sweep = wantedSweep;
-      wantedSweep = Optional.empty();
-      sweep.ifPresent(Runnable::run);
+      Optional<Runnable> freeing = wantedFreeing;
+      wantedFreeing = Optional.empty();
+      freeing.ifPresent(Runnable::run);
     }
   }
 
@@ -254,7 +290,7 @@ final class StoreMaintenance {
       files.compactions().maybeMerge(this::merged);
     }
     goneBytes = muchGoneBytes();
-    maybeSweep();
+    maybeFree();
     failure.ifPresentOrElse(done::failed, done::durable);
     writeNext();
   }

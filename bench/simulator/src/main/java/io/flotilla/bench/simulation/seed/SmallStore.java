@@ -54,7 +54,7 @@ public final class SmallStore {
   private StoreRows rows;
   private long index;
   private long durable;
-  private boolean isSweeping;
+  private boolean isFreeing;
 
   private SmallStore(long seed) throws DiskException, StoreDamage {
     this.simulation = new Simulation(seed);
@@ -120,7 +120,7 @@ public final class SmallStore {
     } else if (dice < 815) {
       checkpoint();
     } else if (dice < 819) {
-      sweep();
+      freeSpace(dice % 2 == 0 ? StateMachine.Thrift.URGENT : StateMachine.Thrift.QUIET);
     } else if (dice < 821) {
       reopen();
     } else if (dice < 822) {
@@ -164,15 +164,15 @@ public final class SmallStore {
     }
   }
 
-  private void sweep() {
-    if (isSweeping) {
+  private void freeSpace(StateMachine.Thrift thrift) {
+    if (isFreeing) {
       return;
     }
-    isSweeping = true;
+    isFreeing = true;
     store.freeSpace(
-        StateMachine.Thrift.URGENT,
+        thrift,
         rows,
-        StateMachine.CheckpointDone.of(() -> isSweeping = false, cause -> isSweeping = false));
+        StateMachine.CheckpointDone.of(() -> isFreeing = false, cause -> isFreeing = false));
   }
 
   private void repair() {
@@ -192,7 +192,7 @@ public final class SmallStore {
       store.close();
       simulation.runFor(CALM_NANOS);
     }
-    isSweeping = false;
+    isFreeing = false;
     store = SortedFileStore.open(seams(node), "store");
     rows = recovered(store);
     long found = store.recovered().position().index();
@@ -246,7 +246,7 @@ public final class SmallStore {
     repair();
     simulation.runFor(CALM_NANOS);
     Check.that(
-        rows.areReadsAnswered() && store.checkpointsBegun() == 0 && !isSweeping,
+        rows.areReadsAnswered() && store.checkpointsBegun() == 0 && !isFreeing,
         "store model: a read, a checkpoint or a sweep never ends");
     rows.compareAll();
     send();

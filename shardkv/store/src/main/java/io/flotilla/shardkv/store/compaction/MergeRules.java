@@ -96,7 +96,9 @@ public final class MergeRules {
     return layers < ManifestCodec.LAYERS_MAX;
   }
 
-  /** Whether a sweep is due. Under load it is rare, because checkpoints then bring on merges. */
+  /**
+   * Whether to free dead rows now. Under load that is rare, because checkpoints bring on merges.
+   */
   public static boolean isWasteful(
       long deadBytes, long liveBytes, Thrift thrift, StoreSizes sizes) {
     return deadBytes
@@ -200,6 +202,17 @@ public final class MergeRules {
       bytes += each.getValue();
     }
     return new Step(first, taken, Optional.empty(), bytes);
+  }
+
+  /** The spare space that a merge needs, which is the size of its largest step. */
+  public static long spaceNeeded(List<LayerEntry> inputs, long tableBytes) {
+    Step step = step(inputs, Optional.empty(), tableBytes);
+    long bytes = step.bytes();
+    while (step.next().isPresent()) {
+      step = step(inputs, step.next(), tableBytes);
+      bytes = Math.max(bytes, step.bytes());
+    }
+    return bytes;
   }
 
   /**

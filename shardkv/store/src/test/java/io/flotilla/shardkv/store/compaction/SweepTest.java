@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dead rows give their space back, also with little free space, and no live row is lost. */
@@ -100,6 +101,41 @@ final class SweepTest {
   }
 
   @Test
+  void withRoomAQuietStoreMergesAndDoesNotSweep() throws Exception {
+    long full = halfAreDead();
+    assertThat(sweep(Thrift.QUIET).isDurable).isTrue();
+    assertThat(counted("merge_seconds")).isOne();
+    assertThat(counted("sweep_seconds")).isZero();
+    assertThat(world.disk().used()).isLessThan(full * 2 / 3);
+    assertReopensAsTheModel();
+  }
+
+  /** The node may not know it, because the change history and other programs take space too. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutRoomAQuietStoreSweeps(boolean isKnown) throws Exception {
+    long full = halfAreDead();
+    world.disk().capacity(full + 700 * KIB);
+    seams.space().spareBytesFrom(() -> isKnown ? 700 * KIB : Long.MAX_VALUE);
+    assertThat(sweep(Thrift.QUIET).isDurable).isTrue();
+    assertThat(counted("merge_failures_total")).isEqualTo(isKnown ? 0 : 1);
+    assertThat(world.disk().used()).isLessThan(full * 2 / 3);
+    assertReopensAsTheModel();
+  }
+
+  @Test
+  void loadThatReturnsDuringTheMergeIsNotSwept() {
+    halfAreDead();
+    Answer answer = new Answer();
+    store.freeSpace(Thrift.QUIET, live, answer);
+    remove(ONE, 1, 900, 2);
+    checkpoint();
+    assertThat(answer.isDurable).isTrue();
+    assertThat(store.wastesSpace(Thrift.QUIET, live)).isTrue();
+    assertThat(counted("sweep_seconds")).isZero();
+  }
+
+  @Test
   void deadTablesMakeRoomForTheOthers() throws Exception {
     put(ONE, 0, 400, 8 * KIB);
     put(TWO, 0, 200, 8 * KIB);
@@ -127,15 +163,15 @@ final class SweepTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void crashAtAnyStepLosesNothing(boolean isPowerLoss) throws Exception {
+  @CsvSource({"false, QUIET", "true, QUIET", "false, URGENT", "true, URGENT"})
+  void crashAtAnyStepLosesNothing(boolean isPowerLoss, Thrift thrift) throws Exception {
     for (int step = 1; ; step++) {
       begin(step);
       fewLargeRowsAreDeleted();
       world.disk().crashBefore(step, isPowerLoss);
-      sweep(Thrift.QUIET);
+      sweep(thrift);
       if (world.node.isAlive()) {
-        assertThat(step).isGreaterThan(40);
+        assertThat(step).isGreaterThan(thrift == Thrift.URGENT ? 40 : 10);
         return;
       }
       world.restart();
@@ -162,7 +198,7 @@ final class SweepTest {
       }
       if (isOver(swept) && random.nextBoolean()) {
         swept = new Answer();
-        store.freeSpace(Thrift.URGENT, live, swept);
+        store.freeSpace(step % 2 == 0 ? Thrift.URGENT : Thrift.QUIET, live, swept);
       }
       world.simulation.runFor(random.nextLong(40_000_000));
       assertHoldsTheModel();
@@ -182,7 +218,7 @@ final class SweepTest {
     world.checkpoint(leader, 9, "");
     fewLargeRowsAreDeleted();
     Answer answer = new Answer();
-    store.freeSpace(Thrift.QUIET, live, answer);
+    store.freeSpace(Thrift.URGENT, live, answer);
     assertThat(StoreWorld.send(leader, store, 64 * KIB)).isTrue();
     store.restored();
     world.settle();
@@ -238,6 +274,21 @@ final class SweepTest {
     }
     checkpoint();
     assertThat(world.disk().used()).isGreaterThan(1_200 * KIB);
+  }
+
+  /** Too few rows are removed for a merge to start by itself. Returns the size of the files. */
+  private long halfAreDead() {
+    put(ONE, 0, 2_000, KIB);
+    put(TWO, 0, 3_000, 1);
+    checkpoint();
+    remove(ONE, 0, 2_000, 2);
+    checkpoint();
+    assertThat(counted("merge_seconds")).isZero();
+    return world.disk().used();
+  }
+
+  private long counted(String metric) {
+    return world.simulation.meter().counted("flotilla_store_" + metric);
   }
 
   private void change(SplittableRandom random) {

@@ -72,10 +72,10 @@ final class FreedSpaceTest {
     assertSpaceReturns();
     simulation.runFor(10 * SECOND);
     List<List<String>> files = files();
-    long sweeps = simulation.meter().counted("flotilla_store_sweep_seconds");
+    long rewrites = rewrites();
     simulation.runFor(20 * SECOND);
     assertThat(files()).isEqualTo(files);
-    assertThat(simulation.meter().counted("flotilla_store_sweep_seconds")).isEqualTo(sweeps);
+    assertThat(rewrites()).isEqualTo(rewrites);
   }
 
   @Test
@@ -173,6 +173,11 @@ final class FreedSpaceTest {
     for (int i = 0; i < KEYS; i += KEPT_EVERY) {
       assertThat(await(client.get(key(i))).orElseThrow()).isEqualTo(VALUE);
     }
+  }
+
+  private long rewrites() {
+    return simulation.meter().counted("flotilla_store_sweep_seconds")
+        + simulation.meter().counted("flotilla_store_merge_seconds");
   }
 
   private List<List<String>> files() {
