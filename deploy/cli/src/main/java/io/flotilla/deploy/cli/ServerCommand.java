@@ -13,12 +13,14 @@ import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
 import io.flotilla.deploy.server.StartFaults;
 import io.flotilla.deploy.server.log.Logs;
+import io.flotilla.deploy.server.os.Cores;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -83,6 +85,10 @@ final class ServerCommand extends FlotillaCommand {
       if (!logToStderr || !config.log().isJson()) {
         nodes.forEach(this::announce);
       }
+      // The servers of a playground or a drill share the machine, and end with their parent.
+      if (!untilEndOfInput && config.holdsData()) {
+        Cores.here(shell().env()).advice(nodes.size()).ifPresent(this::warn);
+      }
       String reason = end.join();
       if (!reason.isEmpty()) {
         throw CommandFailure.of(Exit.NO, "%s", reason);
@@ -91,6 +97,13 @@ final class ServerCommand extends FlotillaCommand {
     } catch (IOException failure) {
       int exit = StartFaults.mayPass(failure) ? Exit.UNAVAILABLE : Exit.USAGE;
       throw CommandFailure.of(exit, "%s", Reasons.of(failure));
+    }
+  }
+
+  private void warn(String warning) {
+    LoggerFactory.getLogger(ServerCommand.class).warn("{}", warning);
+    if (!logToStderr) {
+      shell().warn(warning);
     }
   }
 

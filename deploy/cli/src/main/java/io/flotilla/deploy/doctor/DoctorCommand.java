@@ -12,6 +12,7 @@ import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.server.os.Cores;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.raft.RaftConfig;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Option;
     name = "doctor",
     header = "Check whether a host is fit to run a node.",
     description = {
-      "Check this host's ports, clock, file limits, fsync latency and round-trip times."
+      "Check this host's ports, cores, clock, file limits, fsync latency and round-trip times."
           + " Also check Raft's timing requirement, broadcast time << election timeout.",
       "",
       "The exit code is 1 if a check fails."
@@ -94,6 +95,7 @@ public final class DoctorCommand extends TlsCommand {
             : ConfigReader.readNodes(config.get(), shell().env(), List.of(), shell()::warn);
     Optional<ServerConfig> server = nodes.stream().findFirst();
     ports(nodes);
+    cores(nodes);
     clock();
     files();
     mappings(server);
@@ -123,6 +125,17 @@ public final class DoctorCommand extends TlsCommand {
         table.row("port " + port, "note", "in use", "a server here needs another port");
       }
     }
+  }
+
+  /** The machine may have other work, so this is only a note. */
+  private void cores(List<ServerConfig> nodes) {
+    Cores cores = Cores.here(shell().env());
+    int count = Math.max(1, nodes.size());
+    // Without its file, nothing tells how many nodes a running server has.
+    boolean isJudged = nodes.isEmpty() ? cores.servers() == 0 : nodes.get(0).holdsData();
+    Optional<String> advice = isJudged ? cores.advice(count) : Optional.empty();
+    String found = cores.count() + (nodes.isEmpty() ? "" : ", for node.count " + count);
+    table.row("cores", advice.isEmpty() ? "ok" : "note", found, advice.orElse(""));
   }
 
   private void clock() throws InterruptedException {
