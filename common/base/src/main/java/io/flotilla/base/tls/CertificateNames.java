@@ -72,7 +72,8 @@ public final class CertificateNames {
     }
   }
 
-  static String of(X509Certificate certificate) {
+  /** The common name in a certificate. */
+  public static String of(X509Certificate certificate) {
     try {
       // Several common names are joined, and then match no node and no user.
       String name =

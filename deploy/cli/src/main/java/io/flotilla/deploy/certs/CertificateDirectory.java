@@ -2,6 +2,7 @@ package io.flotilla.deploy.certs;
 
 import static io.flotilla.deploy.command.TextFiles.mode;
 
+import com.google.common.io.MoreFiles;
 import com.google.common.net.InetAddresses;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Pem;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -72,15 +74,26 @@ public final class CertificateDirectory {
 
   /** The hosts in a node's certificate, as {@link #host} spells them. */
   public List<String> hostsOf(int node) throws IOException {
-    Path file = files(dir, nameOf(node)).cert();
     try {
-      return Stream.ofNullable(Pem.certificates(file).get(0).getSubjectAlternativeNames())
-          .flatMap(Collection::stream)
-          .flatMap(name -> host(String.valueOf(name.get(1))).stream())
-          .toList();
+      return hostsIn(certificate(nameOf(node)));
     } catch (GeneralSecurityException | TlsFileException failure) {
       throw new IOException(failure.getMessage(), failure);
     }
+  }
+
+  /** The names of all certificates, in order. */
+  public List<String> names() throws IOException {
+    try (Stream<Path> all = Files.list(dir)) {
+      return all.filter(file -> file.toString().endsWith(".crt"))
+          .map(MoreFiles::getNameWithoutExtension)
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** When a certificate expires. */
+  public Instant endOf(String name) {
+    return certificate(name).getNotAfter().toInstant();
   }
 
   /** Whether a certificate or key of this name exists. */
@@ -108,16 +121,58 @@ public final class CertificateDirectory {
     issue(name, CertificateNames.user(name), List.of());
   }
 
-  private void issue(String name, String commonName, List<String> hosts) throws IOException {
-    TlsFiles own = files(dir, CA);
+  /** The text of a new certificate with the key and the names of this one. It writes nothing. */
+  public String renewed(String name) throws IOException {
     try {
-      Issuer.Issued ca = new Issuer.Issued(Pem.certificates(own.cert()).get(0), Pem.key(own.key()));
-      Pem.requireCurrent(own.cert(), ca.certificate());
-      Pem.requirePair(own.key(), ca.key(), ca.certificate());
-      store(name, issuer.leaf(ca, commonName, hosts));
+      Issuer.Issued ca = authority();
+      X509Certificate old = certificate(name);
+      // A CA is replaced to lock out a stolen key, which the new CA must not certify again.
+      if (!isSigned(old, ca.certificate())) {
+        throw new IOException(
+            files(dir, name).cert() + " is from another CA; replace it with 'flotilla certs'");
+      }
+      X509Certificate next =
+          issuer.certify(ca, CertificateNames.of(old), hostsIn(old), old.getPublicKey());
+      return Issuer.pem("CERTIFICATE", next.getEncoded());
+    } catch (GeneralSecurityException | TlsFileException failure) {
+      throw new IOException("cannot renew: " + failure.getMessage(), failure);
+    }
+  }
+
+  private void issue(String name, String commonName, List<String> hosts) throws IOException {
+    try {
+      store(name, issuer.leaf(authority(), commonName, hosts));
     } catch (GeneralSecurityException | TlsFileException failure) {
       throw new IOException("cannot sign: " + failure.getMessage(), failure);
     }
+  }
+
+  private Issuer.Issued authority() {
+    TlsFiles own = files(dir, CA);
+    Issuer.Issued ca = new Issuer.Issued(certificate(CA), Pem.key(own.key()));
+    Pem.requireCurrent(own.cert(), ca.certificate());
+    Pem.requirePair(own.key(), ca.key(), ca.certificate());
+    return ca;
+  }
+
+  private X509Certificate certificate(String name) {
+    return Pem.certificates(files(dir, name).cert()).get(0);
+  }
+
+  private static boolean isSigned(X509Certificate certificate, X509Certificate ca) {
+    try {
+      certificate.verify(ca.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException other) {
+      return false;
+    }
+  }
+
+  private static List<String> hostsIn(X509Certificate certificate) throws GeneralSecurityException {
+    return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+        .flatMap(Collection::stream)
+        .flatMap(name -> host(String.valueOf(name.get(1))).stream())
+        .toList();
   }
 
   private void store(String name, Issuer.Issued issued)

@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -54,7 +55,7 @@ final class Issuer {
     KeyPair pair = newKey();
     X500Name name = new X500Name("CN=Flotilla CA " + HexFormat.of().toHexDigits(random.nextInt()));
     X509v3CertificateBuilder draft =
-        draft(name, name, pair, until)
+        draft(name, name, pair.getPublic(), until)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
             .addExtension(
                 Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -68,6 +69,12 @@ final class Issuer {
   Issued leaf(Issued ca, String commonName, List<String> hosts)
       throws GeneralSecurityException, IOException {
     KeyPair pair = newKey();
+    return new Issued(certify(ca, commonName, hosts, pair.getPublic()), pair.getPrivate());
+  }
+
+  /** The certificate of {@link #leaf} for a key that exists. */
+  X509Certificate certify(Issued ca, String commonName, List<String> hosts, PublicKey key)
+      throws GeneralSecurityException, IOException {
     X500Name issuer = X500Name.getInstance(ca.certificate().getSubjectX500Principal().getEncoded());
     KeyPurposeId[] purposes =
         hosts.isEmpty()
@@ -75,7 +82,7 @@ final class Issuer {
             : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth};
     Instant caEnd = ca.certificate().getNotAfter().toInstant();
     X509v3CertificateBuilder draft =
-        draft(issuer, new X500Name("CN=" + commonName), pair, caEnd.isBefore(until) ? caEnd : until)
+        draft(issuer, new X500Name("CN=" + commonName), key, caEnd.isBefore(until) ? caEnd : until)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
@@ -87,7 +94,7 @@ final class Issuer {
       GeneralName[] names = hosts.stream().map(Issuer::hostName).toArray(GeneralName[]::new);
       draft.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
     }
-    return new Issued(sign(draft, ca.key()), pair.getPrivate());
+    return sign(draft, ca.key());
   }
 
   static String pem(String type, byte[] encoded) throws IOException {
@@ -99,15 +106,15 @@ final class Issuer {
   }
 
   private X509v3CertificateBuilder draft(
-      X500Name issuer, X500Name subject, KeyPair pair, Instant end)
+      X500Name issuer, X500Name subject, PublicKey key, Instant end)
       throws GeneralSecurityException, IOException {
     BigInteger serial = new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE);
     return new JcaX509v3CertificateBuilder(
-            issuer, serial, Date.from(from), Date.from(end), subject, pair.getPublic())
+            issuer, serial, Date.from(from), Date.from(end), subject, key)
         .addExtension(
             Extension.subjectKeyIdentifier,
             false,
-            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
   }
 
   private KeyPair newKey() throws GeneralSecurityException {

@@ -12,6 +12,7 @@ import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ProcessConfig;
+import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.config.YamlDocument;
 import io.flotilla.deploy.config.YamlSection;
 import io.flotilla.deploy.setup.ClusterSpec.Host;
@@ -22,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -41,12 +44,13 @@ final class ClusterFile {
           "backup-secrets",
           "replicas",
           "shards",
+          "cores",
+          "data-size",
           "leader-zones",
           "ca-of");
-  private static final List<String> HOST_KEYS = List.of("name", "zone");
+  private static final List<String> HOST_KEYS = List.of("name", "zone", "cores", "data-size");
   private static final String NEEDED = "it needs 'cluster: NAME' and 'hosts: [db1, db2, db3]'";
   private static final int REPLICAS_DEFAULT = 3;
-  private static final int SHARDS_DEFAULT = 256;
   private static final int ZONE_CHARS_MAX = 255;
 
   /** The units do not see these folders, or lose them at each stop, or keep the data there. */
@@ -86,7 +90,7 @@ final class ClusterFile {
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw top.wrong("cluster", "takes at most 64 letters, digits, dots and dashes");
     }
-    List<Host> hosts = hosts(top.need("hosts"));
+    List<Host> hosts = hosts(top);
     int replicas = top.number("replicas", REPLICAS_DEFAULT);
     if (hosts.size() < replicas) {
       throw document.wrong(
@@ -96,8 +100,8 @@ final class ClusterFile {
           replicas,
           hosts.size());
     }
-    int shards = top.number("shards", SHARDS_DEFAULT);
-    if (!KeySlot.isValidShardCount(shards)) {
+    OptionalInt shards = number(top, "shards");
+    if (shards.isPresent() && !KeySlot.isValidShardCount(shards.getAsInt())) {
       throw top.wrong("shards", "must be a power of two up to " + KeySlot.SLOTS);
     }
     Optional<Path> software = beside(top, "package");
@@ -146,7 +150,9 @@ final class ClusterFile {
     return folder;
   }
 
-  private List<Host> hosts(Node node) throws TextException {
+  private List<Host> hosts(YamlSection top) throws TextException {
+    Node node = top.need("hosts");
+    Host usual = new Host("", "", number(top, "cores"), dataBytes(top));
     if (!(node instanceof SequenceNode list)) {
       throw document.wrong(
           node, "'hosts' must be a list such as [db1, db2, db3], not %s", form(node));
@@ -156,7 +162,7 @@ final class ClusterFile {
     }
     List<Host> hosts = new ArrayList<>();
     for (Node each : list.getValue()) {
-      Host host = host(each);
+      Host host = host(each, usual);
       if (hosts.stream().anyMatch(other -> other.name().equals(host.name()))) {
         throw document.wrong(each, "the host %s appears twice", host.name());
       }
@@ -165,9 +171,10 @@ final class ClusterFile {
     return hosts;
   }
 
-  private Host host(Node node) throws TextException {
+  /** What a host leaves out is taken from {@code usual}. */
+  private Host host(Node node, Host usual) throws TextException {
     if (node instanceof ScalarNode name && !isNull(node)) {
-      return host(node, document.text("hosts", name), "");
+      return host(node, document.text("hosts", name), usual);
     }
     if (!(node instanceof MappingNode keys)) {
       throw document.wrong(node, "a host is a name or {name: db1, zone: a}, not %s", form(node));
@@ -177,10 +184,19 @@ final class ClusterFile {
     if (zone.length() > ZONE_CHARS_MAX) {
       throw section.wrong("zone", "takes at most " + ZONE_CHARS_MAX + " characters");
     }
-    return host(node, section.text("name", section.need("name")), zone);
+    OptionalInt cores = number(section, "cores");
+    OptionalLong dataBytes = dataBytes(section);
+    return host(
+        node,
+        section.text("name", section.need("name")),
+        new Host(
+            "",
+            zone,
+            cores.isPresent() ? cores : usual.cores(),
+            dataBytes.isPresent() ? dataBytes : usual.dataBytes()));
   }
 
-  private Host host(Node node, String typed, String zone) throws TextException {
+  private Host host(Node node, String typed, Host unnamed) throws TextException {
     Optional<String> name = CertificateDirectory.host(typed).filter(each -> !each.contains("*"));
     if (name.isEmpty()) {
       throw document.wrong(
@@ -188,7 +204,7 @@ final class ClusterFile {
           "'%s' is not an IP address or a name of letters, digits, dashes and dots; give no user and no port",
           typed);
     }
-    Host host = new Host(name.get(), zone);
+    Host host = new Host(name.get(), unnamed.zone(), unnamed.cores(), unnamed.dataBytes());
     HostPort address = host.at(ClusterSpec.CLIENT_PORT);
     if (address.isLoopback() || address.isEveryAddress()) {
       throw document.wrong(
@@ -197,6 +213,21 @@ final class ClusterFile {
           typed);
     }
     return host;
+  }
+
+  private static OptionalInt number(YamlSection section, String key) throws TextException {
+    return section.find(key).isEmpty()
+        ? OptionalInt.empty()
+        : OptionalInt.of(section.number(key, 0));
+  }
+
+  private static OptionalLong dataBytes(YamlSection section) throws TextException {
+    OptionalLong bytes = section.size("data-size");
+    if (bytes.orElse(0) > Sizing.HOST_BYTES_MAX) {
+      throw section.wrong(
+          "data-size", "is what one host stores, at most " + Sizes.text(Sizing.HOST_BYTES_MAX));
+    }
+    return bytes;
   }
 
   private static Optional<String> backup(YamlSection top) throws TextException {

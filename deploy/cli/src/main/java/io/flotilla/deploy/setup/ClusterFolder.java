@@ -6,11 +6,13 @@ import static io.flotilla.deploy.command.TextFiles.mode;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.TextFiles;
 import io.flotilla.deploy.config.ClientVariables;
+import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.setup.ClusterSpec.Host;
 import io.flotilla.deploy.setup.ClusterSpec.Member;
 import java.io.IOException;
@@ -29,9 +31,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The operator's folder of one cluster. Its certificates are its only memory: a host is the node
- * whose certificate names it. A certificate or a host's folder that exists is never written again,
- * so an interrupted run can be repeated. One thread.
+ * The operator's folder of one cluster. Its certificates are its memory of the nodes: a host runs
+ * the nodes whose certificates name it. Only a {@link Renewal} writes to a certificate or a host's
+ * folder that exists, so an interrupted run can be repeated. One thread.
  */
 final class ClusterFolder {
   static final String ADMIN = "admin";
@@ -49,6 +51,14 @@ final class ClusterFolder {
 
   Path of(Host host) {
     return dir.resolve("hosts").resolve(host.name());
+  }
+
+  Path certs() {
+    return certs;
+  }
+
+  CertificateDirectory issuer() {
+    return issuer;
   }
 
   Path loginFile() {
@@ -80,7 +90,7 @@ final class ClusterFolder {
       }
       int id = known.getOrDefault(host.name(), last + 1);
       last = Math.max(last, id);
-      Member other = members.put(id, new Member(id, host));
+      Member other = members.put(id, member(id, host));
       if (other != null) {
         throw CommandFailure.usage(
             "the certificate of node %d names both %s and %s; list that host once",
@@ -90,7 +100,71 @@ final class ClusterFolder {
     if (last > ClusterFile.HOSTS_MAX) {
       throw CommandFailure.usage("%s has used all node ids up to %d", certs, ClusterFile.HOSTS_MAX);
     }
-    return List.copyOf(members.values());
+    List<Member> all = List.copyOf(members.values());
+    if (Sizing.nodes(all) > Sizing.CLUSTER_NODES_MAX) {
+      throw CommandFailure.usage(
+          "the hosts would run %d nodes, and a cluster takes at most %d; lower 'cores'",
+          Sizing.nodes(all), Sizing.CLUSTER_NODES_MAX);
+    }
+    return all;
+  }
+
+  /** A host keeps each node that has a certificate, because that node may hold replicas. */
+  private Member member(int id, Host host) throws IOException {
+    List<Integer> own = certified(new Member(id, host, ProcessConfig.NODES_MAX));
+    int had = own.isEmpty() ? 0 : own.get(own.size() - 1) / ProcessConfig.ID_STEP + 1;
+    Member member = new Member(id, host, Math.max(had, host.nodesWanted()));
+    for (int each : member.ids()) {
+      if (issuer.has(nameOf(each)) && !own.contains(each)) {
+        throw CommandFailure.usage(
+            "%s would run node %d, but its certificate in %s is for another host; lower 'cores'",
+            host.name(), each, certs);
+      }
+    }
+    return member;
+  }
+
+  /** Those of a member's nodes that have a certificate for its host. */
+  List<Integer> certified(Member member) throws IOException {
+    List<Integer> ids = new ArrayList<>();
+    for (int id : member.ids()) {
+      if (issuer.has(nameOf(id)) && issuer.hostsOf(id).contains(member.host().name())) {
+        ids.add(id);
+      }
+    }
+    return ids;
+  }
+
+  /**
+   * The shards of the cluster. They cannot change, and {@code --init} may run again years later, so
+   * a number that setup has chosen is kept in a file.
+   */
+  int shards(ClusterSpec cluster, List<Member> members) throws IOException {
+    if (cluster.shards().isPresent()) {
+      return cluster.shards().getAsInt();
+    }
+    if (Files.exists(shardsFile())) {
+      String text = Files.readString(shardsFile()).strip();
+      if (!text.matches("[0-9]{1,5}") || !KeySlot.isValidShardCount(Integer.parseInt(text))) {
+        throw CommandFailure.usage(
+            "%s is damaged; set 'shards' in the inventory to the cluster's number", shardsFile());
+      }
+      return Integer.parseInt(text);
+    }
+    boolean isNew =
+        !Files.isDirectory(certs)
+            || issuer.names().stream().noneMatch(name -> name.matches("node[0-9]+"));
+    return isNew && cluster.isSized()
+        ? Sizing.shards(members, cluster.replicas())
+        : Sizing.SHARDS_DEFAULT;
+  }
+
+  void rememberShards(int shards) throws IOException {
+    TextFiles.replace(shardsFile(), shards + "\n");
+  }
+
+  private Path shardsFile() {
+    return dir.resolve("shards");
   }
 
   /** Whether it has the certificate and the key of a CA. */
@@ -147,6 +221,9 @@ final class ClusterFolder {
   void add(HostFiles host, Optional<Path> software) throws IOException {
     Path folder = of(host.member().host());
     Path part = folder.resolveSibling(".part");
+    for (int id : host.member().ids()) {
+      issueIfMissing(id, host.member().host());
+    }
     SortedMap<String, String> files = settings(host);
     files.putAll(host.programs());
     if (Files.exists(part)) {
@@ -187,18 +264,41 @@ final class ClusterFolder {
     return software.toString().endsWith(".deb") ? "flotilla.deb" : "flotilla.tar.gz";
   }
 
-  /** The host's settings and certificates. It issues those that are missing. */
+  /**
+   * The host's settings and certificates. It issues none for further nodes, because a mistyped
+   * {@code cores} would then stick to a host whose folder stays.
+   */
   private SortedMap<String, String> settings(HostFiles host) throws IOException {
     Member member = host.member();
     SortedMap<String, String> files = host.settings();
-    if (!issuer.has(nameOf(member.id()))) {
-      issuer.issueNode(member.id(), List.of(member.host().name(), "127.0.0.1"));
+    issueIfMissing(member.id(), member.host());
+    if (host.keepsBackups() && !issuer.has(BACKUP)) {
+      issuer.issueUser(BACKUP);
     }
+    files.putAll(certificates(member, host.keepsBackups()));
+    return files;
+  }
+
+  private void issueIfMissing(int id, Host host) throws IOException {
+    if (!issuer.has(nameOf(id))) {
+      issuer.issueNode(id, List.of(host.name(), "127.0.0.1"));
+    }
+  }
+
+  /**
+   * A host's certificates and keys, by their names in its folder. Every host has a node.key, by
+   * which the installer knows it, and which a server reads until it restarts with more nodes.
+   */
+  SortedMap<String, String> certificates(Member member, boolean keepsBackups) throws IOException {
+    SortedMap<String, String> files = new TreeMap<>();
     copy(nameOf(member.id()), "node", files);
-    if (host.keepsBackups()) {
-      if (!issuer.has(BACKUP)) {
-        issuer.issueUser(BACKUP);
+    List<Integer> ids = certified(member);
+    if (ids.size() > 1) {
+      for (int id : ids) {
+        copy(nameOf(id), nameOf(id), files);
       }
+    }
+    if (keepsBackups) {
       copy(BACKUP, BACKUP, files);
     }
     return files;

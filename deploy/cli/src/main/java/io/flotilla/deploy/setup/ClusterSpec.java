@@ -2,6 +2,9 @@ package io.flotilla.deploy.setup;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.deploy.config.ProcessConfig;
+import io.flotilla.deploy.config.Sizes;
+import io.flotilla.deploy.server.os.Cores;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,11 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * What the operator's file asks for.
  *
+ * @param shards empty if setup is to choose
  * @param software the .deb or tar.gz for hosts that lack Flotilla
  * @param backup an absolute path on the first host, or a bucket
  * @param backupSecrets the text of the environment file with the bucket's credentials
@@ -24,7 +31,7 @@ record ClusterSpec(
     String name,
     List<Host> hosts,
     int replicas,
-    int shards,
+    OptionalInt shards,
     LeaderZones leaderZones,
     Optional<Path> software,
     Optional<String> backup,
@@ -33,8 +40,20 @@ record ClusterSpec(
   static final int CLIENT_PORT = 7101;
   private static final int ZONES_MIN = 3;
 
-  /** A machine, by its name or IP address. Its zone may be empty. */
-  record Host(String name, String zone) {
+  /**
+   * A machine, by its name or IP address. Its zone may be empty.
+   *
+   * @param dataBytes the keys and values of all its replicas
+   */
+  record Host(String name, String zone, OptionalInt cores, OptionalLong dataBytes) {
+    boolean isSized() {
+      return cores.isPresent() || dataBytes.isPresent();
+    }
+
+    int nodesWanted() {
+      return Cores.nodesFor(cores.orElse(1));
+    }
+
     boolean isIpv6() {
       return name.contains(":");
     }
@@ -44,8 +63,13 @@ record ClusterSpec(
     }
   }
 
-  /** A host with the id that its certificate gives it. */
-  record Member(int id, Host host) {
+  /** A host with the id that its certificate gives it, and its {@code node.count}. */
+  record Member(int id, Host host, int nodes) {
+    /** The ids that its server gives its nodes. */
+    List<Integer> ids() {
+      return IntStream.range(0, nodes).mapToObj(i -> id + i * ProcessConfig.ID_STEP).toList();
+    }
+
     String endpoint() {
       return host.at(CLIENT_PORT).toString();
     }
@@ -54,6 +78,10 @@ record ClusterSpec(
     String asController() {
       return id + "=" + endpoint();
     }
+  }
+
+  boolean isSized() {
+    return hosts.stream().anyMatch(Host::isSized);
   }
 
   /** What is allowed, but is more likely a slip. */
@@ -79,6 +107,16 @@ record ClusterSpec(
     if (hasZones && replicas > 2) {
       weakZone(controllers).ifPresent(doubts::add);
     }
+    hosts.stream()
+        .filter(host -> host.dataBytes().orElse(0) > Sizing.HOST_BYTES_WARNING)
+        .findFirst()
+        .ifPresent(
+            host ->
+                doubts.add(
+                    "'data-size' is what one host stores, and repairs are slow above "
+                        + Sizes.text(Sizing.HOST_BYTES_WARNING)
+                        + ", as on "
+                        + host.name()));
     doubts.addAll(leaderZones.absentFrom(hosts.stream().map(Host::zone).toList()));
     backup
         .filter(target -> target.contains("$"))

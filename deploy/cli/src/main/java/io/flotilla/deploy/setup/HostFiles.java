@@ -21,9 +21,12 @@ import java.util.regex.Pattern;
  */
 record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
   static final String SCRIPT = "install";
+  static final int ADMIN_PORT = 7201;
+  static final int PEER_PORT = 7301;
 
-  private static final int PEER_PORT = 7301;
-  private static final List<Integer> LISTEN_PORTS = List.of(7101, 7201, PEER_PORT, 7401, 7501);
+  private static final String ENVIRONMENT = "flotilla.env";
+  private static final List<Integer> LISTEN_PORTS =
+      List.of(7101, ADMIN_PORT, PEER_PORT, 7401, 7501);
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(.+?)}}");
   private static final List<String> BACKUP_UNITS =
       List.of("flotilla-backup.service", "flotilla-backup.timer", "flotilla-archive.service");
@@ -37,6 +40,10 @@ record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
     return members.stream().map(Member::endpoint).collect(joining(","));
   }
 
+  static String script() throws IOException {
+    return shipped("setup/install");
+  }
+
   boolean keepsBackups() {
     return cluster.backup().isPresent() && member.equals(controllers.get(0));
   }
@@ -46,6 +53,9 @@ record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
     SortedMap<String, String> files = new TreeMap<>();
     files.put("flotilla.yaml", configuration());
     files.put("host.env", "node=" + member.id() + "\nhost=" + quoted(member.host().name()) + "\n");
+    if (member.host().isSized()) {
+      files.put(ENVIRONMENT, sizedEnvironment());
+    }
     if (keepsBackups()) {
       files.put("backup.env", backupEnvironment(cluster.backup().orElseThrow()));
       cluster.backupSecrets().ifPresent(text -> files.put("backup-secrets.env", text));
@@ -56,9 +66,11 @@ record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
   /** The files that come from this release as they are. */
   SortedMap<String, String> programs() throws IOException {
     SortedMap<String, String> files = new TreeMap<>();
-    files.put(SCRIPT, shipped("setup/install"));
+    files.put(SCRIPT, script());
     files.put("postinst", shipped("deb/postinst"));
-    files.put("flotilla.env", shipped("conf/flotilla.env"));
+    if (!member.host().isSized()) {
+      files.put(ENVIRONMENT, shipped("conf/" + ENVIRONMENT));
+    }
     files.put("systemd/flotilla@.service", shipped("systemd/flotilla@.service"));
     if (keepsBackups()) {
       for (String unit : BACKUP_UNITS) {
@@ -74,6 +86,8 @@ record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
     values.put(
         "zone",
         member.host().zone().isEmpty() ? "# zone: a" : "zone: " + yaml(member.host().zone()));
+    values.put("count", member.nodes() == 1 ? "# count: 6" : "count: " + member.nodes());
+    values.put("node", member.nodes() == 1 ? "node" : "node{id}");
     values.put("cluster", yaml(cluster.name()));
     values.put("client", yaml(member.endpoint()));
     values.put("peer", yaml(member.host().at(PEER_PORT).toString()));
@@ -86,6 +100,13 @@ record HostFiles(ClusterSpec cluster, List<Member> controllers, Member member) {
       values.put("any:" + port, member.host().isIpv6() ? yaml("[::]:" + port) : "0.0.0.0:" + port);
     }
     return filled("setup/flotilla.yaml.in", values);
+  }
+
+  private String sizedEnvironment() throws IOException {
+    return shipped("conf/" + ENVIRONMENT)
+        .replaceFirst(
+            "(?m)^# The heap .*", "# -Xmx is the heap, which `flotilla setup` has chosen.")
+        .replaceFirst("(?m)^JDK_JAVA_OPTIONS=\"", "$0-Xmx" + Sizing.heapGib(member) + "g ");
   }
 
   private String backupEnvironment(String target) throws IOException {

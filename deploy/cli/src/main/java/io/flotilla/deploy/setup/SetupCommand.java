@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,8 +38,11 @@ import picocli.CommandLine.Parameters;
           + " certificates, systemd units and an install script. Also generate the first admin's"
           + " credentials.",
       "",
-      "To add a host, extend FILE and run the command again. It never changes an existing"
-          + " folder or replaces a key.",
+      "To add a host, extend FILE and run the command again. It never replaces a key, and"
+          + " changes an existing folder only with --renew.",
+      "",
+      "If FILE gives the hosts' 'cores' or 'data-size', choose the number of nodes and the heap"
+          + " of each host, and the shards of a new cluster. Print them, and the ports to open.",
       "",
       "A short inventory has the lines 'cluster: prod', 'hosts: [db1, db2, db3]', 'package:"
           + " flotilla.deb' and 'backup: /var/backups/flotilla'."
@@ -62,6 +66,13 @@ public final class SetupCommand extends FlotillaCommand {
               + " if interrupted, run it again.")
   private boolean isInit;
 
+  @Option(
+      names = "--renew",
+      description =
+          "Renew the certificates of the hosts and of the users admin and backup; then run each"
+              + " host's install script, which needs no restart.")
+  private boolean isRenewal;
+
   private final Function<Shell, Commands> commands;
 
   public SetupCommand(Shell shell, Function<Shell, Commands> commands) {
@@ -71,10 +82,16 @@ public final class SetupCommand extends FlotillaCommand {
 
   @Override
   public Integer call() {
+    if (isInit && isRenewal) {
+      throw CommandFailure.usage("give --init or --renew, not both");
+    }
     try {
       ClusterSpec cluster = ClusterFile.read(file);
       ClusterFolder folder = new ClusterFolder(dir.orElse(file.resolveSibling(cluster.name())));
       List<Member> members = folder.members(cluster.hosts());
+      if (isRenewal) {
+        return renew(folder, members);
+      }
       return isInit ? init(cluster, folder, members) : write(cluster, folder, members);
     } catch (IOException | UncheckedIOException failure) {
       throw CommandFailure.usage("%s", Reasons.of(failure));
@@ -89,13 +106,22 @@ public final class SetupCommand extends FlotillaCommand {
     if (cluster.otherSite().isPresent()) {
       folder.shareAuthority(new ClusterFolder(cluster.otherSite().get()));
     }
+    int shards = folder.shards(cluster, members);
     folder.prepare(controllers);
+    if (cluster.isSized()) {
+      folder.rememberShards(shards);
+      reportShards(cluster.name(), shards, Sizing.shards(members, cluster.replicas()));
+    }
     List<String> steps = new ArrayList<>();
     for (Member member : members) {
       HostFiles host = new HostFiles(cluster, controllers, member);
       Path path = folder.of(member.host());
       if (Files.exists(path)) {
-        reportKept(path, folder.outdated(host, cluster.software()));
+        List<String> outdated = folder.outdated(host, cluster.software());
+        reportKept(path, outdated);
+        if (outdated.isEmpty()) {
+          reportSize(folder, member);
+        }
         continue;
       }
       folder.add(host, cluster.software());
@@ -103,7 +129,8 @@ public final class SetupCommand extends FlotillaCommand {
           .say(
               "wrote %s for node %d%s",
               path, member.id(), host.keepsBackups() ? ", which also takes the backups" : "");
-      steps.add(word(path.resolve(HostFiles.SCRIPT)) + " --ssh");
+      reportSize(folder, member);
+      steps.add(installation(path));
     }
     if (isNew) {
       String place = dir.map(given -> " --dir " + word(given)).orElse("");
@@ -121,6 +148,51 @@ public final class SetupCommand extends FlotillaCommand {
     return Exit.DONE;
   }
 
+  private int renew(ClusterFolder folder, List<Member> members) throws IOException {
+    List<Path> hosts = new Renewal(folder, shell()).run(members);
+    if (!hosts.isEmpty()) {
+      shell().say("run these next:");
+      hosts.forEach(host -> shell().out().println(installation(host)));
+    }
+    return Exit.DONE;
+  }
+
+  private static String installation(Path host) {
+    return word(host.resolve(HostFiles.SCRIPT)) + " --ssh";
+  }
+
+  private void reportShards(String cluster, int shards, int forGrowth) {
+    shell().say("%s: %s", cluster, Sizing.describe(shards));
+    if (shards < forGrowth) {
+      shell()
+          .say(
+              "tenfold growth would need 'shards: %d', which can be set only before the first --init",
+              forGrowth);
+    }
+  }
+
+  private void reportSize(ClusterFolder folder, Member member) {
+    if (member.host().isSized()) {
+      shell().say("%s", Sizing.describe(member));
+    }
+    if (member.nodes() > member.host().nodesWanted()) {
+      shell()
+          .warn(
+              String.format(
+                  Locale.ROOT,
+                  "%s keeps %d nodes, more than 'cores' asks for, because they may hold data; to"
+                      + " remove nodes %s, drain them and delete their files in %s, as"
+                      + " docs/run/large-machines.md says",
+                  member.host().name(),
+                  member.nodes(),
+                  member.ids().stream()
+                      .skip(member.host().nodesWanted())
+                      .map(String::valueOf)
+                      .collect(joining(",")),
+                  folder.certs()));
+    }
+  }
+
   private void reportKept(Path path, List<String> outdated) {
     if (!outdated.isEmpty()) {
       shell()
@@ -132,7 +204,8 @@ public final class SetupCommand extends FlotillaCommand {
     }
   }
 
-  private int init(ClusterSpec cluster, ClusterFolder folder, List<Member> members) {
+  private int init(ClusterSpec cluster, ClusterFolder folder, List<Member> members)
+      throws IOException {
     List<Member> controllers = cluster.controllers(members);
     for (Member each : controllers) {
       if (!Files.exists(folder.of(each.host()))) {
@@ -154,7 +227,7 @@ public final class SetupCommand extends FlotillaCommand {
                     + controllers.stream().map(Member::asController).collect(joining(",")),
                 "--name=" + cluster.name(),
                 "--replicas=" + cluster.replicas(),
-                "--shards=" + cluster.shards(),
+                "--shards=" + folder.shards(cluster, members),
                 "--ca=" + login.ca(),
                 "--cert=" + login.cert(),
                 "--key=" + login.key());
