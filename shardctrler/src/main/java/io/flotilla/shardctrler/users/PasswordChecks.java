@@ -35,7 +35,6 @@ public final class PasswordChecks {
   private final EventLoop loop;
   private final EventLoop hashing;
   private final BiPredicate<ByteString, PasswordHash> matches;
-  private final long delayNanos;
   private final TreeMap<String, Host> byHost = new TreeMap<>();
 
   /** The last attempt by connection and user name. */
@@ -47,6 +46,7 @@ public final class PasswordChecks {
   /** The passwords that each host has had refused. */
   private final LinkedHashMap<Guess, Boolean> wrong = new LinkedHashMap<>(16, 0.75f, true);
 
+  private long delayNanos;
   private int calls;
 
   /** The claim that the header with this digest matches a stored hash. */
@@ -78,6 +78,11 @@ public final class PasswordChecks {
     this.hashing = hashing;
     this.matches = matches;
     this.delayNanos = config.passwordDelayNanos();
+  }
+
+  /** Takes the delay of {@code config}. The pauses that have begun keep their length. */
+  public void configure(UsersConfig config) {
+    delayNanos = config.passwordDelayNanos();
   }
 
   /** Passes the verdict to {@code then}, or returns false if too many attempts wait. */

@@ -11,14 +11,22 @@ public final class RequestRates {
 
   private final EventLoop loop;
   private final Meter meter;
-  private final int perSecond;
-  private final UserBuckets buckets;
+  private int perSecond;
+  private UserBuckets buckets;
 
   public RequestRates(EventLoop loop, Meter meter, UsersConfig config) {
     this.loop = loop;
     this.meter = meter;
     this.perSecond = config.requestsPerSecond();
     this.buckets = new UserBuckets(perSecond, perSecond);
+  }
+
+  /** Takes the rate of {@code config}. If that is another one, each user gets a full bucket. */
+  public void configure(UsersConfig config) {
+    if (perSecond != config.requestsPerSecond()) {
+      perSecond = config.requestsPerSecond();
+      buckets = new UserBuckets(perSecond, perSecond);
+    }
   }
 
   /** A call may overdraw the bucket, so that one with many keys is not refused forever. */

@@ -80,6 +80,8 @@ import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.internal.v1.RelayRequest;
 import io.flotilla.internal.v1.RelayedFrame;
+import io.flotilla.internal.v1.ReloadSettingsRequest;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ReportResponse;
@@ -212,6 +214,12 @@ public final class InternalApi {
             BackupTakenRequest.parser(),
             BackupTakenResponse.parser(),
             BACKUP);
+    Method<ReloadSettingsRequest, ReloadSettingsResponse> RELOAD_SETTINGS =
+        repeatable(
+            "Monitor/ReloadSettings",
+            ReloadSettingsRequest.parser(),
+            ReloadSettingsResponse.parser(),
+            ADMIN);
   }
 
   /** Describes a node, and joins it to a cluster. */

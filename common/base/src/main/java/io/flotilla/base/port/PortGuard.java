@@ -17,15 +17,20 @@ import java.util.function.Consumer;
  * port at its limit closes the oldest, so that a few addresses cannot lock out the others.
  */
 public final class PortGuard {
-  private final LoginLimits limits;
   private final Consumer<Rejection> onRejected;
   private final Multiset<InetAddress> places = HashMultiset.create();
   private final Set<InboundConnection> waiting = new LinkedHashSet<>();
+  private volatile LoginLimits limits;
 
   /** {@code onRejected} runs on network threads and must not block. */
   public PortGuard(LoginLimits limits, Consumer<Rejection> onRejected) {
     this.limits = limits;
     this.onRejected = onRejected;
+  }
+
+  /** Sets the limits for the connections that are accepted from now on. */
+  public void limit(LoginLimits next) {
+    limits = next;
   }
 
   /** Takes charge of a new connection, and may close it at once. Call it on the channel's loop. */

@@ -32,26 +32,21 @@ public final class FileDisk implements Disk {
       List.of("Input/output error", "I/O error", "Bad message", "Structure needs cleaning");
 
   private final Path root;
-  private final long reserveBytes;
-  private final long limitBytes;
-
-  /** Present only with a limit. */
-  private final Optional<DirectorySize> size;
-
   private final Share share;
+  private volatile Limits limits;
+
+  /** What the disk leaves free and may take. The size is present only with a limit. */
+  private record Limits(long reserveBytes, long limitBytes, Optional<DirectorySize> size) {}
 
   /** Given the free bytes of the volume, or those below the limit, says how many it may use. */
   private record Share(LongUnaryOperator ofVolume, LongUnaryOperator ofLimit) {
     static final Share ALL = new Share(free -> free, free -> free);
   }
 
-  private FileDisk(
-      Path root, long reserveBytes, long limitBytes, Optional<DirectorySize> size, Share share) {
-    this.share = share;
-    this.limitBytes = limitBytes;
-    this.size = size;
+  private FileDisk(Path root, Limits limits, Share share) {
     this.root = root;
-    this.reserveBytes = reserveBytes;
+    this.limits = limits;
+    this.share = share;
   }
 
   /** A disk over {@code root}, created if missing. */
@@ -72,7 +67,7 @@ public final class FileDisk implements Disk {
       if (!Files.isWritable(real)) {
         throw new DiskException.Broken(real + " is not writable");
       }
-      return new FileDisk(real, reserveBytes, 0, Optional.empty(), Share.ALL);
+      return new FileDisk(real, new Limits(reserveBytes, 0, Optional.empty()), Share.ALL);
     } catch (DiskException e) {
       throw e;
     } catch (IOException e) {
@@ -94,12 +89,27 @@ public final class FileDisk implements Disk {
     return bytes == 0
         ? this
         : new FileDisk(
-            root, reserveBytes, bytes, Optional.of(new DirectorySize(directory, clock)), share);
+            root,
+            new Limits(
+                limits.reserveBytes(), bytes, Optional.of(new DirectorySize(directory, clock))),
+            share);
+  }
+
+  /**
+   * Replaces the reserve and the limit, also while the disk is in use. A limit that was set before
+   * must have been for the same {@code directory}. May block.
+   */
+  public void changeLimits(long reserveBytes, long limitBytes, Path directory, LongSupplier clock) {
+    Optional<DirectorySize> size =
+        limitBytes == 0
+            ? Optional.empty()
+            : limits.size().or(() -> Optional.of(new DirectorySize(directory, clock)));
+    limits = new Limits(reserveBytes, limitBytes, size);
   }
 
   /** The same disk beside others on its volume, of which some may also share its limit. */
   public FileDisk sharing(LongUnaryOperator partOfVolume, LongUnaryOperator partOfLimit) {
-    return new FileDisk(root, reserveBytes, limitBytes, size, new Share(partOfVolume, partOfLimit));
+    return new FileDisk(root, limits, new Share(partOfVolume, partOfLimit));
   }
 
   /** A power loss could otherwise drop the new directory with everything that was synced in it. */
@@ -211,14 +221,17 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeSpace() throws DiskException {
-    long onVolume = share.ofVolume().applyAsLong(Math.max(0, usableBytes() - reserveBytes));
-    return size.map(used -> share.ofLimit().applyAsLong(Math.max(0, limitBytes - used.bytes())))
+    Limits now = limits;
+    long onVolume = share.ofVolume().applyAsLong(Math.max(0, usableBytes() - now.reserveBytes()));
+    return now.size()
+        .map(used -> share.ofLimit().applyAsLong(Math.max(0, now.limitBytes() - used.bytes())))
         .map(belowLimit -> Math.min(belowLimit, onVolume))
         .orElse(onVolume);
   }
 
   /** Counts against the limit that {@code file} is about to be written up to {@code end}. */
   void willReach(DiskFile file, long end) throws DiskException {
+    Optional<DirectorySize> size = limits.size();
     if (size.isPresent()) {
       size.get().grew(Math.max(0, end - file.size()));
     }

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
@@ -10,7 +11,10 @@ import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ConfigReference;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.server.ReloadSocket;
+import io.flotilla.deploy.view.ReloadTable;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,10 +45,12 @@ public final class ConfigCommand extends FlotillaCommand {
     super(shell);
   }
 
-  /** The command with its subcommand. */
+  /** The command with its subcommands. */
   public static CommandLine line(Shell shell) {
     ConfigCommand config = new ConfigCommand(shell);
-    return new CommandLine(config).addSubcommand(config.new CheckFile(shell));
+    return new CommandLine(config)
+        .addSubcommand(config.new CheckFile(shell))
+        .addSubcommand(config.new Reload(shell));
   }
 
   @Override
@@ -64,6 +70,7 @@ public final class ConfigCommand extends FlotillaCommand {
           .column("description", Keys::description)
           .column("least", ConfigCommand::least)
           .column("greatest", ConfigCommand::greatest)
+          .column("applied_by", Keys::appliedBy)
           .print(shell().out(), format);
     } else if (path.isEmpty()) {
       Table.of(keys)
@@ -71,6 +78,7 @@ public final class ConfigCommand extends FlotillaCommand {
           .column("default", Keys::defaultValue)
           .column("least", ConfigCommand::least)
           .column("greatest", ConfigCommand::greatest)
+          .column("applied_by", Keys::appliedBy)
           .column("description", Keys::description)
           .print(shell().out(), format);
     } else {
@@ -84,6 +92,7 @@ public final class ConfigCommand extends FlotillaCommand {
         .print(
             "%s%n  %s%n  type:     %s%n  default:  %s%n  variable: %s",
             key.path(), key.description(), key.kind().form(), key.defaultValue(), key.variable());
+    shell().print("  needs:    a %s", key.appliedBy());
     if (Bounds.of(key).isPresent()) {
       shell().print("  least:    %s%n  greatest: %s", least(key), greatest(key));
     }
@@ -125,6 +134,48 @@ public final class ConfigCommand extends FlotillaCommand {
 
       table.print(shell().out(), format);
       return Exit.DONE;
+    }
+  }
+
+  @Command(
+      name = "reload",
+      header = "Make a server on this host read its config file again.",
+      description =
+          "Reload the settings of the server that was started with the variable"
+              + " RELOAD_SOCKET=SOCKET, and wait for the result. 'systemctl reload' runs this"
+              + " command. For a whole cluster, use 'ctl settings reload'.")
+  private final class Reload extends FlotillaCommand {
+    @Parameters(paramLabel = "SOCKET")
+    private Path socket = Path.of("");
+
+    Reload(Shell shell) {
+      super(shell);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+      ReloadSettingsResponse outcome = ask();
+      if (!outcome.getRefusal().isEmpty()) {
+        throw CommandFailure.usage("nothing has changed: %s", outcome.getRefusal());
+      }
+      ReloadTable table = new ReloadTable();
+      table.reloaded(outcome);
+      table.rows().print(shell().out(), format);
+      return Exit.DONE;
+    }
+
+    private ReloadSettingsResponse ask() {
+      try {
+        return ReloadSocket.ask(socket)
+            .orElseThrow(
+                () -> CommandFailure.of(Exit.UNKNOWN, "the server has not answered; see its log"));
+      } catch (IOException failure) {
+        throw CommandFailure.of(
+            Exit.UNAVAILABLE,
+            "cannot reach a server at %s (%s); one of release 0.7.3 or older needs a restart",
+            socket,
+            Reasons.of(failure));
+      }
     }
   }
 }

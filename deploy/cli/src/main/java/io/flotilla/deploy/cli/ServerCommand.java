@@ -7,10 +7,12 @@ import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
 import io.flotilla.deploy.config.ConfigException;
-import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.config.ConfigSource;
 import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.server.ReloadSocket;
 import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
+import io.flotilla.deploy.server.SettingsReload;
 import io.flotilla.deploy.server.StartFaults;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.deploy.server.os.Cores;
@@ -66,8 +68,8 @@ final class ServerCommand extends FlotillaCommand {
 
   @Override
   public Integer call() throws ConfigException {
-    List<ServerConfig> nodes =
-        ConfigReader.readNodes(file, shell().env(), overrides, shell()::warn);
+    ConfigSource source = ConfigSource.read(file, shell().env(), overrides, shell()::warn);
+    List<ServerConfig> nodes = source.nodes();
     ServerConfig config = nodes.get(0);
     Logs.to(config.dir().resolve("logs"), config.log(), logToStderr);
     CompletableFuture<String> end = new CompletableFuture<>();
@@ -77,7 +79,12 @@ final class ServerCommand extends FlotillaCommand {
       if (untilEndOfInput) {
         watchInput(end);
       }
+      SettingsReload reload = SettingsReload.offer(process, source);
       process.start();
+      String socket = shell().env().getOrDefault("RELOAD_SOCKET", "");
+      if (!socket.isEmpty()) {
+        ReloadSocket.listen(socket, reload);
+      }
       if (shell().env().containsKey("NOTIFY_SOCKET")) {
         ServiceNotifier.start(process);
       }

@@ -23,15 +23,19 @@ public abstract class NestedCommand extends ClientCommand {
 
   @Override
   protected final int run(FlotillaClient client) throws IOException {
-    // The listing would take an earlier --endpoints, and the change would go to another cluster.
+    refuseMisplacedOptions(spec);
+    check(client);
+    change(client.admin());
+    return Exit.DONE;
+  }
+
+  /** The listing would take an earlier --endpoints, and the change would go to another cluster. */
+  public static void refuseMisplacedOptions(CommandSpec spec) {
     List<OptionSpec> misplaced = spec.parent().commandLine().getParseResult().matchedOptions();
     if (!misplaced.isEmpty()) {
       throw CommandFailure.usage(
           "%s stands before '%s'; write options after it",
           misplaced.get(0).longestName(), spec.name());
     }
-    check(client);
-    change(client.admin());
-    return Exit.DONE;
   }
 }

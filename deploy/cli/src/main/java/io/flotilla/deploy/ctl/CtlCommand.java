@@ -58,7 +58,7 @@ public final class CtlCommand extends FlotillaCommand {
             new HealthCommand(shell),
             new StatusCommand(shell),
             new EventsCommand(shell),
-            new SettingsCommand(shell),
+            SettingsCommand.line(shell),
             NodesCommand.line(shell),
             PlacementCommand.line(shell),
             UserCommand.line(shell),

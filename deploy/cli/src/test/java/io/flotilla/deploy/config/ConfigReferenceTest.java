@@ -89,13 +89,14 @@ final class ConfigReferenceTest {
 
   private static String settings() {
     return GeneratedParts.table(
-        List.of("Setting", "Default", "Description"),
+        List.of("Setting", "Default", "Applied by", "Description"),
         Arrays.stream(Keys.values())
             .map(
                 key ->
                     List.of(
                         "`" + key.path() + "`",
                         key.defaultValue(),
+                        key.appliedBy(),
                         GeneratedParts.phrase(key.description())))
             .toList());
   }

@@ -45,8 +45,9 @@ public final class AuditedCalls {
           Users.LIST,
           Users.SELF);
 
-  /** A backup changes nothing, but copies all data. */
-  private static final Set<String> OTHERS = namesOf(InternalApi.Node.INIT, InternalApi.Backup.OPEN);
+  /** A backup is among them: it changes nothing, but copies all data. */
+  private static final Set<String> OTHERS =
+      namesOf(InternalApi.Node.INIT, InternalApi.Backup.OPEN, InternalApi.Monitor.RELOAD_SETTINGS);
 
   /** The state of a rebuilt controller holds the hashes of all users. */
   private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "old_salt", "state");

@@ -39,15 +39,20 @@ public final class ConfigReader {
   public static List<ServerConfig> readNodes(
       Path file, Map<String, String> env, List<String> overrides, Consumer<String> warnings)
       throws ConfigException {
+    return ConfigSource.read(file, env, overrides, warnings).nodes();
+  }
+
+  /** What the file, the variables and the options set, without a check of the values. */
+  static Map<Keys, Setting> settings(
+      Path file, Map<String, String> env, List<String> overrides, Consumer<String> warnings)
+      throws ConfigException {
     Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
     settings.putAll(YamlFile.read(file));
     settings.putAll(Variables.read(env, warnings));
     for (String override : overrides) {
       override(settings, override);
     }
-    List<ServerConfig> nodes = ConfigCheck.nodes(new Settings(file.toString(), settings));
-    RaftSettings.doubt(nodes.get(0).raft()).ifPresent(warnings);
-    return nodes;
+    return settings;
   }
 
   /**

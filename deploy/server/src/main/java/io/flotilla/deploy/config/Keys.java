@@ -326,6 +326,33 @@ public enum Keys {
     return description;
   }
 
+  /**
+   * Whether a running node can take another value. That holds only for what each node decides
+   * alone, and never for timing, addresses, directories, or what Raft and placement work with.
+   */
+  public boolean isReloadable() {
+    return switch (this) {
+      case LOG_LEVEL,
+          LOG_FORMAT,
+          SLOW_OPERATION,
+          REDIS_IDLE_TIMEOUT,
+          USER_REQUESTS,
+          PASSWORD_DELAY,
+          DISK,
+          DISK_RESERVE,
+          LOGIN_CONNECTIONS,
+          LOGIN_BYTES,
+          LOGIN_TIMEOUT ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** What makes a change take effect, as the reference calls it. */
+  public String appliedBy() {
+    return isReloadable() ? "reload" : "restart";
+  }
+
   /** The variable that overrides the key. */
   public String variable() {
     return VARIABLE_PREFIX + path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');

@@ -1,2 +1,5 @@
-/** The configuration of a server: one strict YAML file, overridden by environment and options. */
+/**
+ * The configuration of a server: one strict YAML file, overridden by environment and options.
+ * {@code ConfigSource} reads it again for a reload.
+ */
 package io.flotilla.deploy.config;

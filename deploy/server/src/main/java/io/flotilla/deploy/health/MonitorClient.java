@@ -24,6 +24,8 @@ import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.ListJournalRequest;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReloadSettingsRequest;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,6 +104,16 @@ public final class MonitorClient {
         file -> NodeSettings.parse(file.getContent().toStringUtf8());
     return askEach(reports, Monitor.BUNDLE_FILE, request)
         .thenApply(files -> new TreeMap<>(Maps.transformValues(files, parse::apply)));
+  }
+
+  /** Makes the process of each of these nodes read its file again. Never fails. */
+  public CompletableFuture<SortedMap<Integer, Caller.Result<ReloadSettingsResponse>>> reload(
+      Map<Integer, String> addresses) {
+    return caller.askAll(
+        addresses,
+        Monitor.RELOAD_SETTINGS,
+        ReloadSettingsRequest.getDefaultInstance(),
+        timeout.toNanos());
   }
 
   /** Reports a drastic operation. The result is the failure, if the node has not noted it. */

@@ -11,14 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The files that a node contributes to a bundle. Blocks.
  *
  * @param logs the node's log directory
- * @param settings its configuration, without secrets
+ * @param settings the configuration in force, without secrets
  */
-public record BundleFiles(Path logs, NodeSettings settings, PrometheusRegistry registry) {
+public record BundleFiles(Path logs, Supplier<NodeSettings> settings, PrometheusRegistry registry) {
   /** No other file can be requested. */
   public static final List<String> NAMES =
       List.of(
@@ -38,7 +39,7 @@ public record BundleFiles(Path logs, NodeSettings settings, PrometheusRegistry r
   /** The content, or the end of a long log. Empty for an unknown name or a missing log. */
   public ByteString read(String name) throws IOException {
     return switch (name) {
-      case "config.txt" -> ByteString.copyFromUtf8(settings.text());
+      case "config.txt" -> ByteString.copyFromUtf8(settings.get().text());
       case "metrics.txt" -> metrics();
       case "threads.txt" -> threads();
       default -> NAMES.contains(name) ? tail(logs.resolve(name), FILE_BYTES_MAX) : ByteString.EMPTY;

@@ -18,11 +18,13 @@ import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** Answers the Monitor service of the client port, also before the node belongs to a cluster. */
 final class MonitorService implements AutoCloseable {
@@ -83,6 +85,21 @@ final class MonitorService implements AutoCloseable {
                 BundleFileResponse.newBuilder().setContent(files.read(request.getName())).build());
           } catch (IOException unreadable) {
             reply.fail(RpcFailure.Code.UNAVAILABLE, unreadable.toString());
+          }
+        });
+  }
+
+  /** A refusal fails the call, so that its line in the audit log shows it. */
+  void bindReload(RpcServer server, Supplier<ReloadSettingsResponse> reload) {
+    bindOffLoop(
+        server,
+        Monitor.RELOAD_SETTINGS,
+        (request, reply) -> {
+          ReloadSettingsResponse response = reload.get();
+          if (response.getRefusal().isEmpty()) {
+            reply.answer(response);
+          } else {
+            reply.fail(RpcFailure.Code.INVALID_ARGUMENT, response.getRefusal());
           }
         });
   }

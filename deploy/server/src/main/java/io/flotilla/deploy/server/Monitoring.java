@@ -5,6 +5,7 @@ import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.audit.AuditLog;
 import io.flotilla.deploy.audit.JournalLines;
@@ -26,6 +27,7 @@ import io.flotilla.deploy.server.os.CrashMarker;
 import io.flotilla.deploy.server.os.Resources;
 import io.flotilla.internal.v1.JournalContent;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
@@ -40,6 +42,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +56,6 @@ final class Monitoring implements AutoCloseable {
 
   private static final long MEASURE_NANOS = 5_000_000_000L;
 
-  private final ServerConfig config;
   private final PrometheusMeter meter;
   private final Path logs;
   private final LineLog eventFile;
@@ -65,6 +67,9 @@ final class Monitoring implements AutoCloseable {
   private final BackupCertificates backupCertificates =
       new BackupCertificates(InstantSource.system());
   private final MonitorService service = new MonitorService(backupCertificates);
+  private volatile ServerConfig config;
+  private volatile NodeSettings settings;
+  private Optional<DataNode> data = Optional.empty();
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private Consumer<Boolean> onReadiness = isReady -> {};
   private Consumer<JournalEntry> entries = entry -> {};
@@ -74,6 +79,7 @@ final class Monitoring implements AutoCloseable {
   /** Reads the earlier events. Nothing is written before the first new one. */
   Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls) {
     this.config = config;
+    this.settings = NodeSettings.of(config);
     this.meter = meter;
     this.logs = config.dir().resolve("logs");
     this.copies = new EventLogForwarder(config.node());
@@ -92,14 +98,13 @@ final class Monitoring implements AutoCloseable {
   void expose(Seams seams, PrometheusRegistry registry, AuditLog audit, PortBudget clients) {
     entries = new JournalLines(events, audit);
     seams.fileLoop().execute(() -> measureDisk(seams));
-    SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
+    SystemMetrics.register(registry, () -> config, seams.disk(), () -> notReady().isEmpty());
     SystemMetrics.gauge(
         registry,
         "flotilla_backup_tls_expiry_timestamp_seconds",
         "Expiry time of the certificate used for backups or archiving; NaN unless"
             + " one was reported to this node in the last 25 hours.",
         backupCertificates::firstEndSeconds);
-    NodeSettings settings = NodeSettings.of(config);
     StopService stops = new StopService(seams.loop());
     stops.bind(seams, config.controllers().keySet());
     service.bind(
@@ -119,9 +124,14 @@ final class Monitoring implements AutoCloseable {
                 .setPortFull(clients.shortage().orElse(""))
                 .build(),
         events,
-        new BundleFiles(logs, settings, registry),
+        new BundleFiles(logs, () -> settings, registry),
         seams.meter(),
         times -> seams.loop().execute(() -> share(seams, times)));
+  }
+
+  /** Makes {@code server} answer requests for a reload with {@code reload}, which may block. */
+  void offerReload(RpcServer server, Supplier<ReloadSettingsResponse> reload) {
+    service.bindReload(server, reload);
   }
 
   /** The data nodes keep the times of backups through restarts. One that misses this asks later. */
@@ -152,10 +162,8 @@ final class Monitoring implements AutoCloseable {
     return new NodeRole() {
       @Override
       public void start(NodeAccess node) {
-        Optional<DataNode> data = dataRole.flatMap(DataRole::node);
-        SlowLog slowLog = new SlowLog(InstantSource.system(), slowFile);
-        data.ifPresent(
-            running -> running.state().stats().reportSlow(config.slowOperationNanos(), slowLog));
+        data = dataRole.flatMap(DataRole::node);
+        reportSlowOperations();
         data.ifPresent(running -> running.recorder().onEntry(entries));
         NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
         monitor = Optional.of(started);
@@ -167,6 +175,19 @@ final class Monitoring implements AutoCloseable {
       @Override
       public void stop() {}
     };
+  }
+
+  /** Reports the settings of {@code next} from now on, and takes its threshold. On the loop. */
+  void reload(ServerConfig next) {
+    config = next;
+    settings = NodeSettings.of(next);
+    reportSlowOperations();
+  }
+
+  private void reportSlowOperations() {
+    SlowLog slowLog = new SlowLog(InstantSource.system(), slowFile);
+    data.ifPresent(
+        running -> running.state().stats().reportSlow(config.slowOperationNanos(), slowLog));
   }
 
   /** Reports if the previous run did not stop in order. Call it once the directory is locked. */

@@ -24,6 +24,7 @@ import io.flotilla.deploy.server.port.AdminLogin;
 import io.flotilla.deploy.server.port.AdminPort;
 import io.flotilla.deploy.server.port.ClientPorts;
 import io.flotilla.deploy.server.port.SecurityWatch;
+import io.flotilla.internal.v1.ReloadSettingsResponse;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +61,7 @@ public final class ServerNode implements AutoCloseable {
   private static final int READERS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
-  private static final long STOP_SECONDS_MAX = 5;
+  private static final long LOOP_SECONDS_MAX = 5;
   private static final Duration ASK_CONTROLLERS = Duration.ofSeconds(5);
 
   private final ServerConfig config;
@@ -77,6 +79,7 @@ public final class ServerNode implements AutoCloseable {
   private final ClientPorts clients;
   private final DeferredWire wire;
   private Optional<Node> running = Optional.empty();
+  private Optional<FileDisk> directory = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
   private volatile boolean isNew;
@@ -112,6 +115,8 @@ public final class ServerNode implements AutoCloseable {
     // Load balancers and gRPC clients use the health service as others use /readyz.
     monitoring.onReadiness(clients.grpc::serving);
     this.wire = new DeferredWire(config.listen().peer(), loop, this::fatal);
+    offerReload(
+        () -> SettingsReload.refusal("it runs inside another program, and reloads no file"));
   }
 
   /**
@@ -128,6 +133,7 @@ public final class ServerNode implements AutoCloseable {
   void startWithoutAdmin() throws IOException {
     try {
       FileDisk disk = disks.open(config, loop::nanoTime);
+      directory = Optional.of(disk);
       SettingsGuard settings = new SettingsGuard(config, tls);
       settings.check(disk);
       begin(disk);
@@ -181,10 +187,10 @@ public final class ServerNode implements AutoCloseable {
     clients.redis.close();
     if (isServing) {
       events.info(Kind.NODE, "node %d is stopping", config.node());
-      running.ifPresent(node -> stop(clients.redis::drain));
+      running.ifPresent(node -> awaitOnLoop(clients.redis::drain));
     }
     isServing = false;
-    running.ifPresent(node -> stop(node::retire));
+    running.ifPresent(node -> awaitOnLoop(node::retire));
     running = Optional.empty();
     closeQuietly(clients.grpc);
     closeQuietly(wire);
@@ -201,13 +207,39 @@ public final class ServerNode implements AutoCloseable {
     clients.grpc.kill();
     running.ifPresent(
         node ->
-            stop(
+            awaitOnLoop(
                 then -> {
                   node.stop();
                   then.run();
                 }));
     running = Optional.empty();
     close();
+  }
+
+  /** Sets what the node does when an admin asks it for a reload. */
+  void offerReload(Supplier<ReloadSettingsResponse> reload) {
+    monitoring.offerReload(clients.router, reload);
+  }
+
+  /** Puts the reloadable settings of {@code next} in force on the started node. It waits. */
+  synchronized void reload(ServerConfig next) {
+    if (isClosed) {
+      return;
+    }
+    directory.ifPresent(disk -> SharedDisks.changeLimits(disk, next, loop::nanoTime));
+    security.reload(next);
+    awaitOnLoop(
+        then -> {
+          clients.reload(next);
+          monitoring.reload(next);
+          then.run();
+        });
+    new SettingsGuard(next, tls).started();
+  }
+
+  /** Writes the outcome of a reload to the audit log and to the events. Any thread. */
+  void record(ReloadSettingsResponse outcome) {
+    SettingsReload.record(outcome, config.node(), security.audit(), events);
   }
 
   /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
@@ -336,13 +368,14 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  private void stop(Consumer<Runnable> how) {
-    CompletableFuture<Void> stopped = new CompletableFuture<>();
-    loop.execute(() -> how.accept(() -> stopped.complete(null)));
+  /** Runs {@code work} on the loop, and waits a limited time until it reports its end. */
+  private void awaitOnLoop(Consumer<Runnable> work) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    loop.execute(() -> work.accept(() -> ended.complete(null)));
     try {
-      stopped.get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+      ended.get(LOOP_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException dead) {
-      LOG.warn("the node's loop no longer responds; closing without it");
+      LOG.warn("the node's loop does not respond; continuing without it");
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

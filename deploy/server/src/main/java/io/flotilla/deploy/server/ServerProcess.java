@@ -34,6 +34,7 @@ public final class ServerProcess implements AutoCloseable {
 
   private final ProcessConfig config;
   private final List<ServerNode> nodes = new ArrayList<>();
+  private volatile boolean isRunning;
 
   /**
    * Creates the nodes without starting them.
@@ -69,6 +70,7 @@ public final class ServerProcess implements AutoCloseable {
           .openAdmin(
               MergedMetrics.of(metrics),
               new AdminPort.Health(() -> firstOf(ServerNode::defect), this::notReady));
+      isRunning = true;
     } catch (IOException failure) {
       close();
       throw failure;
@@ -78,11 +80,21 @@ public final class ServerProcess implements AutoCloseable {
   /** Stops all nodes at the same time, so that the process needs no longer than one of them. */
   @Override
   public void close() {
+    isRunning = false;
     onAll(
         node -> {
           node.close();
           return "";
         });
+  }
+
+  List<ServerNode> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  /** Whether all nodes have started, and none has been told to stop. Any thread. */
+  boolean isRunning() {
+    return isRunning;
   }
 
   /** The answer of {@code /readyz}: why a node is not ready; empty if all are. Any thread. */

@@ -9,6 +9,9 @@
  * <p>{@code Monitoring} connects {@code deploy.monitor} to the log files and ports. {@code
  * StopService} answers {@code ctl may-stop} and {@code ctl drain}.
  *
+ * <p>{@code SettingsReload} puts changed settings in force, for an admin on the client port or for
+ * systemd on the {@code ReloadSocket}.
+ *
  * <p>systemd learns of readiness from {@code ServiceNotifier}, and from the exit code whether to
  * start again, which {@code StartFaults} decides.
  */

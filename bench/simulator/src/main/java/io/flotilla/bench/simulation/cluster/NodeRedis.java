@@ -68,6 +68,7 @@ final class NodeRedis {
 
   /** Simulated connections have no TLS, so nobody logs in. */
   RedisRole open(Seams seams, DataRole data, WallClock clock, boolean ordersPipelines) {
+    long idleNanos = idleNanosMax;
     RedisRole role =
         new RedisRole(
             data,
@@ -80,7 +81,7 @@ final class NodeRedis {
                 new ScriptLanes(this::openScriptLane),
                 new PageCache(pageBytes),
                 workLimit),
-            new RedisRole.Host("simulated", () -> HEAP_BYTES, CLIENTS_MAX, idleNanosMax),
+            new RedisRole.Host("simulated", () -> HEAP_BYTES, CLIENTS_MAX, () -> idleNanos),
             warning -> simulation.meter().count("redis warnings", 1));
     SimNetwork ports = simulation.network();
     RandomGenerator random = process.random("redis");

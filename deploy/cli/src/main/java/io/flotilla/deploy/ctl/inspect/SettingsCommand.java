@@ -15,12 +15,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The settings with which the nodes run. It asks the nodes, and needs no leader. */
 @Command(
     name = "settings",
-    header = "Show the nodes' settings and where they differ.",
+    header = "Show the nodes' settings, or reload them.",
     description = {
       "List the effective value of each setting, and the nodes that have it.",
       "",
@@ -28,8 +29,14 @@ import picocli.CommandLine.Command;
           + " Mismatches are listed first, and make the exit code 1."
     })
 public final class SettingsCommand extends ListingCommand {
-  public SettingsCommand(Shell shell) {
+  private SettingsCommand(Shell shell) {
     super(shell);
+  }
+
+  /** Builds the command with its subcommand. */
+  public static CommandLine line(Shell shell) {
+    return new CommandLine(new SettingsCommand(shell))
+        .addSubcommand(new ReloadSettingsCommand(shell));
   }
 
   @Override

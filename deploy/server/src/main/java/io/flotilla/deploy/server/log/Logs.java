@@ -19,6 +19,8 @@ import ch.qos.logback.core.util.FileSize;
 import io.flotilla.deploy.config.LogConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
 
 /** Sends every log of the process, also that of libraries, to bounded files of a directory. */
@@ -26,6 +28,9 @@ public final class Logs {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level [%thread] %logger{24} - %msg%n";
   private static final int FILES_MAX = 5;
+
+  /** Like the logging itself, the format belongs to the process. */
+  private static final AtomicBoolean IS_JSON = new AtomicBoolean();
 
   private Logs() {}
 
@@ -38,24 +43,32 @@ public final class Logs {
   public static void to(Path directory, LogConfig config, boolean isCopied) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    Level level = Level.toLevel(config.level());
+    configure(config);
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-    root.setLevel(level);
-    // At debug, the network libraries would log the bytes of frames, with values and passwords.
-    context.getLogger("io.grpc").setLevel(level.isGreaterOrEqual(Level.INFO) ? level : Level.INFO);
     if (isCopied) {
       ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
       console.setContext(context);
       console.setTarget("System.err");
-      Layout<ILoggingEvent> lines = layout(context, config);
+      Layout<ILoggingEvent> lines = layout(context);
       boolean isJournal = SystemdJournal.readsStandardError(System.getenv());
       console.setEncoder(encoder(context, isJournal ? withPriorities(lines) : lines));
       console.start();
       root.addAppender(console);
     }
     root.addAppender(
-        rolling(directory, "node", encoder(context, layout(context, config)), "16MB", FILES_MAX));
+        rolling(directory, "node", encoder(context, layout(context)), "16MB", FILES_MAX));
     JavaLogging.forward();
+  }
+
+  /** Sets the level and the format of all further lines. The files stay open, so none is lost. */
+  public static void configure(LogConfig config) {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    Level level = Level.toLevel(config.level());
+    // At debug, the network libraries would log the bytes of frames, with values and passwords.
+    // Their level is set first, so that they do not inherit debug even for a moment.
+    context.getLogger("io.grpc").setLevel(level.isGreaterOrEqual(Level.INFO) ? level : Level.INFO);
+    context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(level);
+    IS_JSON.set(config.isJson());
   }
 
   /** Keeps the logging of the JDK's own framework off standard error. */
@@ -90,13 +103,20 @@ public final class Logs {
     return file;
   }
 
-  private static Layout<ILoggingEvent> layout(LoggerContext context, LogConfig config) {
+  private static Layout<ILoggingEvent> layout(LoggerContext context) {
     PatternLayout text = new PatternLayout();
     text.setPattern(PATTERN);
-    Layout<ILoggingEvent> layout = config.isJson() ? new JsonLayout() : text;
-    layout.setContext(context);
-    layout.start();
-    return layout;
+    JsonLayout json = new JsonLayout();
+    for (Layout<ILoggingEvent> each : List.of(text, json)) {
+      each.setContext(context);
+      each.start();
+    }
+    return new LayoutBase<>() {
+      @Override
+      public String doLayout(ILoggingEvent event) {
+        return IS_JSON.get() ? json.doLayout(event) : text.doLayout(event);
+      }
+    };
   }
 
   private static Layout<ILoggingEvent> withPriorities(Layout<ILoggingEvent> lines) {

@@ -23,7 +23,10 @@ public final class SystemMetrics {
   private SystemMetrics() {}
 
   public static void register(
-      PrometheusRegistry registry, ServerConfig config, Disk disk, BooleanSupplier isReady) {
+      PrometheusRegistry registry,
+      Supplier<ServerConfig> config,
+      Disk disk,
+      BooleanSupplier isReady) {
     gauge(
         registry,
         "flotilla_node_ready",
@@ -33,7 +36,7 @@ public final class SystemMetrics {
         registry,
         "flotilla_disk_size_bytes",
         "Size of the data volume, or limits.disk if that is less.",
-        () -> (double) sizeBytes(config));
+        () -> (double) sizeBytes(config.get()));
     gauge(
         registry,
         "flotilla_disk_available_bytes",

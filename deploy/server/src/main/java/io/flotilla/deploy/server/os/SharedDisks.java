@@ -36,11 +36,20 @@ public final class SharedDisks {
       return disk.limitedTo(config.diskBytes(), clock);
     }
     int node = config.node();
-    Path first = config.process().first().dir();
-    Path limited = config.dir().startsWith(first) ? first : config.dir();
+    Path limited = limitedDir(config);
     claims.put(node, new Claim(volumeOf(config.dir()), limited, DiskQuota.MARGIN_BYTES));
     return disk.limitedTo(config.diskBytes(), limited, clock)
         .sharing(free -> part(node, free, Claim::volume), free -> part(node, free, Claim::limited));
+  }
+
+  /** Gives a disk that {@link #open} has returned the limits of {@code config}. */
+  public static void changeLimits(FileDisk disk, ServerConfig config, LongSupplier clock) {
+    disk.changeLimits(config.diskReserveBytes(), config.diskBytes(), limitedDir(config), clock);
+  }
+
+  private static Path limitedDir(ServerConfig config) {
+    Path first = config.process().first().dir();
+    return config.dir().startsWith(first) ? first : config.dir();
   }
 
   /** Keeps the claim of a node current from now on. On its loop. */

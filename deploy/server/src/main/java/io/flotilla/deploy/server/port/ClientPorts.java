@@ -44,6 +44,9 @@ public final class ClientPorts {
   private final ServerConfig config;
   private final NetworkLoop loop;
   private final SecurityWatch security;
+  private final PasswordChecks passwords;
+  private final RequestRates requests;
+  private final RequestRates lookups;
 
   /**
    * @param loops opens the loops for slow work, such as checking passwords
@@ -58,14 +61,12 @@ public final class ClientPorts {
     this.loop = loop;
     this.security = security;
     this.users = new LocalUsers(loop, config.users());
+    this.passwords =
+        new PasswordChecks(loop, loops.apply("passwords"), Secrets::matches, config.users());
+    this.requests = new RequestRates(loop, meter, config.users());
+    this.lookups = new RequestRates(loop, meter, config.users());
     Logins unaudited =
-        new Authenticator(
-            loop,
-            users,
-            new PasswordChecks(loop, loops.apply("passwords"), Secrets::matches, config.users()),
-            new RequestRates(loop, meter, config.users()),
-            System::currentTimeMillis,
-            meter);
+        new Authenticator(loop, users, passwords, requests, System::currentTimeMillis, meter);
     this.logins =
         new AuditedLogins(
             unaudited, name -> users.table().find(name).isPresent(), security.audit());
@@ -75,8 +76,7 @@ public final class ClientPorts {
         new AccessGuard(
             loop,
             new MethodRights(
-                new RequestRates(loop, meter, config.users()),
-                new KeyRights(OperationRights::admit, OperationRights::checkKeys)));
+                lookups, new KeyRights(OperationRights::admit, OperationRights::checkKeys)));
     users.onChange(guard::recheck);
     this.router = new MethodRouter(guard);
     router.bind(
@@ -108,6 +108,14 @@ public final class ClientPorts {
     }
     grpc.open();
     redis.open(loop, tls, security);
+  }
+
+  /** Takes the reloadable limits of {@code next}. On the node's loop. */
+  public void reload(ServerConfig next) {
+    passwords.configure(next.users());
+    requests.configure(next.users());
+    lookups.configure(next.users());
+    redis.reload(next.redis());
   }
 
   /** The login of the admin port, which has the same users. */

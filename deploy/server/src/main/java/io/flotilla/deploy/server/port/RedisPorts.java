@@ -35,6 +35,9 @@ public final class RedisPorts implements AutoCloseable {
   private final List<SocketPort> ports = new ArrayList<>();
   private Optional<RedisRole> role = Optional.empty();
 
+  /** Owned by the node's loop. */
+  private long idleNanosMax;
+
   /**
    * @param budget that of the client port, because both spend the same heap and open files
    * @param loops opens a loop that closes with the node
@@ -45,6 +48,7 @@ public final class RedisPorts implements AutoCloseable {
     this.config = config;
     this.logins = logins;
     this.loops = loops;
+    this.idleNanosMax = config.idleNanosMax();
   }
 
   /** Creates the role that serves the sockets, unless both faces are off. */
@@ -67,7 +71,7 @@ public final class RedisPorts implements AutoCloseable {
                       Resources.version(),
                       RedisPorts::heapBytes,
                       budget.places(),
-                      config.idleNanosMax()),
+                      () -> idleNanosMax),
                   LOG::warn));
     }
     return role;
@@ -101,6 +105,14 @@ public final class RedisPorts implements AutoCloseable {
               budget,
               role.orElseThrow()::acceptCluster));
       LOG.info("the Redis API listens for cluster clients on {}", address);
+    }
+  }
+
+  /** Takes the idle timeout of {@code next}. On the node's loop. */
+  void reload(RedisConfig next) {
+    if (idleNanosMax != next.idleNanosMax()) {
+      idleNanosMax = next.idleNanosMax();
+      role.ifPresent(RedisRole::checkIdleConnections);
     }
   }
 

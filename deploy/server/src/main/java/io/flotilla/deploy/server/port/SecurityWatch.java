@@ -48,7 +48,7 @@ public final class SecurityWatch implements AutoCloseable {
     this.audit = new AuditLog(config.node(), InstantSource.system(), meter, file::offer);
   }
 
-  /** Call it once the data directory is locked. The configuration changes only with a start. */
+  /** Call it once the data directory is locked. */
   public void start(EventLoop loop, PrometheusRegistry registry, boolean isNewNode) {
     if (tls.isEnabled()) {
       PrivateDirectory.protect(config.dir(), isNewNode).ifPresent(this::warn);
@@ -80,6 +80,11 @@ public final class SecurityWatch implements AutoCloseable {
     PortGuard guard = new PortGuard(config.listen().limits(), each -> rejected(port, each));
     guards.add(guard);
     return guard;
+  }
+
+  /** Gives the guards of the open ports the limits of {@code next}. Any thread. */
+  public void reload(ServerConfig next) {
+    guards.forEach(guard -> guard.limit(next.listen().limits()));
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * One client's connection. It starts commands while there is room for their replies, and stops
@@ -64,7 +65,7 @@ final class RedisConnection implements ByteStream.Listener {
   private final Dispatcher dispatcher;
   private final Traffic traffic;
   private final Alarm idleCheck;
-  private final long idleNanosMax;
+  private final LongSupplier idleNanosMax;
   private final long openedNanos;
 
   /** When bytes last arrived, or a reply was ready. */
@@ -107,8 +108,8 @@ final class RedisConnection implements ByteStream.Listener {
     this.idleNanosMax = port.host().idleNanosMax();
     this.idleCheck = new Alarm(loop, this::closeIfIdle);
     traffic.listed.add(this);
-    if (idleNanosMax > 0) {
-      idleCheck.ringIn(idleNanosMax);
+    if (idleNanosMax.getAsLong() > 0) {
+      idleCheck.ringIn(idleNanosMax.getAsLong());
     }
   }
 
@@ -160,9 +161,13 @@ final class RedisConnection implements ByteStream.Listener {
     }
   }
 
-  private void closeIfIdle() {
-    long leftNanos = isUnused() ? idleNanosMax - idleTime().toNanos() : idleNanosMax;
-    if (leftNanos > 0) {
+  /** Ends it if it has been idle for too long, and otherwise plans the next check. */
+  void closeIfIdle() {
+    long nanosMax = idleNanosMax.getAsLong();
+    long leftNanos = isUnused() ? nanosMax - idleTime().toNanos() : nanosMax;
+    if (nanosMax == 0) {
+      idleCheck.cancel();
+    } else if (leftNanos > 0) {
       idleCheck.ringIn(leftNanos);
     } else {
       kill();

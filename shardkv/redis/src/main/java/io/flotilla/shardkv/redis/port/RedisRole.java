@@ -55,7 +55,8 @@ public final class RedisRole implements NodeRole {
    * @param clientsMax the connections that may use keys, together with those of the client port
    * @param idleNanosMax the time after which an idle connection is closed; 0 for never
    */
-  public record Host(String release, LongSupplier heapBytes, int clientsMax, long idleNanosMax) {}
+  public record Host(
+      String release, LongSupplier heapBytes, int clientsMax, LongSupplier idleNanosMax) {}
 
   private record Running(
       Seams seams, FlotillaClient client, PortContext single, Optional<PortContext> cluster) {}
@@ -153,6 +154,11 @@ public final class RedisRole implements NodeRole {
     if (open.isEmpty()) {
       drained();
     }
+  }
+
+  /** Applies a changed {@link Host#idleNanosMax} to the open connections too. */
+  public void checkIdleConnections() {
+    List.copyOf(open).forEach(RedisConnection::closeIfIdle);
   }
 
   /** Whether each data command has ended or is blocked. One may outlive its connection. */

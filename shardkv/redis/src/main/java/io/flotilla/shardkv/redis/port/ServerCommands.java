@@ -134,7 +134,7 @@ final class ServerCommands {
     }
     List<Reply> found = new ArrayList<>();
     List<String> settings = new ArrayList<>(SETTINGS);
-    settings.add("timeout=" + Duration.ofNanos(host.idleNanosMax()).toSeconds());
+    settings.add("timeout=" + Duration.ofNanos(host.idleNanosMax().getAsLong()).toSeconds());
     settings.add("maxclients=" + host.clientsMax());
     settings.add("databases=" + (isCluster ? 1 : Databases.COUNT));
     for (String setting : settings) {
