@@ -36,7 +36,7 @@ run() {
 # Usage: write_cluster_file PACKAGE. Copies the runbook's cluster.yaml.
 write_cluster_file() {
   cp "$1" .
-  sed -n '/^   cluster: prod/,/^2\./{/^[^ ]/q; /`/!s/^   //p}' "$manual/run/runbook.md" |
+  sed -n '/^   cluster: prod/,${/^   `/q; s/^   //p}' "$manual/run/runbook.md" |
     sed "s|^package: .*|package: ${1##*/}|" >cluster.yaml
 }
 
