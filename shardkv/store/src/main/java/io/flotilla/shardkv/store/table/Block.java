@@ -50,7 +50,8 @@ final class Block {
     out.clear().putInt(0).putChar((char) end.length).put(end).put(packed).flip();
     CRC32C crc = new CRC32C();
     crc.update(start);
-    crc.update(out.array(), Integer.BYTES, out.limit() - Integer.BYTES);
+    int checkedAt = out.arrayOffset() + Integer.BYTES;
+    crc.update(out.array(), checkedAt, out.limit() - Integer.BYTES);
     return out.putInt(0, (int) crc.getValue());
   }
 

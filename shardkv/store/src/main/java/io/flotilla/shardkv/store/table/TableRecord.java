@@ -105,10 +105,11 @@ record TableRecord(Slot slot, Optional<Place> large) {
 
   /** Does what {@link #encode} does, for a plain row and without a record. */
   static ByteBuffer encodePlain(EntryView plain, ByteBuffer out) {
+    int at = out.arrayOffset();
     byte[] bytes = out.array();
-    bytes[0] = PLAIN;
-    LONG.set(bytes, 1, plain.counter());
-    plain.copyValue(bytes, HEAD_BYTES);
+    bytes[at] = PLAIN;
+    LONG.set(bytes, at + 1, plain.counter());
+    plain.copyValue(bytes, at + HEAD_BYTES);
     return out.clear().limit(HEAD_BYTES + plain.valueBytes());
   }
 
