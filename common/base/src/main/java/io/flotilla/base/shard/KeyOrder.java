@@ -12,8 +12,18 @@ public final class KeyOrder {
   private KeyOrder() {}
 
   public static int compare(ByteString left, ByteString right) {
+    return compareFrom(0, left, right);
+  }
+
+  /** The same order for keys that all start with {@code prefix}. It compares only the rest. */
+  public static Comparator<ByteString> behind(ByteString prefix) {
+    int shared = prefix.size();
+    return (left, right) -> compareFrom(shared, left, right);
+  }
+
+  private static int compareFrom(int from, ByteString left, ByteString right) {
     int common = Math.min(left.size(), right.size());
-    for (int i = 0; i < common; i++) {
+    for (int i = from; i < common; i++) {
       int order = (left.byteAt(i) & 0xff) - (right.byteAt(i) & 0xff);
       if (order != 0) {
         return order;

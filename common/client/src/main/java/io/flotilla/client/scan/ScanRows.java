@@ -44,7 +44,8 @@ public final class ScanRows {
 
   ScanRows(ScanRequest request) {
     this.request = request;
-    this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
+    Comparator<ByteString> ascending = KeyOrder.behind(request.getPrefix());
+    this.order = request.getReverse() ? ascending.reversed() : ascending;
     this.rows = new TreeMap<>(order);
     this.fullShares = new TreeMap<>(order);
     this.bytesMax = bytesMaxOf(request);
