@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
@@ -10,9 +11,11 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.Lookup;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +38,7 @@ final class DirectoryScan {
   private final Checkpoint view;
   private final Set<Namespace> wanted;
   private final PageQuery query;
-  private final Map<ByteString, StoredRow> rows = new LinkedHashMap<>();
+  private Map<ByteString, StoredRow> rows = Collections.emptyMap();
   private int budget;
 
   /** Entries, and the rows in files of the wanted ones. It has no rows if they cost too much. */
@@ -66,53 +69,63 @@ final class DirectoryScan {
     return OnDiskPage.read(view, gaps, WALKED, keys, range, pages, keysMax);
   }
 
-  /** Looks up the rows of entries, until they fill so many pages. Reads no large value. */
+  /**
+   * Looks up the rows of entries in batches, until they fill so many pages. Reads no large value.
+   */
   Fetched fetch(OnDiskPage page, int pages) throws StoreDamage {
     List<OnDiskPage.Entry> entries = page.entries();
-    Map<ByteString, StoredRow> found = new LinkedHashMap<>();
-    int cost = costOf(entries);
+    List<RowKey> listed = wantedRows(entries);
+    int cost = ROW_COST * listed.size();
+    Map<ByteString, StoredRow> found = Maps.newLinkedHashMapWithExpectedSize(listed.size());
     long bytes = 0;
     long heldBytes = 0;
-    for (int i = 0; i < entries.size() && cost <= budget; i++) {
-      ByteString key = entries.get(i).key();
+    for (int from = 0; from < listed.size() && cost <= budget; from += Lookup.BATCH_KEYS) {
       if ((found.size() > 1 && bytes / pages > query.bytesMax())
           || heldBytes >= OnDiskPage.HELD_BYTES_MAX) {
-        Optional<KeyRange> unread = Optional.of(query.direction().rest(query.range(), key));
-        List<OnDiskPage.Entry> read = entries.subList(0, i);
-        return new Fetched(new OnDiskPage(read, unread), found, costOf(read));
+        return new Fetched(before(listed.get(from).key(), entries), found, ROW_COST * from);
       }
-      Optional<Namespace> owner = wantedOwner(entries.get(i));
-      Optional<StoredRow> row =
-          owner.isPresent() ? view.find(owner.get(), RowKind.DATA, key) : Optional.empty();
-      if (row.isPresent()) {
-        found.put(key, row.get());
-        bytes += query.bytesOf(key, row.get());
-        heldBytes += row.get().row().value().size();
+      List<RowKey> batch = listed.subList(from, Math.min(listed.size(), from + Lookup.BATCH_KEYS));
+      List<Optional<StoredRow>> filed = view.findListed(batch);
+      for (int i = 0; i < batch.size(); i++) {
+        if (filed.get(i).isPresent()) {
+          StoredRow row = filed.get(i).get();
+          found.put(batch.get(i).key(), row);
+          bytes += query.bytesOf(batch.get(i).key(), row);
+          heldBytes += row.row().value().size();
+        }
       }
     }
     return new Fetched(page, found, cost);
   }
 
-  private int costOf(List<OnDiskPage.Entry> entries) {
-    int cost = 0;
+  private List<RowKey> wantedRows(List<OnDiskPage.Entry> entries) {
+    List<RowKey> listed = new ArrayList<>(entries.size());
     for (OnDiskPage.Entry entry : entries) {
-      cost += wantedOwner(entry).isPresent() ? ROW_COST : 0;
+      if (entry.row().isPresent() && !query.range().omits(entry.key())) {
+        Namespace owner = DirectoryEntries.ownerOf(entry.row().get().row());
+        if (wanted.contains(owner)) {
+          listed.add(new RowKey(owner, RowKind.DATA, entry.key()));
+        }
+      }
     }
-    return cost;
+    return listed;
   }
 
-  private Optional<Namespace> wantedOwner(OnDiskPage.Entry entry) {
-    return entry
-        .row()
-        .filter(any -> !query.range().omits(entry.key()))
-        .map(stored -> DirectoryEntries.ownerOf(stored.row()))
-        .filter(wanted::contains);
+  /** The entries that a walk passes before {@code key}, with all others as unread. */
+  private OnDiskPage before(ByteString key, List<OnDiskPage.Entry> entries) {
+    return new OnDiskPage(
+        entries.stream().takeWhile(entry -> !entry.key().equals(key)).toList(),
+        Optional.of(query.direction().rest(query.range(), key)));
   }
 
   /** Keeps the rows for {@link #filedRow}, and returns the entries. */
   OnDiskPage keep(Fetched fetched) {
     budget -= fetched.cost();
-    rows.putAll(fetched.rows());
+    if (rows.isEmpty()) {
+      rows = fetched.rows();
+    } else {
+      rows.putAll(fetched.rows());
+    }
     return fetched.entries();
   }
 

@@ -1,21 +1,16 @@
 package io.flotilla.shardkv.store;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.RangeSet;
-import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.store.OnDiskPage.OnDiskRow;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Direction;
-import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
-import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
-import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,20 +44,15 @@ import java.util.Optional;
  * that overrides "old", and return a stale value. So the page starts again whenever the checkpoint
  * has changed.
  *
- * <p>A page of several shards walks the {@link KeyDirectory} in place of their rows, and replaces
- * each entry by its row when it is chosen. It falls back to the rows if the directory is discarded,
- * or if {@link DirectoryScan} finds that cheaper.
+ * <p>A {@link PageSource} says which keys are walked: those of the {@link KeyDirectory}, or those
+ * of each shard. While the files are in memory, it does the first read of a short page on the
+ * group's loop, so that such a page is answered in one task.
  *
  * <p>Owned by the loop.
  */
 final class PageRun {
   /** The growth factor of successive file reads. */
   private static final int GROWTH = 4;
-
-  /** The most that the group's loop reads from the files itself. */
-  private static final int GLANCED_SHARDS_MAX = 4;
-
-  private static final int GLANCED_KEYS_MAX = 16;
 
   private final EventLoop loop;
   private final RecentRows recent;
@@ -73,15 +63,10 @@ final class PageRun {
   private final PageQuery query;
   private final KvStore.PageReader reader;
 
-  /** Present while the page walks the directory. */
-  private Optional<DirectoryScan> listed = Optional.empty();
-
-  /** The namespaces that the filters of {@link #view} do not rule out. */
-  private List<Namespace> inFiles = List.of();
-
   private final List<OnDiskRow> filed = new ArrayList<>();
   private Optional<KeyRange> unread = Optional.empty();
   private Checkpoint view = Checkpoint.NONE;
+  private PageSource source;
   private KeyGaps.Finder finder;
   private int pagesToRead = 1;
 
@@ -98,79 +83,48 @@ final class PageRun {
     this.files = files;
     this.maintenance = maintenance;
     this.gaps = maintenance.gaps();
-    this.finder = gaps.new Finder(RowKind.DATA);
     this.namespaces = ImmutableSet.copyOf(namespaces);
     this.query = query;
     this.reader = reader;
+    this.source = preferredSource();
+    this.finder = gaps.new Finder(RowKind.DATA);
   }
 
+  private PageSource preferredSource() {
+    KeyDirectory directory = maintenance.directory();
+    return directory.isComplete() && DirectoryScan.helps(namespaces)
+        ? new DirectorySource(recent, files, directory, namespaces, query)
+        : shardSource();
+  }
+
+  private PageSource shardSource() {
+    return new ShardSource(files, namespaces.asList(), query);
+  }
+
+  /** Must run in the task that has made the source. */
   void start() {
-    start(maintenance.directory().isComplete() && DirectoryScan.helps(namespaces));
+    view = files.newest();
+    maintenance.scanned(source.inFiles());
+    if (source.inFiles().isEmpty()) {
+      unread = Optional.empty();
+      decide();
+    } else {
+      source.glance(gaps.known()).ifPresentOrElse(this::take, () -> read(query.range()));
+    }
   }
 
-  private void start(boolean walksDirectory) {
-    view = files.newest();
+  private void restart(PageSource next) {
+    source = next;
     finder = gaps.new Finder(RowKind.DATA);
     filed.clear();
-    if (walksDirectory) {
-      listed = Optional.of(new DirectoryScan(view, namespaces, query));
-      inFiles = view.layers().isEmpty() ? List.of() : DirectoryScan.WALKED;
-    } else {
-      listed = Optional.empty();
-      inFiles = files.having(namespaces.asList(), KeyPrefixes.of(query.range()));
-    }
-    maintenance.scanned(inFiles);
-    unread = inFiles.isEmpty() ? Optional.empty() : Optional.of(query.range());
     pagesToRead = 1;
-    glance().ifPresentOrElse(this::take, this::readOn);
+    start();
   }
 
-  private List<Namespace> walked() {
-    return listed.isPresent() ? DirectoryScan.WALKED : namespaces.asList();
-  }
-
-  /** A few rows of a few shards cost less than the way to the read loop and back. */
-  private Optional<OnDiskPage> glance() {
-    if (inFiles.isEmpty() || inFiles.size() > GLANCED_SHARDS_MAX) {
-      return Optional.empty();
-    }
-    if (listed.isPresent()) {
-      DirectoryScan scan = listed.get();
-      return files
-          .glance(() -> scan.entries(gaps.known(), query.range(), 1, GLANCED_KEYS_MAX))
-          .filter(page -> page.entries().size() < GLANCED_KEYS_MAX)
-          .flatMap(page -> files.glance(() -> scan.fetch(page, 1)))
-          .map(scan::keep);
-    }
-    return files.glance(
-        () ->
-            OnDiskPage.read(
-                view, gaps.known(), inFiles, query, query.range(), 1, GLANCED_KEYS_MAX));
-  }
-
-  private void readOn() {
-    if (unread.isEmpty()) {
-      decide();
-      return;
-    }
-    Checkpoint from = view;
-    List<Namespace> wanted = inFiles;
-    RangeSet<RowKey> known = gaps.known();
-    KeyRange range = unread.get();
+  private void read(KeyRange range) {
     int pages = pagesToRead;
     pagesToRead = Math.min(OnDiskPage.KEYS_MAX, GROWTH * pages);
-    if (listed.isPresent()) {
-      DirectoryScan scan = listed.get();
-      files.look(
-          () -> scan.fetch(scan.entries(known, range, pages, OnDiskPage.KEYS_MAX), pages),
-          fetched -> take(scan.keep(fetched)),
-          reader::lost);
-      return;
-    }
-    files.look(
-        () -> OnDiskPage.read(from, known, wanted, query, range, pages, OnDiskPage.KEYS_MAX),
-        this::take,
-        reader::lost);
+    source.read(gaps.known(), range, pages, this::take, reader::lost);
   }
 
   private void take(OnDiskPage page) {
@@ -184,12 +138,9 @@ final class PageRun {
       reader.lost();
       // SAFETY page-of-one-checkpoint: a newer one has taken rows out of memory
     } else if (files.newest() != view) {
-      start();
-      // SAFETY pages-leave-a-discarded-directory: memory hides all its entries
-    } else if (listed.isPresent() && !maintenance.directory().isComplete()) {
-      start();
-    } else if (hasGivenUp()) {
-      start(/* walksDirectory= */ false);
+      restart(preferredSource());
+    } else if (source.hasGivenUp()) {
+      restart(shardSource());
     } else if (!isOrdered()) {
       loop.execute(this::decide);
     } else {
@@ -204,14 +155,10 @@ final class PageRun {
     }
   }
 
-  private boolean hasGivenUp() {
-    return listed.isPresent() && listed.get().hasGivenUp();
-  }
-
   /** Sorts some in-memory keys. Returns whether all are sorted. */
   private boolean isOrdered() {
     int left = RecentRows.ORDERED_MAX;
-    for (Namespace namespace : walked()) {
+    for (Namespace namespace : source.walked()) {
       left -= recent.order(namespace, RowKind.DATA, left);
     }
     return left > 0;
@@ -220,12 +167,12 @@ final class PageRun {
   private void cut() throws StoreDamage {
     PageBuilder page = new PageBuilder(query);
     boolean hasMore = !merge(page);
-    if (hasGivenUp()) {
-      start(/* walksDirectory= */ false);
+    if (source.hasGivenUp()) {
+      restart(shardSource());
       return;
     }
     if (!hasMore && unread.isPresent()) {
-      readOn();
+      read(unread.get());
       return;
     }
     reader.chosen();
@@ -244,12 +191,12 @@ final class PageRun {
       known = direction.before(known, unread.get());
     }
     NamespacesWalk changed = new NamespacesWalk(known, direction);
-    for (Namespace namespace : walked()) {
+    for (Namespace namespace : source.walked()) {
       changed.add(
           namespace, recent.walk(namespace, RowKind.DATA, direction.start(known), direction));
     }
     for (OnDiskRow row : filed) {
-      if (!takeBefore(row, changed, page) || !choose(page, row.key(), row.row())) {
+      if (!takeBefore(row, changed, page) || !source.choose(page, row.key(), row.row())) {
         return false;
       }
     }
@@ -259,7 +206,7 @@ final class PageRun {
   private boolean takeBefore(OnDiskRow row, NamespacesWalk changed, PageBuilder page)
       throws StoreDamage {
     while (!changed.atEnd() && query.direction().compare(changed.key(), row.key()) < 0) {
-      if (!choose(page, changed.key(), changed.row().orElseThrow())) {
+      if (!source.choose(page, changed.key(), changed.row().orElseThrow())) {
         return false;
       }
       changed.advance();
@@ -269,28 +216,11 @@ final class PageRun {
 
   private boolean takeAll(NamespacesWalk changed, PageBuilder page) throws StoreDamage {
     while (!changed.atEnd()) {
-      if (!choose(page, changed.key(), changed.row().orElseThrow())) {
+      if (!source.choose(page, changed.key(), changed.row().orElseThrow())) {
         return false;
       }
       changed.advance();
     }
     return true;
-  }
-
-  /** Adds a row, or the row of an entry if it has one; false if the walk must end. */
-  private boolean choose(PageBuilder page, ByteString key, StoredRow found) {
-    if (listed.isEmpty()) {
-      return page.take(key, found);
-    }
-    Optional<Namespace> owner = listed.get().pass(found);
-    if (owner.isEmpty()) {
-      return !hasGivenUp();
-    }
-    Optional<StoredRow> row = listed.get().filedRow(key);
-    // SAFETY memory-decides-for-entries: an overwrite changes the row, but not its entry
-    if (recent.hidesFiles(owner.get(), RowKind.DATA, key)) {
-      row = recent.get(owner.get(), RowKind.DATA, key).row().map(StoredRow::inMemory);
-    }
-    return row.isEmpty() || page.take(key, row.get());
   }
 }

@@ -23,7 +23,10 @@
  * ├ RangeHeads                        finds the first keys of a range for a rule
  * ├ SampleRun, SamplePlan             read a sample of a range
  * └ PageRun, PageBuilder, OnDiskPage  read one page of a scan
- *   └ DirectoryScan                   finds its rows through the directory
+ *   └ PageSource                      the two ways to its rows
+ *     ├ ShardSource                   merges a walk of each shard
+ *     └ DirectorySource               walks the directory
+ *       └ DirectoryScan               fetches the rows of its entries in batches
  * SalvagedCheckpoint                  what can still be read of a damaged checkpoint
  * </pre>
  */

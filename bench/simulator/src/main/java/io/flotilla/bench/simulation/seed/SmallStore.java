@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
  */
 public final class SmallStore {
   private static final int STEPS = 3_000;
+  private static final int COMPARED_PAGES = 4;
   private static final long CALM_NANOS = 60_000_000_000L;
   private static final long AMPLE_BYTES = 1L << 40;
   private static final Membership MEMBERS = new Membership(List.of(1), List.of(), List.of());
@@ -159,6 +160,9 @@ public final class SmallStore {
   private void compareCheckpoint() {
     try (PinnedRows pinned = store.pin()) {
       StoreRows.compare(pinned, rowsAt(pinned.header()));
+      for (int page = 0; page < COMPARED_PAGES; page++) {
+        rows.compareAlgorithms(pinned);
+      }
     } catch (StoreDamage damage) {
       throw new AssertionError("store model: a new checkpoint is damaged", damage);
     }

@@ -31,6 +31,11 @@ final class StoreRows implements KvStore.LiveRows {
   private static final List<Namespace> NAMESPACES =
       List.of(new Namespace(0, 1), new Namespace(1, 3), new Namespace(2, 2));
 
+  /** With so many shards, the directory of keys serves pages of several batches of lookups. */
+  private static final List<Namespace> WITH_EMPTY_SHARDS =
+      Stream.concat(NAMESPACES.stream(), IntStream.range(3, 16).mapToObj(i -> new Namespace(i, 1)))
+          .toList();
+
   private final KvStore store;
   private final TreeMap<RowKey, Row> model;
   private final RandomGenerator random;
@@ -156,19 +161,49 @@ final class StoreRows implements KvStore.LiveRows {
     store.fetchHeads(namespace, range, max, () -> later(compare));
   }
 
+  /** Asks for the same page of several shards, and of one, which never uses the directory. */
   void page() {
-    PageQuery query =
-        new PageQuery(
-            anyRange(),
-            random.nextBoolean() ? Direction.FORWARD : Direction.BACKWARD,
-            1 + random.nextInt(30),
-            random.nextBoolean() ? 30_000 : 2_000,
-            random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(3) * 5_000L);
+    PageQuery query = anyQuery();
+    int shards = random.nextBoolean() ? WITH_EMPTY_SHARDS.size() : 2 + random.nextInt(2);
+    ask(WITH_EMPTY_SHARDS.subList(0, shards), query);
+    ask(List.of(anyKey().namespace()), query);
+  }
+
+  private void ask(List<Namespace> asked, PageQuery query) {
     waiting++;
-    List<Namespace> asked = query.rowsMax() % 3 == 0 ? NAMESPACES.subList(0, 2) : NAMESPACES;
     if (!store.page(asked, query, new AskedPage(asked, query))) {
       waiting--;
     }
+  }
+
+  private PageQuery anyQuery() {
+    return new PageQuery(
+        anyRange(),
+        random.nextBoolean() ? Direction.FORWARD : Direction.BACKWARD,
+        1 + random.nextInt(random.nextInt(4) == 0 ? 100 : 30),
+        random.nextBoolean() ? 30_000 : 2_000,
+        random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(3) * 5_000L);
+  }
+
+  /**
+   * Requires that the directory of a checkpoint gives the rows that walks of its shards give. No
+   * digest would show a row that only a scan misses.
+   */
+  void compareAlgorithms(PinnedRows pinned) throws StoreDamage {
+    PageQuery any = anyQuery();
+    PageQuery query =
+        new PageQuery(any.range(), any.direction(), any.rowsMax(), Long.MAX_VALUE, Long.MAX_VALUE);
+    List<PageRow> walked = new ArrayList<>();
+    for (Namespace namespace : NAMESPACES) {
+      walked.addAll(pinned.page(List.of(namespace), query).rows());
+    }
+    walked.sort((one, other) -> query.direction().compare(one.key(), other.key()));
+    Check.that(
+        pinned
+            .page(WITH_EMPTY_SHARDS, query)
+            .rows()
+            .equals(walked.subList(0, Math.min(walked.size(), query.rowsMax()))),
+        "store model: the directory of keys and the walks of the shards give different pages");
   }
 
   void scan() throws StoreDamage {

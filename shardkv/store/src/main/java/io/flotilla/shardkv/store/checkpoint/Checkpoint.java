@@ -167,6 +167,11 @@ public final class Checkpoint {
     return Optional.empty();
   }
 
+  /** See {@link ListedRows}. The results are those of {@link #find}, in the order of the rows. */
+  public List<Optional<StoredRow>> findListed(List<RowKey> rows) throws StoreDamage {
+    return ListedRows.find(layers, rows);
+  }
+
   /** False if the in-memory filters rule the key out. May return false positives. */
   public boolean mayContain(Namespace namespace, RowKind kind, ByteString key) {
     if (!namespaces.contains(namespace)) {

@@ -96,6 +96,12 @@ public final class Layer {
     return tables.get(at).find(tableKey, fingerprint);
   }
 
+  /** The only table that can have the key. */
+  Optional<TableFile> tableFor(byte[] tableKey) {
+    int at = tableOf(tableKey);
+    return at < 0 ? Optional.empty() : Optional.of(tables.get(at));
+  }
+
   /** Whether the layer may have the key. Reads no files. */
   boolean mayContain(byte[] tableKey, long fingerprint) {
     int table = tableOf(tableKey);

@@ -4,6 +4,7 @@
  *
  * <pre>
  * Checkpoint, Layer             immutable layers of sorted tables
+ * ├ ListedRows                  finds a batch of rows in them
  * └ DeadSpace                   the dead bytes that are worth reclaiming
  * Manifest, LayerEntry          list the files of a checkpoint
  * └ ManifestCodec, HeaderCodec  that list as bytes

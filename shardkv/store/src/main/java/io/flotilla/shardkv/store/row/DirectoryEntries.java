@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.row;
 
 import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.Set;
 
@@ -26,7 +27,10 @@ public final class DirectoryEntries {
 
   /** The namespace that an entry names. */
   public static Namespace ownerOf(Row entry) {
-    return new Namespace(entry.value().asReadOnlyByteBuffer().getInt(), entry.counter());
+    ByteString shard = entry.value();
+    return new Namespace(
+        Ints.fromBytes(shard.byteAt(0), shard.byteAt(1), shard.byteAt(2), shard.byteAt(3)),
+        entry.counter());
   }
 
   /** The same for an entry with this value and counter. */

@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 
 /**
  * The layout of feature level 4: each pair of the map is a {@link Block}. Opening it reads nothing,
@@ -98,9 +99,17 @@ final class BlockRecords implements Records {
   }
 
   @Override
-  public Optional<TableRecord> find(byte[] key) throws StoreDamage {
+  public Search search(byte[] key) {
+    Care care = cache.cold.next();
+    // A stage would bring in the page that is sampled, or much more than the range to be loaded.
+    return care == Care.NONE
+        ? new StagedSearch(key)
+        : () -> find(key, block -> copy(block, key, true, care));
+  }
+
+  private Optional<TableRecord> find(byte[] key, UnaryOperator<Block> copy) throws StoreDamage {
     Block block = cache.borrow();
-    read(block, key, true, 0);
+    verify(file.guarded(() -> copy.apply(block)), key, true);
     int index = block.ceiling(key);
     Optional<TableRecord> found =
         index < block.size() && block.compare(index, key) == 0
@@ -186,7 +195,11 @@ final class BlockRecords implements Records {
   private void read(Block block, byte[] key, boolean isInclusive, int walked) throws StoreDamage {
     // Only a long walk gains from what the system reads ahead.
     Care care = walked < SHORT_WALK_BLOCKS ? cache.cold.next() : Care.NONE;
-    if (!file.guarded(() -> copy(block, key, isInclusive, care)).unpack()) {
+    verify(file.guarded(() -> copy(block, key, isInclusive, care)), key, isInclusive);
+  }
+
+  private void verify(Block block, byte[] key, boolean isInclusive) throws StoreDamage {
+    if (!block.unpack()) {
       throw file.damage("checksum of a block");
     }
     // SAFETY block-covers-its-key: a damaged index may lead to a block that lacks the row
@@ -216,6 +229,42 @@ final class BlockRecords implements Records {
           cache.cold.before(care, file.bytes(), offset, length);
           return care;
         });
+  }
+
+  /** Reads the block that its stages have found, and searches for it if they have not. */
+  private final class StagedSearch implements Lookup.Staged {
+    private final byte[] key;
+    private int page;
+    private int node = -1;
+
+    StagedSearch(byte[] key) {
+      this.key = key;
+    }
+
+    @Override
+    public ByteBuffer file() {
+      return file.bytes();
+    }
+
+    @Override
+    public int findPage() {
+      page = search.floorPage(key, true);
+      return page * TableFile.PAGE_BYTES;
+    }
+
+    @Override
+    public int findBlock() {
+      node = search.touchedFloorNode(page, key);
+      return search.valuesAt(page, node);
+    }
+
+    @Override
+    public Optional<TableRecord> finish() throws StoreDamage {
+      return find(
+          key,
+          block ->
+              node < 0 ? copy(block, key, true, Care.NONE) : search.copyPair(page, node, block));
+    }
   }
 
   /**

@@ -26,7 +26,11 @@ record IntactRecords(Optional<Records> all, NavigableMap<byte[], byte[]> gaps, B
   }
 
   @Override
-  public Optional<TableRecord> find(byte[] key) throws StoreDamage {
+  public Search search(byte[] key) {
+    return () -> find(key);
+  }
+
+  private Optional<TableRecord> find(byte[] key) throws StoreDamage {
     return walk(key, Arrays.copyOf(key, key.length + 1), Direction.FORWARD)
         .next()
         .map(pair -> TableRecord.decode(pair.record));

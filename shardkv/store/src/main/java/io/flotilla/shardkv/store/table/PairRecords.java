@@ -53,7 +53,11 @@ final class PairRecords implements Records {
   }
 
   @Override
-  public Optional<TableRecord> find(byte[] key) throws StoreDamage {
+  public Search search(byte[] key) {
+    return () -> find(key);
+  }
+
+  private Optional<TableRecord> find(byte[] key) throws StoreDamage {
     Optional<byte[]> bytes = file.guarded(() -> search.find(key));
     return bytes.isPresent()
         ? Optional.of(TableRecord.decode(verify(key, bytes.get())))

@@ -42,6 +42,11 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
     ByteBuffer record();
   }
 
+  /** The search for one key; see {@link Lookup}. Not thread-safe. */
+  interface Search {
+    Optional<TableRecord> finish() throws StoreDamage;
+  }
+
   /** False if a filter in memory rules the key out. Reads no file. */
   boolean mayContain(long fingerprint);
 
@@ -50,7 +55,7 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
     return true;
   }
 
-  Optional<TableRecord> find(byte[] key) throws StoreDamage;
+  Search search(byte[] key);
 
   /** Walks the pairs from {@code from} on that lie before {@code to}. */
   Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage;

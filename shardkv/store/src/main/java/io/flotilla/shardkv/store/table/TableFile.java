@@ -161,9 +161,16 @@ public final class TableFile {
 
   /** Looks up a key, not below the first, with this {@link KeyFilter#fingerprint}. */
   public Optional<Found> find(byte[] key, long fingerprint) throws StoreDamage {
-    return mayContain(fingerprint)
-        ? records.find(key).map(record -> new Found(rowOf(record)))
-        : Optional.empty();
+    return mayContain(fingerprint) ? lookup(key).finish() : Optional.empty();
+  }
+
+  /** Begins the lookup of a key that is not below the first. It asks no filter. */
+  public Lookup lookup(byte[] key) {
+    return new Lookup(this, records.search(key));
+  }
+
+  Found found(TableRecord record) {
+    return new Found(rowOf(record));
   }
 
   /** Walks all keys. */

@@ -1,6 +1,10 @@
 package io.flotilla.shardkv.store.table;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -21,6 +25,9 @@ final class TableSearch {
 
   /** The offsets and keys of a page of small blocks take about this much. */
   private static final int TOUCHED_BYTES = 1 << 10;
+
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private final ByteBuffer table;
 
@@ -60,7 +67,7 @@ final class TableSearch {
    * start.
    */
   int floorPage(byte[] key, boolean isInclusive) {
-    return pageOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0);
+    return pageOf(key, isInclusive ? 1 : 0);
   }
 
   /**
@@ -72,7 +79,22 @@ final class TableSearch {
     for (int at = head(page); at < touchedTo; at += CACHE_LINE_BYTES) {
       touched[0] ^= table.get(at);
     }
-    return nodeOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0, page, nodes(page));
+    return nodeOf(key, isInclusive ? 1 : 0, page, nodes(page));
+  }
+
+  /** The {@link #floorNode} that allows an equal key, for a caller that has touched the index. */
+  int touchedFloorNode(int page, byte[] key) {
+    int low = 0;
+    int high = nodes(page);
+    while (high - low > 1) {
+      int middle = (low + high) >>> 1;
+      if (compare(firstKey(page, middle), key) <= 0) {
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   /** How many nodes a page has. */
@@ -99,11 +121,10 @@ final class TableSearch {
 
   /** The record of a key. */
   Optional<byte[]> find(byte[] key) {
-    ByteBuffer wanted = ByteBuffer.wrap(key);
-    int page = pageOf(wanted, 1);
+    int page = pageOf(key, 1);
 
     int nodes = table.getInt(head(page));
-    int node = nodeOf(wanted, 1, page, nodes);
+    int node = nodeOf(key, 1, page, nodes);
     int keyAt = part(page, node);
     int recordAt = part(page, nodes + node);
     int pairs = length(keyAt);
@@ -111,7 +132,7 @@ final class TableSearch {
     touch(recordAt, part(page, nodes + node + 1), pairs);
     keyAt = content(keyAt);
     for (int i = 0; i < pairs; i++) {
-      if (compare(keyAt, wanted) == 0) {
+      if (compare(keyAt, key) == 0) {
         return Optional.of(copy(recordAt));
       }
       keyAt = content(keyAt) + length(keyAt);
@@ -121,9 +142,8 @@ final class TableSearch {
   }
 
   /** The last page whose first key compares to {@code key} below {@code bound}, or the first. */
-  private int pageOf(ByteBuffer key, int bound) {
-    ByteBuffer padded =
-        ByteBuffer.allocate(FENCE_BYTES).put(0, key, 0, Math.min(FENCE_BYTES, key.limit()));
+  private int pageOf(byte[] key, int bound) {
+    byte[] padded = Arrays.copyOf(key, FENCE_BYTES);
     int low = 0;
     int high = fences.capacity() / FENCE_BYTES;
     while (high - low > 1) {
@@ -138,16 +158,16 @@ final class TableSearch {
     return low;
   }
 
-  private int compareFence(int page, ByteBuffer padded) {
+  private int compareFence(int page, byte[] padded) {
     int order = 0;
     for (int i = 0; order == 0 && i < FENCE_BYTES; i += Long.BYTES) {
-      order = Long.compareUnsigned(fences.getLong(page * FENCE_BYTES + i), padded.getLong(i));
+      order = Long.compareUnsigned(fences.getLong(page * FENCE_BYTES + i), word(padded, i));
     }
     return order;
   }
 
   /** The same as {@link #pageOf} for the nodes of a page. */
-  private int nodeOf(ByteBuffer key, int bound, int page, int nodes) {
+  private int nodeOf(byte[] key, int bound, int page, int nodes) {
     int low = 0;
     int high = nodes;
     while (high - low > 1) {
@@ -172,24 +192,28 @@ final class TableSearch {
   }
 
   /** Compares the array at {@code at} with a key. */
-  private int compare(int at, ByteBuffer key) {
+  private int compare(int at, byte[] key) {
     int length = length(at);
     int from = content(at);
-    int common = Math.min(length, key.capacity());
+    int common = Math.min(length, key.length);
     int i = 0;
     for (; i + Long.BYTES <= common; i += Long.BYTES) {
       long word = table.getLong(from + i);
-      if (word != key.getLong(i)) {
-        return Long.compareUnsigned(word, key.getLong(i));
+      if (word != word(key, i)) {
+        return Long.compareUnsigned(word, word(key, i));
       }
     }
     for (; i < common; i++) {
-      int order = Byte.compareUnsigned(table.get(from + i), key.get(i));
+      int order = Byte.compareUnsigned(table.get(from + i), key[i]);
       if (order != 0) {
         return order;
       }
     }
-    return length - key.capacity();
+    return length - key.length;
+  }
+
+  private static long word(byte[] key, int at) {
+    return (long) WORD.get(key, at);
   }
 
   private byte[] copy(int at) {

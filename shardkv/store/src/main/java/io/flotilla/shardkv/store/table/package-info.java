@@ -10,6 +10,7 @@
  * │ ├ BlockEntries                        one block after another, for a merge
  * │ ├ PairRecords                         one pair for each row
  * │ └ IntactRecords                       either, without what cannot be read
+ * ├ Lookup                                finds a key, alone or in a batch
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys and prefixes
  * ├ BlockRange                            divides a run of blocks by the index
  * ├ TableCache                            bounds the filters on the heap

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +59,10 @@ final class TableFileTest {
         byte[] other = key(sharedBytes);
         assertThat(find(file, other)).isEqualTo(Optional.ofNullable(rows.get(other)));
       }
+      List<byte[]> wanted = new ArrayList<>(rows.keySet());
+      Stream.generate(() -> key(sharedBytes)).limit(keys).forEach(wanted::add);
+      assertThat(findInBatches(file, wanted))
+          .isEqualTo(wanted.stream().map(key -> Optional.ofNullable(rows.get(key))).toList());
       for (int i = 0; i < 20; i++) {
         byte[] from = key(sharedBytes);
         byte[] to = Optional.ofNullable(rows.higherKey(key(sharedBytes))).orElse(key(sharedBytes));
@@ -147,6 +153,30 @@ final class TableFileTest {
       }
     }
     assertThat(damaged).isGreaterThan(FLIPS / 10);
+  }
+
+  @Test
+  void aBatchMissesNoRowOfADamagedTableAndBlamesNoOther() throws Exception {
+    fill(60, 0, 300);
+    TableFile whole = write(TableFormat.COMPRESSED);
+    int damaged = 0;
+    for (int at : placesInUse(bytes(whole, true))) {
+      ByteBuffer table = bytes(whole, true);
+      flip(table, at);
+      TableFile file = TableFile.of(whole.entry(), new MappedFile("t", table), List.of(), cache);
+      for (Map.Entry<byte[], Row> row : rows.entrySet()) {
+        List<Lookup> batch = List.of(file.lookup(row.getKey()), whole.lookup(row.getKey()));
+        Lookup.prepare(batch);
+        assertThat(rowOf(batch.get(1).finish())).contains(row.getValue());
+        try {
+          assertThat(rowOf(batch.get(0).finish())).contains(row.getValue());
+        } catch (StoreDamage damage) {
+          assertThat(damage.file()).isEqualTo("t");
+          damaged++;
+        }
+      }
+    }
+    assertThat(damaged).isGreaterThan(rows.size());
   }
 
   /** The merge would delete the table, and with it the only copy of the rows that it missed. */
@@ -289,7 +319,23 @@ final class TableFileTest {
   }
 
   private static Optional<Row> find(TableFile file, byte[] key) throws StoreDamage {
-    Optional<TableFile.Found> found = file.find(key, KeyFilter.fingerprint(key));
+    return rowOf(file.find(key, KeyFilter.fingerprint(key)));
+  }
+
+  private static List<Optional<Row>> findInBatches(TableFile file, List<byte[]> keys)
+      throws StoreDamage {
+    List<Optional<Row>> found = new ArrayList<>();
+    for (List<byte[]> some : Lists.partition(keys, Lookup.BATCH_KEYS)) {
+      List<Lookup> batch = some.stream().map(file::lookup).toList();
+      Lookup.prepare(batch);
+      for (Lookup lookup : batch) {
+        found.add(rowOf(lookup.finish()));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Row> rowOf(Optional<TableFile.Found> found) throws StoreDamage {
     return found.isPresent()
         ? Optional.of(found.get().row().orElseThrow().whole())
         : Optional.empty();
