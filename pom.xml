@@ -76,7 +76,7 @@
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <jedis.version>8.0.2</jedis.version>
     <jline.version>4.6.0</jline.version>
     <jmh.version>1.37</jmh.version>
@@ -86,17 +86,17 @@
     <logback.version>1.6.8</logback.version>
     <lz4.version>1.14.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <micrometer.version>1.15.4</micrometer.version>
+    <micrometer.version>1.15.12</micrometer.version>
     <nullaway.version>0.12.10</nullaway.version>
-    <opentelemetry.version>1.49.0</opentelemetry.version>
+    <opentelemetry.version>1.62.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <tink.version>1.18.0</tink.version>
-    <spring-boot.version>3.5.6</spring-boot.version>
-    <spring-boot-4.version>4.0.0</spring-boot-4.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <tink.version>1.24.0</tink.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <ycsb.version>0.17.0</ycsb.version>
   </properties>
 

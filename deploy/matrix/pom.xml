@@ -142,6 +142,12 @@
           <artifactId>flotilla-spring-boot-starter</artifactId>
           <version>${flotilla.version}</version>
         </dependency>
+        <!-- Boot chooses the versions of OpenTelemetry and Micrometer. -->
+        <dependency>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>opentelemetry-sdk-testing</artifactId>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-test</artifactId>

@@ -9,6 +9,11 @@ import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.testkit.FlotillaCluster;
 import io.flotilla.v1.UserChange;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +31,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.annotation.DirtiesContext;
 
@@ -38,7 +44,19 @@ class StarterTest {
   @EnableAutoConfiguration
   @EnableCaching
   @Import(Prices.class)
-  static class Application {}
+  static class Application {
+    @Bean
+    InMemorySpanExporter spans() {
+      return InMemorySpanExporter.create();
+    }
+
+    @Bean
+    OpenTelemetry openTelemetry(InMemorySpanExporter spans) {
+      SdkTracerProvider tracers =
+          SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(spans)).build();
+      return OpenTelemetrySdk.builder().setTracerProvider(tracers).build();
+    }
+  }
 
   static class Prices {
     private int lookUps;
@@ -54,6 +72,7 @@ class StarterTest {
   @Autowired BlockingStore<String, String> store;
   @Autowired Prices prices;
   @Autowired MeterRegistry meters;
+  @Autowired InMemorySpanExporter spans;
 
   @Test
   void aCachedValueSurvivesAKilledLeaderAndIsMeasured() throws Exception {
@@ -68,6 +87,8 @@ class StarterTest {
     cluster.killLeader("cache/prices/mug");
     assertEquals(1, prices.of("mug"));
     assertEquals(3, meters.get("flotilla.client.calls").tag("call", "get").timer().count());
+    assertTrue(
+        spans.getFinishedSpanItems().stream().anyMatch(span -> span.getName().equals("get")));
   }
 
   @Test
