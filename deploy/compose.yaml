@@ -7,7 +7,7 @@
 
 x-container: &container
   image: flotilla:0.7.4-SNAPSHOT
-  pull_policy: never # It comes from `docker load -i flotilla-image.tar`.
+  pull_policy: never # It comes from `docker load -i flotilla-image.tar`, or from deploy/Dockerfile.
   read_only: true
   tmpfs: ["/tmp:exec"] # Netty unpacks its native library here.
   cap_drop: [ALL]

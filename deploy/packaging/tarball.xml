@@ -57,6 +57,7 @@
       <includes>
         <include>LICENSE</include>
         <include>deploy</include>
+        <include>deploy/Dockerfile</include>
         <include>deploy/compose*.yaml</include>
         <include>deploy/helm</include>
         <include>deploy/helm/flotilla/**</include>
