@@ -39,7 +39,15 @@ final class Prefetch {
    */
   private final ArrayList<RowKey> replaced = new ArrayList<>();
 
+  /** Those among the rows of puts whose heads the leader has read. */
+  private final ArrayList<RowKey> hinted = new ArrayList<>();
+
   private final List<KvCommand.Reap> reaps = new ArrayList<>(0);
+
+  /** Neighbouring commands often share their session, and can then share its key and hash. */
+  private long lastSession;
+
+  private ByteString lastSessionKey = ByteString.EMPTY;
 
   /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
@@ -67,6 +75,9 @@ final class Prefetch {
     replaced.ensureCapacity(decoded.size());
     for (KvCommand command : decoded) {
       need(command.bare());
+    }
+    if (!hinted.isEmpty() && !store.prepareHinted(hinted)) {
+      replaced.addAll(hinted);
     }
     return reaps.isEmpty() ? fetchRows() : fetchRowsWithDue(isOpen);
   }
@@ -153,16 +164,29 @@ final class Prefetch {
     ShardState state = states.get(operation.shard());
     if (state.phase().serves()) {
       Namespace namespace = state.namespace(operation.shard());
-      (operation.change() instanceof Change.Put ? replaced : rows)
-          .add(new RowKey(namespace, RowKind.DATA, operation.key()));
+      listFor(operation.change()).add(new RowKey(namespace, RowKind.DATA, operation.key()));
       if (operation.change() instanceof Change.Timed timed && timed.term().lease() != 0) {
         rows.add(new RowKey(namespace, RowKind.SESSION, LeaseRows.rowKey(timed.term().lease())));
       }
       if (operation.id().hasSession()) {
-        ByteString session = SessionRows.key(operation.id().session());
-        rows.add(new RowKey(namespace, RowKind.SESSION, session));
+        rows.add(new RowKey(namespace, RowKind.SESSION, sessionKey(operation.id().session())));
       }
     }
+  }
+
+  private List<RowKey> listFor(Change change) {
+    if (change instanceof Change.Put put) {
+      return put.hint().isPresent() ? hinted : replaced;
+    }
+    return rows;
+  }
+
+  private ByteString sessionKey(long session) {
+    if (lastSessionKey.isEmpty() || session != lastSession) {
+      lastSession = session;
+      lastSessionKey = SessionRows.key(session);
+    }
+    return lastSessionKey;
   }
 
   private void need(KvCommand.Reserved command) {

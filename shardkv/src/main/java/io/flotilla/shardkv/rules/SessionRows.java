@@ -11,16 +11,28 @@ import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Stores sessions as ordinary rows, so that they are checkpointed and moved together with the
- * effects of their operations. Stateless; on the group's loop.
+ * effects of their operations. On the group's loop.
  */
 public final class SessionRows {
+  /** Shards share the places of {@link #last}. */
+  private static final int PLACES = 256;
+
+  /** No memory budget counts the rows in {@link #last}, so they must be small. */
+  private static final int LAST_BYTES_MAX = 1 << 10;
 
   private final ShardRows rows;
+
+  /**
+   * The row that each shard has written last, decoded. It only stands in for the same bytes from
+   * the store, so no move, snapshot or expiry can make it stale.
+   */
+  private SessionRow[] last = new SessionRow[0];
 
   SessionRows(ShardRows rows) {
     this.rows = rows;
@@ -31,6 +43,10 @@ public final class SessionRows {
     Optional<Row> row = rows.get(namespace, RowKind.SESSION, key);
     if (row.isEmpty()) {
       return Optional.empty();
+    }
+    int place = namespace.shard() % PLACES;
+    if (place < last.length && last[place].encode().equals(row.get().value())) {
+      return Optional.of(last[place]);
     }
     Optional<SessionRow> decoded = SessionRow.decode(row.get().value());
     if (decoded.isEmpty()) {
@@ -48,6 +64,13 @@ public final class SessionRows {
 
   void put(Namespace namespace, ByteString key, SessionRow row) {
     rows.put(namespace, RowKind.SESSION, key, Row.of(row.encode(), 0));
+    if (last.length == 0) {
+      last = new SessionRow[PLACES];
+      Arrays.fill(last, SessionRow.NEW);
+    }
+    if (row.encode().size() <= LAST_BYTES_MAX) {
+      last[namespace.shard() % PLACES] = row;
+    }
   }
 
   /**

@@ -108,6 +108,14 @@ public interface KvStore extends CheckedDirectory {
   Optional<RowHead> head(Namespace namespace, ByteString key, HeadHint hint) throws StoreDamage;
 
   /**
+   * Prepares for calls of {@link #head} with hints, at less cost than {@link #fetch}. Returns false
+   * if they need a fetch all the same, because a hint that no longer holds would wait for the disk.
+   */
+  default boolean prepareHinted(List<RowKey> heads) {
+    return false;
+  }
+
+  /**
    * What other replicas would have to read for a {@link #head}. Empty if that is cheap for them, or
    * if this store would have to wait for the disk.
    *

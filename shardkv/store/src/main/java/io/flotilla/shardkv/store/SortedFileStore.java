@@ -228,7 +228,13 @@ public final class SortedFileStore implements KvStore {
     if (hint.index() < files.header().position().index() || hint.epoch() != namespace.epoch()) {
       return head(namespace, key);
     }
-    return recent.head(namespace, key, row -> Optional.of(hint.head()));
+    return recent.head(namespace, key, hint.head());
+  }
+
+  @Override
+  public boolean prepareHinted(List<RowKey> heads) {
+    // Looking for them together lets the waits for memory overlap.
+    return recent.unchanged(heads).isEmpty() || seams.cache().isWarm();
   }
 
   @Override

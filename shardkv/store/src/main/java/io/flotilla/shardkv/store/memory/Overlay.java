@@ -43,6 +43,7 @@ public final class Overlay {
   private final TableMemory memory;
   private final RowPages pages;
   private final KeyIndex index;
+  private final LastSessionRows lastSessions;
   private final TreeMap<Namespace, Tables> namespaces = new TreeMap<>();
 
   /** The namespaces that were dropped in this overlay. */
@@ -84,6 +85,7 @@ public final class Overlay {
     this.memory = memory;
     this.pages = new RowPages(memory);
     this.index = new KeyIndex(memory, pages);
+    this.lastSessions = new LastSessionRows(pages);
   }
 
   /** The place of a key's entry, or {@link #UNKNOWN}. It is valid until the next change. */
@@ -98,6 +100,9 @@ public final class Overlay {
   }
 
   Slot get(Namespace namespace, RowKind kind, ByteString key) {
+    if (lastSessions.find(namespace, kind, key) != RowPages.NONE) {
+      return lastSessions.slot(namespace);
+    }
     int place = find(namespace, kind, key);
     if (place == UNKNOWN) {
       return Slot.UNKNOWN;
@@ -119,6 +124,9 @@ public final class Overlay {
   List<RowKey> unknown(List<RowKey> rows) {
     if (rows.isEmpty() || namespaces.isEmpty()) {
       return rows;
+    }
+    if (areLastSessions(rows)) {
+      return List.of();
     }
     int[] hashes = new int[rows.size()];
     int[] found = new int[hashes.length];
@@ -146,6 +154,15 @@ public final class Overlay {
     return unknown;
   }
 
+  private boolean areLastSessions(List<RowKey> rows) {
+    for (RowKey row : rows) {
+      if (lastSessions.find(row.namespace(), row.kind(), row.key()) == RowPages.NONE) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private boolean isKnown(RowKey row, int candidate) {
     if (candidate == RowPages.NONE) {
       return hidesBelow(row.namespace());
@@ -157,7 +174,8 @@ public final class Overlay {
   /** Sets the entry of a key. Replacing a row by one that fits its record touches no table. */
   void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
     long bytesBefore = liveBytes;
-    int old = index.find(namespace, kind, key);
+    int last = lastSessions.find(namespace, kind, key);
+    int old = last != RowPages.NONE ? last : index.find(namespace, kind, key);
     boolean hadRow = old != RowPages.NONE && pages.hasRow(old);
     int record;
     if (old == RowPages.NONE) {
@@ -170,6 +188,9 @@ public final class Overlay {
       if (record != old) {
         index.move(KeyIndex.hash(namespace, kind, key), old, record);
       }
+    }
+    if (kind == RowKind.SESSION) {
+      lastSessions.written(namespace, record, slot);
     }
     liveBytes += pages.valueBytes(record);
     directoryBytes += DirectoryEntries.areIn(namespace) ? liveBytes - bytesBefore : 0;

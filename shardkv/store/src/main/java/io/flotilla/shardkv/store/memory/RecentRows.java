@@ -93,6 +93,18 @@ public final class RecentRows implements TableMemory.Holder {
     return files.head(new RowKey(namespace, RowKind.DATA, key));
   }
 
+  /** The same if the files are known to have {@code filed}. The caches only repeat the files. */
+  public Optional<RowHead> head(Namespace namespace, ByteString key, RowHead filed) {
+    for (int i = 0; i <= frozen.size(); i++) {
+      Overlay overlay = overlay(i);
+      int record = overlay.find(namespace, RowKind.DATA, key);
+      if (record != Overlay.UNKNOWN) {
+        return overlay.head(record);
+      }
+    }
+    return Optional.of(filed);
+  }
+
   /** Whether {@link #head} needs no files. */
   public boolean knows(Namespace namespace, ByteString key) {
     for (int i = 0; i < frozen.size() + 3; i++) {
@@ -113,11 +125,16 @@ public final class RecentRows implements TableMemory.Holder {
 
   /** Those of {@code rows} for which {@link #get} would find nothing. */
   public List<RowKey> unknown(List<RowKey> rows) {
+    return older.unknown(recent.unknown(unchanged(rows)));
+  }
+
+  /** Those of {@code rows} that have not changed since the files were written. */
+  public List<RowKey> unchanged(List<RowKey> rows) {
     List<RowKey> unknown = active.unknown(rows);
     for (Overlay changes : frozen) {
       unknown = changes.unknown(unknown);
     }
-    return older.unknown(recent.unknown(unknown));
+    return unknown;
   }
 
   public void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {

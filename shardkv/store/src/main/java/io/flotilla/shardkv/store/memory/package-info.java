@@ -7,6 +7,7 @@
  * ├ UnwrittenRows           visits them for a sample
  * └ Overlay                 one layer in memory
  *   ├ KeyIndex, RowPages    a hash table over pages of bytes
+ *   ├ LastSessionRows       the session row that each shard wrote last
  *   └ RowTable, RecordSort  list and order the rows of one table
  * TableMemory, PagePool     the node's memory budget; reused pages
  * </pre>
