@@ -265,7 +265,7 @@
               </relocations>
               <filters>
                 <!-- Not minimized, because native code and reflection load some of their classes.
-                     ClientJarTest checks that the client reaches no class of the excluded packages. -->
+                     ClientJarTest checks that the client reaches none of the excluded classes. -->
                 <filter>
                   <artifact>io.grpc:*</artifact>
                   <includes>
@@ -276,7 +276,10 @@
                     <exclude>%regex[.*/handler/(ipfilter|pcap|stream|timeout|traffic)/.*]</exclude>
                     <exclude>%regex[.*/handler/codec/(compression|rtsp|serialization|socks|socksx|spdy)/.*]</exclude>
                     <exclude>%regex[.*/handler/codec/http/(cookie|cors|multipart|websocketx)/.*]</exclude>
-                    <exclude>%regex[.*/netty/(buffer/search/|util/collection/(Byte|Short)).*]</exclude>
+                    <exclude>%regex[.*/netty/(buffer/search/|util/collection/(Byte|Long|Short)|util/HashedWheelTimer).*]</exclude>
+                    <exclude>%regex[.*/codec/http/(HttpContent(Compressor|Decompressor|Encoder|Decoder)|HttpServerCodec|QueryString|ReadOnly).*]</exclude>
+                    <exclude>%regex[.*/codec/http2/(Compressor|DelegatingDecompressor|Http2MultiplexCodec|HttpToHttp2|InboundHttp2To).*]</exclude>
+                    <exclude>%regex[.*/handler/ssl/util/.*SelfSigned.*]</exclude>
                   </excludes>
                 </filter>
                 <filter>
