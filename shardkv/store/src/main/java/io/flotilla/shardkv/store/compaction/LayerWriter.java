@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store.compaction;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
@@ -237,7 +236,8 @@ public final class LayerWriter {
   /** Adds a finished part to the entry of its namespace. */
   private void count(Part part) {
     Namespace namespace = part.namespace;
-    if (namespaces.isEmpty() || !Iterables.getLast(namespaces).namespace().equals(namespace)) {
+    if (namespaces.isEmpty()
+        || !namespaces.get(namespaces.size() - 1).namespace().equals(namespace)) {
       namespaces.add(new NamespaceEntry(namespace, sources.hidesBelow(namespace), 0, 0, 0));
     }
     int last = namespaces.size() - 1;
