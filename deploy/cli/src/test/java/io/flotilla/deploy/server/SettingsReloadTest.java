@@ -83,7 +83,8 @@ final class SettingsReloadTest {
 
   private static Proof proofOf(Keys key) throws IOException {
     return switch (key) {
-      case LOG_LEVEL -> new Proof("info", () -> server.log("node.log").contains(" INFO "));
+      case LOG_LEVEL ->
+          new Proof("debug", () -> server.log("node.log").matches("(?s).* DEBUG [^\n]*Monitor/.*"));
       case LOG_FORMAT -> new Proof("json", SettingsReloadTest::warnsInJson);
       case SLOW_OPERATION -> new Proof("1us", SettingsReloadTest::logsAPutAsSlow);
       case USER_REQUESTS -> new Proof("1", SettingsReloadTest::limitsRequests);

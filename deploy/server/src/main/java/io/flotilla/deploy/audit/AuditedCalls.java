@@ -22,11 +22,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Records the calls that change the cluster or its users, at the node that the caller has asked.
+ * Records the calls that change the cluster or its users, at the node that the caller has asked. At
+ * the level debug, it also logs the outcome of every call that is not for keys.
  */
 public final class AuditedCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditedCalls.class);
+
   /** Their methods are recorded unless they are listed as reads, so that no new one is missed. */
   private static final Set<String> SERVICES = Set.of("Controller", "Users", "Recovery");
 
@@ -158,6 +163,7 @@ public final class AuditedCalls {
       if (isChange) {
         log.record(entry(AuditEntry.OK, ""));
       }
+      debug(AuditEntry.OK);
       reply.answer(response);
     }
 
@@ -175,7 +181,15 @@ public final class AuditedCalls {
             call.access().name() + call.method() + code,
             entry(code.name(), failure.message()));
       }
+      debug(code.name());
       reply.fail(failure);
+    }
+
+    /** Leaves out the request and the failure's message, which could hold keys or secrets. */
+    private void debug(String result) {
+      if (LOG.isDebugEnabled()) {
+        LOG.debug("{} from {}: {}", actionOf(method), call.caller(), result);
+      }
     }
 
     @Override
