@@ -29,14 +29,19 @@ import picocli.CommandLine.Option;
           + " on base-port + 300 + i, or base-port + 400 + i for Redis Cluster clients."
     })
 public final class PlaygroundCommand extends FlotillaCommand {
+  private static final int REPLICAS_DEFAULT = 3;
+
   @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 3).")
   private int nodes = 3;
 
   @Option(names = "--groups", paramLabel = "N", description = "Number of groups (default: 3).")
   private int groups = 3;
 
-  @Option(names = "--replicas", paramLabel = "N", description = "Replicas per group (default: 3).")
-  private int replicas = 3;
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      description = "Replicas per group (default: 3, or the number of nodes if that is less).")
+  private Optional<Integer> replicas = Optional.empty();
 
   @Option(
       names = "--shards",
@@ -101,7 +106,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
         new Layout(
             nodes,
             groups,
-            replicas,
+            replicas.orElse(Math.min(REPLICAS_DEFAULT, nodes)),
             shards,
             named,
             basePort,

@@ -70,6 +70,7 @@ final class CommandTreeTest {
         "server",
         "playground --replicas 4",
         "playground --nodes 0",
+        "playground --nodes 1 --replicas 3",
         "playground --groups 0",
         "playground --shards 3",
         "playground --base-port 65400",
@@ -87,6 +88,14 @@ final class CommandTreeTest {
     assertThat(run(line.isEmpty() ? new String[0] : line.split(" "))).isEqualTo(2);
     assertThat(err()).startsWith("flotilla: ").hasLineCount(1);
     assertThat(out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2"})
+  void aSmallPlaygroundNeedsNoNumberOfReplicas(String nodes) {
+    // The shards are checked after the replicas, and their mistake keeps the cluster from starting.
+    assertThat(run("playground", "--nodes", nodes, "--shards", "3")).isEqualTo(2);
+    assertThat(err()).contains("--shards must be").doesNotContain("--replicas");
   }
 
   @Test
