@@ -2,6 +2,8 @@ package io.flotilla.deploy.command;
 
 import io.flotilla.base.text.Plural;
 import io.flotilla.copies.CopySeams;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -54,11 +56,8 @@ public final class Progress implements CopySeams.Display {
         left.isPresent()
             ? String.format(Locale.ROOT, ", %.0f %%, %d s left", fraction * 100, left.getAsLong())
             : "";
-    shell
-        .err()
-        .print(
-            String.format(
-                Locale.ROOT, "\r%d %s, %.0f/s%s\u001b[K", done, what, done / seconds, eta));
+    String rate = rate(done / seconds);
+    shell.err().print(String.format(Locale.ROOT, "\r%d %s, %s%s\u001b[K", done, what, rate, eta));
     shell.err().flush();
   }
 
@@ -94,6 +93,14 @@ public final class Progress implements CopySeams.Display {
     double seconds = Math.max(1e-9, (System.nanoTime() - startNanos) / NANOS);
     String things =
         Plural.of(done, what.replaceFirst("ies\\b", "ys").replaceFirst("s\\b", ""), what);
-    shell.say("%s %s in %.1f s (%.0f/s)", verb, things, seconds, done / seconds);
+    shell.say("%s %s in %.1f s (%s)", verb, things, seconds, rate(done / seconds));
+  }
+
+  /** A rate below one keeps its first digit, so that slow work does not read as none. */
+  private static String rate(double perSecond) {
+    if (perSecond > 0 && perSecond < 1) {
+      return BigDecimal.valueOf(perSecond).round(new MathContext(1)).toPlainString() + "/s";
+    }
+    return String.format(Locale.ROOT, "%.0f/s", perSecond);
   }
 }
