@@ -74,6 +74,10 @@ public final class Baseline {
   }
 
   private static void requireFit(JsonNode run, JsonNode load) {
+    if (isCustom(run) != isCustom(load)) {
+      throw new IllegalArgumentException(
+          "its load is '" + workloadOptions(run) + "', not '" + workloadOptions(load) + "'");
+    }
     for (var field : load.properties()) {
       JsonNode other = run.path(field.getKey());
       if (BY_VALUE.compare(other, field.getValue()) != 0) {
@@ -86,6 +90,19 @@ public final class Baseline {
     if (flaw.isPresent()) {
       throw new IllegalArgumentException("it is not comparable, because " + flaw.get());
     }
+  }
+
+  private static boolean isCustom(JsonNode load) {
+    return load.path("workload").asText().equals(Workload.CUSTOM);
+  }
+
+  /** The options that choose this workload. {@code --workload custom} would be refused. */
+  private static String workloadOptions(JsonNode load) {
+    if (!isCustom(load)) {
+      return "--workload " + load.path("workload").asText();
+    }
+    String mix = load.path("mix").asText();
+    return "--mix " + mix + " --distribution " + load.path("distribution").asText();
   }
 
   /** Compares the throughput of a result, whose load was named to {@link #read}. */

@@ -13,6 +13,9 @@ import java.util.Set;
  * described. Immutable.
  */
 public record Workload(Mix mix, Distribution distribution) {
+  /** The word for every workload that is no preset. */
+  static final String CUSTOM = "custom";
+
   private static final ImmutableBiMap<String, Workload> PRESETS =
       ImmutableBiMap.<String, Workload>builder()
           .put("put", of("put=100", UNIFORM))
@@ -58,7 +61,7 @@ public record Workload(Mix mix, Distribution distribution) {
 
   /** The name of its preset, or {@code custom}. */
   public String word() {
-    return PRESETS.inverse().getOrDefault(this, "custom");
+    return PRESETS.inverse().getOrDefault(this, CUSTOM);
   }
 
   boolean isPreset() {

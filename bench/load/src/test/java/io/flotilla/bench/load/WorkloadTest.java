@@ -83,7 +83,15 @@ final class WorkloadTest {
     String own = result(load(OWN, RANGE)).toString();
 
     baseline(own, load(OWN, RANGE));
-    assertUnfit(released(), load(OWN, FIXED), "its --workload is b, not custom");
+    assertUnfit(
+        released(),
+        load(OWN, FIXED),
+        "its load is '--workload b', not '--mix get=80,put=20 --distribution zipfian'");
+    assertUnfit(
+        own,
+        load(B, RANGE),
+        "its load is '--mix get=80,put=20 --distribution zipfian', not '--workload b'");
+    assertUnfit(released(), load(Workload.PUT, FIXED), "its --workload is b, not put");
     assertUnfit(
         released(), load(B, new ValueSizes(128, 256)), "its --value-bytes is 128, not 128-256");
     assertUnfit(own, load(OWN, ValueSizes.of(100)), "its --value-bytes is 100-4096, not 100");
