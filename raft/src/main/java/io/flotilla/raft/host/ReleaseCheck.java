@@ -23,25 +23,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Keeps this node from working with nodes that are more than one release older. Owned by the loop.
+ * Keeps this node from working with releases that lack the previous level. Owned by the loop.
  *
- * <p>From the level of the previous release on, such nodes refuse their own data directories. Below
- * it, the announced level proves nothing, because a setting may lower it. So this node asks its
- * peers, and refuses the frames of those that name an older release, or whose answers lack what all
- * later ones send. If they are at least half of the known nodes, this node has skipped a release,
- * and stops.
+ * <p>From that level on, such nodes refuse their own data directories. Below it, the announced
+ * level proves nothing, because a setting may lower it. So this node asks its peers, and refuses
+ * the frames of those that name an older release, or whose answers lack what all later ones send.
+ * If they are at least half of the known nodes, this node has skipped a release, and stops.
  */
 final class ReleaseCheck {
-  /** Release 0.N has level N. */
+  /** Release 0.N introduced level N. */
   private static final int PREVIOUS_LEVEL = FeatureLevel.LATEST - 1;
 
   private static final Pattern RELEASE = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\..*");
   private static final String TOO_OLD =
       String.format(
           Locale.ROOT,
-          "release 0.%d or older, and this release works only beside 0.%d; upgrade to 0.%d first",
+          "release 0.%d or older, and cannot work with this release; upgrade to 0.%d first",
           PREVIOUS_LEVEL - 1,
-          PREVIOUS_LEVEL,
           PREVIOUS_LEVEL);
 
   private static final long ASK_NANOS = 1_000_000_000L;
