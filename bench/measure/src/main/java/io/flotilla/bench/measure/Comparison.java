@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <p>Merges and compactions outlast a turn. So the next turn waits until all servers rest, and what
  * they did meanwhile lengthens their own last turn. If they work during a rival's turn, that is
- * charged to them too, and the rival's turn is taken again.
+ * charged to them too, and the rival's turn is taken again. Reads are charged with no such work.
  *
  * <p>The first passes do not count while any side's compilers are busy in them. A side whose
  * compilers stay busy gets no figures.
@@ -230,10 +230,13 @@ final class Comparison {
     int first = firstCounted();
     return sides.stream()
         .map(side -> takenFrom(first, side))
-        .map(
-            taken ->
-                new Turns(
-                    isCold(taken) ? List.of() : taken.stream().map(Account::settled).toList()))
+        .map(taken -> new Turns(isCold(taken) ? List.of() : turnsOf(taken)))
+        .toList();
+  }
+
+  private List<Turn> turnsOf(List<Account> taken) {
+    return taken.stream()
+        .map(each -> schedule.chargesLateWork() ? each.settled() : each.turn)
         .toList();
   }
 

@@ -45,11 +45,14 @@ final class MillionsPart {
   /** A store that reads this share of its files from the disk has not had them in the cache. */
   private static final double UNCACHED_SHARE = 0.05;
 
-  /** The calls of {@link #putting} decide how long these comparisons really take. */
-  private static final TurnSchedule PUTS = new TurnSchedule(60, 8, 200);
+  /**
+   * The calls of {@link #putting} decide how long these comparisons really take. A store tidies up
+   * in each pause, which steady writes never give it, so the turns are long and the pauses few.
+   */
+  private static final TurnSchedule PUTS = new TurnSchedule(60, 20, 300);
 
   /** The sides that are too slow for a whole cycle of merges get this share of a turn. */
-  private static final double SLOW_TURN_SHARE = 0.25;
+  private static final double SLOW_TURN_SHARE = 0.2;
 
   private static final int SMALL_CLIENTS = 64;
   private static final int SCANS_OUTSTANDING = 16;
@@ -143,16 +146,15 @@ final class MillionsPart {
     Ratio batchedPuts = addUnary("put", unary, compare("put", withUnary, this::putting, PUTS));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    TurnSchedule gets = new TurnSchedule(30, 2, 80);
+    TurnSchedule gets = TurnSchedule.ofReads(30, 2, 80);
     Ratio batchedGets =
         addUnary("get", unary, compare("get", withUnary, overAll(Load.GET_MANY), gets));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     compareScans();
-    TurnSchedule single = new TurnSchedule(30, 1, 35);
-    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), single);
-    compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), single);
+    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), TurnSchedule.ofReads(30, 1, 35));
+    compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), new TurnSchedule(30, 1, 35));
     measureFootprints();
     compareSmallClients();
     // The last two loads change the rows that the others read.
@@ -306,7 +308,7 @@ final class MillionsPart {
     for (int digits : List.of(2, 1)) {
       List<Store> readers = stores().stream().map(store -> scanning(store, digits)).toList();
       String call = "scan of " + IntMath.pow(10, digits) + " rows";
-      Map<String, Turns> turns = compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
+      Map<String, Turns> turns = compare(call, readers, scans(), TurnSchedule.ofReads(40, 2, 65));
       if (digits == 2) {
         addSpeedUps(headline, call, turns);
       }
@@ -388,7 +390,8 @@ final class MillionsPart {
     warnOfDiskReads(section);
     section.into(Section.MAIN);
     section.add(
-        "Each store holds {} keys with {}-byte values. The {} MB data set is {} times the size of Flotilla's row cache.",
+        "Each store holds {} keys with {}-byte values. The {} MB data set is {} times the size of"
+            + " Flotilla's row cache.",
         keys,
         VALUE_BYTES,
         megabytes,

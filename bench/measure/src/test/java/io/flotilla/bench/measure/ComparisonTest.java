@@ -247,6 +247,24 @@ final class ComparisonTest {
     }
   }
 
+  /** Charged to one turn of reads, this snapshot would make its store seem much slower. */
+  @Test
+  void aSnapshotOnATimerCostsNeitherStoreItsReads() throws Exception {
+    NoisyMachine machine = new NoisyMachine(1, 0);
+    machine.drift = 0;
+    Iterator<Integer> deferred = Iterators.concat(Iterators.forArray(0, 0, 4), Iterators.cycle(0));
+    Side timed =
+        new Side(
+            "0",
+            List.of(0L),
+            seconds -> machine.store(0, 100, deferred.next()).step().run(seconds));
+
+    List<Turns> turns =
+        machine.compare(TurnSchedule.ofReads(0, 1, 0), timed, machine.store(1, 100, 0));
+
+    assertThat(turns.get(0).over(turns.get(1)).value()).isCloseTo(1, within(1e-9));
+  }
+
   /** Both stores do the same work, but one of them saves it up for every third turn. */
   @Test
   void rareLongMergesCostAsMuchAsFrequentShortOnes() throws Exception {
