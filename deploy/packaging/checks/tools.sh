@@ -46,6 +46,7 @@ install_tools_of() {
       unpack_debian containerd containernetworking-plugins
       install_conda kubernetes kubernetes-{client,node,server}=1.34 kubernetes-helm coredns etcd
       ;;
+    scale-out) install_debian python3 ;;
     jdk) [[ -n ${CHECK_JDK:-} ]] || install_conda jdk openjdk=25 ;;
   esac
 }
