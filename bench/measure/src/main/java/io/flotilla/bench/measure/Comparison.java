@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  *
  * <p>Merges and compactions outlast a turn. So the next turn waits until all servers rest, and what
  * they did meanwhile lengthens their own last turn. If they work during a rival's turn, that is
- * charged to them too, and the rival's turn is taken again. Reads are charged with no such work.
+ * charged to them too, and the rival's turn is taken again. Only a side that {@link
+ * Side#paysForLateWork} is charged.
  *
  * <p>The first passes do not count while any side's compilers are busy in them. A side whose
  * compilers stay busy gets no figures.
@@ -228,16 +229,13 @@ final class Comparison {
 
   private List<Turns> counted() {
     int first = firstCounted();
-    return sides.stream()
-        .map(side -> takenFrom(first, side))
-        .map(taken -> new Turns(isCold(taken) ? List.of() : turnsOf(taken)))
-        .toList();
+    return sides.stream().map(side -> new Turns(turnsOf(side, takenFrom(first, side)))).toList();
   }
 
-  private List<Turn> turnsOf(List<Account> taken) {
-    return taken.stream()
-        .map(each -> schedule.chargesLateWork() ? each.settled() : each.turn)
-        .toList();
+  private List<Turn> turnsOf(Side side, List<Account> taken) {
+    return isCold(taken)
+        ? List.of()
+        : taken.stream().map(each -> side.paysForLateWork() ? each.settled() : each.turn).toList();
   }
 
   /** The earliest pass from which on the fewest sides are cold. It is one that goes forwards. */

@@ -83,8 +83,7 @@ final class Driver {
         new TurnSchedule(
             schedule.warm() * scale * patience,
             schedule.turn() * scale,
-            schedule.limit() * scale * patience,
-            schedule.chargesLateWork());
+            schedule.limit() * scale * patience);
     double shareMax = scale < 1 ? Double.POSITIVE_INFINITY : Work.BUSY_SHARE;
     long calls = sides.stream().mapToLong(Side::callsMin).max().orElse(0);
     Text.say(

@@ -146,14 +146,14 @@ final class MillionsPart {
     Ratio batchedPuts = addUnary("put", unary, compare("put", withUnary, this::putting, PUTS));
     prepareReads();
     scopes.keySet().forEach(store -> readBytes.put(store, -Linux.readBytes(store.pids())));
-    TurnSchedule gets = TurnSchedule.ofReads(30, 2, 80);
+    TurnSchedule gets = new TurnSchedule(30, 2, 80);
     Ratio batchedGets =
         addUnary("get", unary, compare("get", withUnary, overAll(Load.GET_MANY), gets));
     scopes
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     compareScans();
-    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), TurnSchedule.ofReads(30, 1, 35));
+    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), new TurnSchedule(30, 1, 35));
     compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), new TurnSchedule(30, 1, 35));
     measureFootprints();
     compareSmallClients();
@@ -308,7 +308,7 @@ final class MillionsPart {
     for (int digits : List.of(2, 1)) {
       List<Store> readers = stores().stream().map(store -> scanning(store, digits)).toList();
       String call = "scan of " + IntMath.pow(10, digits) + " rows";
-      Map<String, Turns> turns = compare(call, readers, scans(), TurnSchedule.ofReads(40, 2, 65));
+      Map<String, Turns> turns = compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
       if (digits == 2) {
         addSpeedUps(headline, call, turns);
       }

@@ -18,6 +18,15 @@ record Side(String name, List<Long> pids, Step step, long callsMin) {
     return new Side(name, pids, step, calls);
   }
 
+  /**
+   * Whether what its store does between its turns counts as their cost. Only writes that go on for
+   * whole cycles of merges cause most of that work. After any other load, it comes from timers and
+   * earlier writes, and would outweigh the turns themselves.
+   */
+  boolean paysForLateWork() {
+    return callsMin > 0;
+  }
+
   /** The same load for only a share of each turn. */
   Side shortened(double share) {
     return new Side(name, pids, seconds -> step.run(share * seconds));

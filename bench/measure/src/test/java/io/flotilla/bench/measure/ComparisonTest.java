@@ -240,16 +240,17 @@ final class ComparisonTest {
       machine.drift = 0;
 
       List<Turns> turns =
-          machine.compare(MINUTE, machine.store(0, 100, deferred), machine.store(1, 100, 0));
+          machine.compare(
+              MINUTE, machine.store(0, 100, deferred).making(1), machine.store(1, 100, 0));
 
       assertThat(turns.get(0).rate()).isCloseTo(100 / (1 + deferred), withinPercentage(5));
       assertThat(turns.get(1).rate()).isCloseTo(100, withinPercentage(5));
     }
   }
 
-  /** Charged to one turn of reads, this snapshot would make its store seem much slower. */
+  /** Charged to one turn of a short load, this snapshot would make its store seem much slower. */
   @Test
-  void aSnapshotOnATimerCostsNeitherStoreItsReads() throws Exception {
+  void aSnapshotOnATimerIsNotChargedToAShortLoad() throws Exception {
     NoisyMachine machine = new NoisyMachine(1, 0);
     machine.drift = 0;
     Iterator<Integer> deferred = Iterators.concat(Iterators.forArray(0, 0, 4), Iterators.cycle(0));
@@ -259,8 +260,7 @@ final class ComparisonTest {
             List.of(0L),
             seconds -> machine.store(0, 100, deferred.next()).step().run(seconds));
 
-    List<Turns> turns =
-        machine.compare(TurnSchedule.ofReads(0, 1, 0), timed, machine.store(1, 100, 0));
+    List<Turns> turns = machine.compare(new TurnSchedule(0, 1, 0), timed, machine.store(1, 100, 0));
 
     assertThat(turns.get(0).over(turns.get(1)).value()).isCloseTo(1, within(1e-9));
   }
@@ -277,7 +277,9 @@ final class ComparisonTest {
             List.of(0L),
             seconds -> machine.store(0, 100, deferred.next()).step().run(seconds));
 
-    List<Turns> turns = machine.compare(new TurnSchedule(0, 1, 0), rare, machine.store(1, 100, 1));
+    List<Turns> turns =
+        machine.compare(
+            new TurnSchedule(0, 1, 0), rare.making(1), machine.store(1, 100, 1).making(1));
 
     assertThat(turns.get(0).rate()).isCloseTo(50, withinPercentage(2));
     assertThat(turns.get(0).over(turns.get(1)).value()).isCloseTo(1, withinPercentage(2));
