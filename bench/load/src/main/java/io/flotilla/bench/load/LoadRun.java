@@ -80,6 +80,11 @@ public final class LoadRun implements Trials, AutoCloseable {
     isCancelled = true;
   }
 
+  /** Whether the run writes a history. */
+  public boolean isRecorded() {
+    return recording.isOn();
+  }
+
   /** Writes every key once. */
   public void preload(LoadConfig config) throws InterruptedException {
     Preload preload = new Preload(targets.get(0), config, recording, System::nanoTime);

@@ -30,15 +30,17 @@ final class BenchKeys {
     this.cleans = cleans;
   }
 
-  /** Runs on the thread of a signal, and the process ends when it returns. */
+  /**
+   * Runs on the thread of a signal, and the process ends when it returns. A history needs the
+   * pending operations, because a read may already have seen one of them.
+   */
   void interrupt(LoadRun run) {
-    if (cleans) {
-      shell.say("stopping, and cleaning up");
+    if (cleans || run.isRecorded()) {
+      shell.say("stopping, and %s", cleans ? "cleaning up" : "completing the history");
       run.cancel();
       Uninterruptibles.awaitUninterruptibly(finished);
-    } else {
-      sayIfKept();
     }
+    sayIfKept();
   }
 
   /** Removes the keys, if that is wanted. The load must have ended. */

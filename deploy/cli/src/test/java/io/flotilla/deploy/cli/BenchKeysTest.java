@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ final class BenchKeysTest {
       assertThat(
               bench(
                       node,
-                      "--mix=get=50,insert=25,scan=25 --distribution=latest --value-bytes=100-4KiB --json")
+                      "--mix=get=50,insert=25,scan=25 --distribution=latest --value-bytes=100-4KiB"
+                          + " --json")
                   .succeeded()
                   .out())
           .contains("\"mix\":\"get=50,scan=25,insert=25\"", "\"value_bytes\":\"100-4096\"");
@@ -46,30 +48,49 @@ final class BenchKeysTest {
   @Timeout(value = 3, unit = TimeUnit.MINUTES)
   void aTerminatedLoadRemovesItsKeys(@TempDir Path temp) throws Exception {
     try (SingleNode node = new SingleNode(temp)) {
-      List<String> words =
-          new ArrayList<>(
-              List.of(
-                  ProcessHandle.current().info().command().orElse("java"),
-                  "-XX:TieredStopAtLevel=1",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Flotilla.class.getName()));
-      String load = "bench --mix=insert=100 --concurrency=16 --seconds=600 --keys=10 --clean";
-      words.addAll(List.of((load + " --endpoints=" + node.endpoint()).split(" ")));
       Path said = temp.resolve("said");
-      Process bench = new ProcessBuilder(words).redirectError(said.toFile()).start();
-      try {
-        while (bench.isAlive() && count(node) <= 10) {
-          Thread.sleep(100);
-        }
-        bench.destroy();
+      terminateLoad(node, "--clean", said);
 
-        assertThat(bench.waitFor()).isEqualTo(4);
-        assertThat(said).content().contains("stopping, and cleaning up", "removed");
-        assertThat(count(node)).isZero();
-      } finally {
-        bench.destroyForcibly();
+      assertThat(said).content().contains("stopping, and cleaning up", "removed");
+      assertThat(count(node)).isZero();
+    }
+  }
+
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.MINUTES)
+  void aTerminatedLoadCompletesItsHistory(@TempDir Path temp) throws Exception {
+    try (SingleNode node = new SingleNode(temp)) {
+      Path history = temp.resolve("history.jsonl");
+      terminateLoad(node, "--history=" + history, temp.resolve("said"));
+
+      assertThat(Files.readAllLines(history))
+          .filteredOn(line -> line.contains("\"op\":\"put\""))
+          .hasSize((int) count(node));
+    }
+  }
+
+  /** Starts a load that inserts keys, and sends it SIGTERM once it has inserted some. */
+  private static void terminateLoad(SingleNode node, String option, Path said) throws Exception {
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Flotilla.class.getName()));
+    String load = "bench --mix=insert=100 --concurrency=16 --seconds=600 --keys=10";
+    words.addAll(List.of((load + " --endpoints=" + node.endpoint()).split(" ")));
+    words.add(option);
+    Process bench = new ProcessBuilder(words).redirectError(said.toFile()).start();
+    try {
+      while (bench.isAlive() && count(node) <= 10) {
+        Thread.sleep(100);
       }
+      bench.destroy();
+      assertThat(bench.waitFor()).isEqualTo(4);
+    } finally {
+      bench.destroyForcibly();
     }
   }
 
