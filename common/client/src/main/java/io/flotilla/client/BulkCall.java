@@ -199,7 +199,7 @@ final class BulkCall<P, T> {
                 + " of "
                 + keys.size()
                 + " keys are known to be done; for another key: "
-                + first.getMessage();
+                + FlotillaException.reasonOf(first);
         result.completeExceptionally(
             new FlotillaException(Code.UNKNOWN_OUTCOME, message).initCause(first));
       } else {

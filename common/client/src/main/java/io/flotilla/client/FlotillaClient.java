@@ -164,9 +164,9 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   /**
-   * Completes when all earlier writes have ended or were cancelled. It fails like the first write
-   * or invalid call that failed since the previous flush. Each {@link #withWindow} variant reports
-   * only its own failures.
+   * Completes when all earlier writes have ended or were cancelled. It fails with the code of the
+   * first write or invalid call that failed since the previous flush. The other writes may have
+   * taken effect. Each {@link #withWindow} variant reports only its own failures.
    */
   public CompletableFuture<Void> flush() {
     return core.flushes.flush(options);

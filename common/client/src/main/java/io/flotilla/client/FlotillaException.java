@@ -64,6 +64,7 @@ public final class FlotillaException extends RuntimeException {
   private final Code code;
   private boolean isOfClosed;
   private boolean isOfOtherHistory;
+  private boolean isOfFlush;
   private ByteString key = ByteString.EMPTY;
 
   /** The message without its words about the effect; empty if it has none. */
@@ -143,6 +144,15 @@ public final class FlotillaException extends RuntimeException {
     return gap;
   }
 
+  /** The failure of a flush. It has the code of this write, but other writes may have succeeded. */
+  FlotillaException ofFlush() {
+    FlotillaException failure =
+        new FlotillaException(
+            code, "a write has failed, and others may have taken effect: " + reasonOf(this), this);
+    failure.isOfFlush = true;
+    return failure;
+  }
+
   /** A failure that one key has caused, if that is known. */
   @Internal
   public static FlotillaException atKey(Code code, String message, Optional<ByteString> key) {
@@ -181,9 +191,12 @@ public final class FlotillaException extends RuntimeException {
     return code;
   }
 
-  /** Whether the call did not take effect and never will, so that a retry cannot repeat it. */
+  /**
+   * Whether the call did not take effect and never will, so that a retry cannot repeat it. It is
+   * false for a failed {@link FlotillaClient#flush}, whose code describes only one of its writes.
+   */
   public boolean isRetrySafe() {
-    return code != Code.UNKNOWN_OUTCOME;
+    return code != Code.UNKNOWN_OUTCOME && !isOfFlush;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,12 @@ final class Flushes {
   private void end(Flush flush) {
     Throwable failure = flush.options().failedWrite().getAndSet(null);
     if (failure != null) {
-      flush.result().completeExceptionally(failure);
+      flush
+          .result()
+          .completeExceptionally(
+              Futures.causeOf(failure) instanceof FlotillaException known
+                  ? known.ofFlush()
+                  : failure);
     } else if (inbox.isClosed()) {
       // The closing thread may hold a write that it has not failed yet.
       refuse(flush);

@@ -183,7 +183,7 @@ public final class RangeDelete {
     if (first == null) {
       result.complete(deleted.get());
     } else if (mayHaveDeletedMore || deleted.get() > 0) {
-      result.completeExceptionally(partly(String.valueOf(first.getMessage())).initCause(first));
+      result.completeExceptionally(partly(FlotillaException.reasonOf(first)).initCause(first));
     } else {
       result.completeExceptionally(first);
     }

@@ -3,6 +3,7 @@ package io.flotilla.client;
 import static io.flotilla.client.FakeCluster.SECOND;
 import static io.flotilla.client.FakeCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
@@ -88,6 +89,20 @@ final class PacingTest {
     var put = client.put("a", "1");
     assertThat(cluster.await(client.flush())).isCompleted();
     assertThat(put).isCompleted();
+  }
+
+  @Test
+  void aFailedFlushDoesNotInviteARetryOfTheWritesThatSucceeded() {
+    cluster.await(client.put("a", "1"));
+    cluster.script = (node, operation) -> Optional.of(refusal(Refusal.Code.BUSY));
+    client.put("b", "1");
+
+    assertThatThrownBy(cluster.await(client.flush())::join)
+        .cause()
+        .hasMessageContaining("others may have taken effect")
+        .hasMessageNotContaining("nothing was changed")
+        .isInstanceOfSatisfying(
+            FlotillaException.class, failure -> assertThat(failure.isRetrySafe()).isFalse());
   }
 
   @Test
