@@ -114,6 +114,9 @@ public final class RestoreCommand extends ClientCommand {
 
   private void restoreNewest(Place place, Restore restore) throws IOException {
     SavedBackup backup = BackupSeries.choose(place);
+    for (BackupSeries.Unusable each : BackupSeries.unusable(place)) {
+      shell().warn(each.reason() + "; this restores " + backup);
+    }
     if (Replay.isPossible(place)) {
       if (selection.touchesLiveKeys()) {
         throw CommandFailure.usage(

@@ -57,11 +57,22 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
+      List<BackupSeries.Unusable> unusable = BackupSeries.unusable(place);
+      unusable.forEach(each -> shell().warn(each.reason()));
       Set<ByteString> broken = new LinkedHashSet<>(contents.broken());
       if (Replay.isPossible(place)) {
         ArchiveSurvey survey = verification.survey(place);
         print(survey);
         addBrokenAtEnd(survey, place, broken);
+      } else if (backup.hadArchive() && !backup.isAt(place)) {
+        shell().warn(place + ": had an archive when this backup was taken, and has none now");
+      }
+      if (unusable.stream().anyMatch(BackupSeries.Unusable::isDamaged)) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "%s: has a damaged backup, which restores pass over; take a new one, and delete the"
+                + " damaged one",
+            place);
       }
       if (!broken.isEmpty()) {
         throw CommandFailure.of(

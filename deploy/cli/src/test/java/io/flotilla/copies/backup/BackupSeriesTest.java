@@ -74,6 +74,39 @@ final class BackupSeriesTest {
     assertThat(BackupSeries.names(parent)).containsExactly(third, second);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {Checksums.NAME, BackupIndex.NAME})
+  void verificationFailsForASeriesWithADamagedBackup(String file) throws IOException {
+    String series = temp.resolve("series").toString();
+    String older = node.run("ctl", "backup", "--into", series).succeeded().out().strip();
+    String newer = node.run("ctl", "backup", "--into", series).succeeded().out().strip();
+    Path lost = Path.of(older, file);
+    Path aside = Files.move(lost, temp.resolve("aside"));
+
+    CommandResult verified = node.run("ctl", "verify-backup", series);
+    assertThat(verified.exit()).isOne();
+    assertThat(verified.err()).contains(older, file, "has a damaged backup");
+
+    Files.move(aside, lost);
+    assertThat(node.run("ctl", "verify-backup", series).succeeded().err())
+        .doesNotContain("warning");
+
+    Files.delete(Path.of(newer, file));
+    assertThat(node.run("ctl", "verify-backup", series).exit()).isOne();
+    assertThat(node.run("ctl", "restore", series, "--prefix=large", "--dry-run").err())
+        .contains(newer, file);
+  }
+
+  @Test
+  void anUnfinishedBackupInABucketIsNoDamage() throws IOException {
+    SavedBackup saved = job.addTo(bucket(), newest(1));
+    Files.delete(Path.of(saved.toString(), Checksums.NAME));
+
+    assertThat(BackupSeries.unusable(bucket()))
+        .extracting(BackupSeries.Unusable::isDamaged)
+        .containsExactly(false);
+  }
+
   @Test
   void backupsAreGoodInABucketThatForbidsDeletes() throws IOException {
     Place guarded =

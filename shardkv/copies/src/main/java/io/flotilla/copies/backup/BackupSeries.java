@@ -85,6 +85,33 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     }
   }
 
+  /**
+   * A backup with a good name that cannot be opened, so that restores pass over it.
+   *
+   * @param isDamaged false if it may only be unfinished
+   */
+  public record Unusable(String reason, boolean isDamaged) {}
+
+  /** The backups below {@code parent} that {@link #good} leaves out, except for the marked ones. */
+  public static List<Unusable> unusable(Place parent) throws IOException {
+    List<Unusable> found = new ArrayList<>();
+    for (String name : names(parent)) {
+      Place home = parent.child(name);
+      try {
+        // Another command may have pruned it since the listing.
+        if (isGood(name) && SavedBackup.find(home).isEmpty() && names(parent).contains(name)) {
+          // In a bucket, a backup has its name before its last file is written.
+          found.add(
+              new Unusable(
+                  Reasons.of(Checksums.absent(home)), parent.storage() instanceof Directory));
+        }
+      } catch (DamagedFile damage) {
+        found.add(new Unusable(Reasons.of(damage), true));
+      }
+    }
+    return found;
+  }
+
   /** Those of the {@link #good} backups that hold one moment, oldest first. */
   public static Map<Cut, SavedBackup> byCut(Place parent) throws IOException {
     return byCut(good(parent));
