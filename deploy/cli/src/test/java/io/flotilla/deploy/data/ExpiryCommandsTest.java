@@ -175,6 +175,22 @@ final class ExpiryCommandsTest {
     node.run("delete", "--prefix", "d/").succeeded();
   }
 
+  @Test
+  void anImportLeavesAKeyToItsLeaseOrWarns() throws IOException {
+    String lease = grant("leased");
+    node.run("put", "leased", "live", "--lease", lease).succeeded();
+    String tomorrow = Long.toString(System.currentTimeMillis() + 86_400_000);
+    String file =
+        Files.writeString(temp.resolve("leased.jsonl"), line("leased", tomorrow)).toString();
+
+    assertThat(node.run("import", file, "--dry-run").err()).contains("--keep-later-deadlines");
+    assertThat(node.run("import", file, "--keep-later-deadlines").succeeded().err())
+        .contains("imported 0 records", "1 key stays as it is");
+    assertThat(node.run("get", "leased").out()).isEqualTo("live");
+    node.run("lease", "revoke", lease).succeeded();
+    assertThat(node.run("get", "leased").exit()).isOne();
+  }
+
   private static CommandResult importWithTime(String key, String time) {
     byte[] file = line(key, time).getBytes(StandardCharsets.UTF_8);
     return node.run(file, "import", "--format", "jsonl", "-");

@@ -33,7 +33,7 @@ final class ImportPreview {
   /** Each record is compared with the cluster, and not with an earlier record of its key. */
   void ofRecords(FlotillaClient client, RecordReader records, LaterDeadlines deadlines)
       throws IOException {
-    List<CompletableFuture<JsonLine.Change>> some = new ArrayList<>();
+    List<CompletableFuture<Optional<JsonLine.Change>>> some = new ArrayList<>();
     Optional<ImportRecord> next = records.next();
     while (next.isPresent()) {
       if (!PageKey.is(next.get().key())) {
@@ -41,7 +41,8 @@ final class ImportPreview {
       }
       next = records.next();
       if (next.isEmpty() || some.size() == RECORDS_AT_ONCE) {
-        List<JsonLine.Change> changes = some.stream().map(Await::end).toList();
+        List<JsonLine.Change> changes =
+            some.stream().map(Await::end).flatMap(Optional::stream).toList();
         ImportStep.read(client, change -> true, changes, (change, live) -> true)
             .forEach(this::print);
         some.clear();

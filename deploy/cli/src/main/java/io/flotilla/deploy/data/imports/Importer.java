@@ -66,7 +66,7 @@ public final class Importer {
       writer.abandon().handle((done, bad) -> true).join();
       throw failure;
     }
-    return imported.get();
+    return imported.get() - deadlines.leftOut();
   }
 
   private void finish() {
@@ -114,7 +114,14 @@ public final class Importer {
         || bytesInFlight > portion.bytes()) {
       takeOldest();
     }
-    CompletableFuture<?> call = deadlines.adjust(found.change()).thenCompose(writer::write);
+    CompletableFuture<?> call =
+        deadlines
+            .adjust(found.change())
+            .thenCompose(
+                change ->
+                    change
+                        .map(writer::write)
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
     int bytes = found.key().size() + found.value().size();
     bytesInFlight += bytes;
     inFlight.add(new Sent(line, found.key(), bytes, call, bytesInFlight, System.nanoTime()));

@@ -9,28 +9,31 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Notices the live keys that would outlast their records, such as sessions that have been renewed
- * since an export. It keeps their deadlines, or warns. Any thread.
+ * since an export. It keeps their deadlines, or warns. A key with a lease lives as long as its
+ * owner, which no deadline can express, so it is kept whole. Any thread.
  */
 final class LaterDeadlines {
   private final FlotillaClient client;
   private final boolean areKept;
   private final BusyRepeats repeats = new BusyRepeats();
   private final AtomicLong found = new AtomicLong();
+  private final AtomicLong leased = new AtomicLong();
 
   LaterDeadlines(FlotillaClient client, boolean areKept) {
     this.client = client;
     this.areKept = areKept;
   }
 
-  /** The record as it is to be written. Only one with a deadline needs a read. */
-  CompletableFuture<JsonLine.Change> adjust(JsonLine.Change record) {
+  /** The record as it is to be written, if at all. Only one with a deadline needs a read. */
+  CompletableFuture<Optional<JsonLine.Change>> adjust(JsonLine.Change record) {
     if (record.expiresAt() == 0 || PageKey.is(record.key())) {
-      return CompletableFuture.completedFuture(record);
+      return CompletableFuture.completedFuture(Optional.of(record));
     }
     GetRequest get = GetRequest.newBuilder().setKey(record.key()).setOmitValue(true).build();
     return repeats
@@ -41,18 +44,39 @@ final class LaterDeadlines {
         .thenApply(live -> adjusted(record, live));
   }
 
-  private JsonLine.Change adjusted(JsonLine.Change record, GetResponse live) {
+  private Optional<JsonLine.Change> adjusted(JsonLine.Change record, GetResponse live) {
     long deadline = live.getExpiresAtMs();
-    if (!live.getFound() || (deadline != 0 && deadline <= record.expiresAt())) {
-      return record;
+    boolean isLeased = live.getLease() != 0;
+    if (!live.getFound() || (!isLeased && deadline != 0 && deadline <= record.expiresAt())) {
+      return Optional.of(record);
     }
     found.incrementAndGet();
-    return areKept
-        ? new JsonLine.Change(record.key(), record.value(), deadline, record.isCollection())
-        : record;
+    if (!areKept) {
+      return Optional.of(record);
+    }
+    // The pages of a large collection are written whatever becomes of its head.
+    if (isLeased && record.pagesId() == 0) {
+      leased.incrementAndGet();
+      return Optional.empty();
+    }
+    return Optional.of(
+        new JsonLine.Change(record.key(), record.value(), deadline, record.isCollection()));
+  }
+
+  /** How many records were left out for the leases of their keys. */
+  long leftOut() {
+    return leased.get();
   }
 
   void report(Shell shell) {
+    if (leftOut() > 0) {
+      shell.say(
+          "%s alive",
+          Plural.of(
+              leftOut(),
+              "key stays as it is, because its lease is",
+              "keys stay as they are, because their leases are"));
+    }
     if (!areKept && found.get() > 0) {
       shell.warn(
           "the file makes "

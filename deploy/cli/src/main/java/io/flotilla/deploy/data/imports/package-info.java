@@ -13,6 +13,7 @@
  * │ └ ImportRecord              a valid record
  * ├ ExpiredRecords              leaves out what would delete a live key
  * │ └ ReplacedRecords           the earlier lines of such keys
+ * ├ CountedRecords              notices a file that has grown or shrunk since its check
  * ├ LaterDeadlines              the live keys that would outlast their records
  * ├ ForeignExports              recognizes RDB, and the JSON of Consul and etcd
  * ├ LostWritesReplay            replays the lost writes of a LostWritesInput
