@@ -33,6 +33,8 @@ public final class LoadRun implements Trials, AutoCloseable {
   private final ClientUse.Meter meter = new ClientUse.Meter();
   private long lastProgressNanos = System.nanoTime();
   private volatile boolean isCancelled;
+  private long answers;
+  private long misses;
 
   /** Prepares loads that share the keys and the history of {@code first}; see {@link #runOn}. */
   public LoadRun(List<Target> targets, LoadConfig first, Progress progress) throws IOException {
@@ -124,12 +126,19 @@ public final class LoadRun implements Trials, AutoCloseable {
     ProcessorTime after = ProcessorTime.now(config.servers());
     drain(slots::isIdle, endNanos, config);
     slots.abandon();
+    answers += tally.answersInAll();
+    misses += slots.misses();
     // The starts that fell due during the last pause of this thread are not the cluster's fault.
     boolean isBehind = pace.missed() > Math.ceil(config.rate() * PARK_NANOS_MAX / NANOS_A_SECOND);
     long missed = isBehind ? pace.missed() : 0;
     tally.missed(missed, config.rate());
     LoadReport report = tally.report(config, missed, after.since(before, tally.answers()));
     return new Trial(config, report, tally.sliceRates(), client, WarmUp.FIXED);
+  }
+
+  /** The share of all operations so far that were gets or scans, and found nothing. */
+  public double missedShare() {
+    return (double) misses / Math.max(1, answers);
   }
 
   /** Completes the history. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -34,6 +35,7 @@ final class Slots {
   private final List<Slot> all = new ArrayList<>();
   private final ConcurrentLinkedQueue<Slot> idle = new ConcurrentLinkedQueue<>();
   private final AtomicInteger busy = new AtomicInteger();
+  private final AtomicLong misses = new AtomicLong();
   private volatile Optional<String> lastFailure = Optional.empty();
   private volatile boolean isStopped;
 
@@ -96,6 +98,11 @@ final class Slots {
     return busy.get() == 0;
   }
 
+  /** How many gets and scans have found nothing. */
+  long misses() {
+    return misses.get();
+  }
+
   /** The reason of the last operation that did not succeed. */
   Optional<String> lastFailure() {
     return lastFailure;
@@ -143,13 +150,13 @@ final class Slots {
     private <T> void goOnAfter(CompletionStage<T> answer, long intended) {
       answer.whenComplete(
           (ok, failure) -> {
-            settle(intended, failure);
+            settle(intended, ok, failure);
             run(nextStart());
           });
     }
 
     private <T> void settleBy(CompletionStage<T> answer, long intended) {
-      answer.whenComplete((ok, failure) -> settle(intended, failure));
+      answer.whenComplete((ok, failure) -> settle(intended, ok, failure));
     }
 
     private CompletableFuture<?> begin() {
@@ -184,9 +191,12 @@ final class Slots {
       return inserting;
     }
 
-    private void settle(long intended, Throwable failure) {
+    private void settle(long intended, Object answer, Throwable failure) {
       isBusy = false;
       if (failure == null) {
+        if (Optional.empty().equals(answer) || (answer instanceof Integer rows && rows == 0)) {
+          misses.incrementAndGet();
+        }
         tally.acknowledged(step, intended, begunNanos, clock.getAsLong());
         if (step == Step.INSERT) {
           inserts.acknowledged(inserting);

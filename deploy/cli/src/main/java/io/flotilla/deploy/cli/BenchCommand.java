@@ -137,7 +137,10 @@ final class BenchCommand extends EndpointsCommand {
         if (!skipsPreload) {
           run.preload(loads.get(0));
         }
-        return options.measure(run, loads, caveats);
+        Findings findings = options.measure(run, loads, caveats);
+        // After a caveat, the keys of an earlier run may have been absent from the start.
+        keys.checkMisses(skipsPreload && !caveats.isEmpty() ? 0 : run.missedShare());
+        return findings;
       } finally {
         keys.finish();
       }
@@ -167,7 +170,7 @@ final class BenchCommand extends EndpointsCommand {
         LoadPage.write(origin, findings, sink);
       }
     }
-    requireValid(findings);
+    requireValid(findings, keys);
     findings.answers().forEach((json ? shell().err() : shell().out())::println);
     shell().out().flush();
     findings.warnings().forEach(shell()::warn);
@@ -218,8 +221,8 @@ final class BenchCommand extends EndpointsCommand {
         asks ? Origins.cluster(config()) : "at " + String.join(",", config().endpoints()));
   }
 
-  private void requireValid(Findings findings) {
-    Optional<String> problem = findings.problem();
+  private void requireValid(Findings findings, BenchKeys keys) {
+    Optional<String> problem = findings.problem().or(keys::loss);
     if (problem.isPresent() && !allowsErrors) {
       throw CommandFailure.of(Exit.NO, "the measurement is not valid: %s", problem.get());
     }

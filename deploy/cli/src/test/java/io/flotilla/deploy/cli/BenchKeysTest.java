@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,21 @@ final class BenchKeysTest {
   }
 
   @Test
+  void aGateFailsIfItsKeysAreDeletedMeanwhile(@TempDir Path temp) throws IOException {
+    try (SingleNode node = new SingleNode(temp)) {
+      String gate =
+          "bench --workload=get --concurrency=8 --rate=50 --seconds=2 --keys=10 --max-p99=9s";
+      var load = CompletableFuture.supplyAsync(() -> node.run(gate.split(" ")));
+      while (!load.isDone()) {
+        node.run("delete", "--prefix=_bench/");
+      }
+
+      assertThat(load.join().err()).contains("not valid", "found no key");
+      assertThat(load.join().exit()).isOne();
+    }
+  }
+
+  @Test
   @Timeout(value = 3, unit = TimeUnit.MINUTES)
   void aTerminatedLoadRemovesItsKeys(@TempDir Path temp) throws Exception {
     try (SingleNode node = new SingleNode(temp)) {
@@ -64,7 +80,7 @@ final class BenchKeysTest {
       terminateLoad(node, "--history=" + history, temp.resolve("said"));
 
       assertThat(Files.readAllLines(history))
-          .filteredOn(line -> line.contains("\"op\":\"put\""))
+          .filteredOn(line -> line.contains("_bench/"))
           .hasSize((int) count(node));
     }
   }
