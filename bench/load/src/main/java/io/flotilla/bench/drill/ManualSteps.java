@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
 
 /**
  * The steps of {@code drill manual}, which only names what its input says and executes nothing. A
@@ -68,6 +69,17 @@ final class ManualSteps {
       throw unreadable.get();
     }
     step.ifPresent(RecordedLoad.Fault::over);
+    warnOfFault(context);
+  }
+
+  /** Clients do not notice a dead node. It is no failure, because the operator may intend it. */
+  private static void warnOfFault(DrillContext context) {
+    try {
+      UnfitCluster.faultOf(context.admin())
+          .ifPresent(fault -> context.note("warning: at the end, " + fault));
+    } catch (CompletionException silent) {
+      context.note("warning: at the end, the controller does not respond");
+    }
   }
 
   private Line next() {

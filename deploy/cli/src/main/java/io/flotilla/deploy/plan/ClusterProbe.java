@@ -19,6 +19,7 @@ import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.internal.v1.CompactRequest;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
@@ -63,7 +64,7 @@ final class ClusterProbe implements AutoCloseable {
   /** The first node of each node's process. */
   private final Map<Integer, Integer> processes = new TreeMap<>();
 
-  private final Map<Integer, String> lastRuns = new TreeMap<>();
+  private final Map<Integer, ProcessRun> lastRuns = new TreeMap<>();
 
   /** The nodes that the cluster needs, as far as known. A drained one may be switched off. */
   private final Set<Integer> members = new TreeSet<>();
@@ -165,11 +166,8 @@ final class ClusterProbe implements AutoCloseable {
     return new Survey(members, found, runsOf(found.byNode().keySet()));
   }
 
-  /**
-   * A text that differs between any two runs of a node's process, for the nodes that respond and
-   * have started. A directory counts its starts, and an emptied one gets a new store id.
-   */
-  Map<Integer, String> runsOf(Collection<Integer> nodes) {
+  /** The runs of the nodes that respond and have started. */
+  Map<Integer, ProcessRun> runsOf(Collection<Integer> nodes) {
     Map<Integer, String> asked = Maps.toMap(nodes, this::address);
     Caller caller = Caller.direct(rpc).whenConnected();
     long timeout = MonitorClient.TIMEOUT.toNanos();
@@ -177,18 +175,20 @@ final class ClusterProbe implements AutoCloseable {
     // Without its field "start", this call only reads.
     var lives = caller.askAll(asked, Node.COMPACT, CompactRequest.getDefaultInstance(), timeout);
     Map<Integer, HelloResponse> stores = Caller.Result.responses(Await.end(hellos));
-    Map<Integer, String> runs = new TreeMap<>();
+    Map<Integer, ProcessRun> runs = new TreeMap<>();
     Caller.Result.responses(Await.end(lives))
         .forEach(
             (node, state) ->
                 Optional.ofNullable(stores.get(node))
-                    .ifPresent(hello -> runs.put(node, hello.getStore() + "/" + state.getLife())));
+                    .ifPresent(
+                        hello ->
+                            runs.put(node, new ProcessRun(hello.getStore(), state.getLife()))));
     lastRuns.putAll(runs);
     return runs;
   }
 
   /** The run of a node's process at the last time that it responded. It asks once more. */
-  Optional<String> lastRun(int node) {
+  Optional<ProcessRun> lastRun(int node) {
     var unused = runsOf(List.of(node));
     return Optional.ofNullable(lastRuns.get(node));
   }
@@ -215,13 +215,13 @@ final class ClusterProbe implements AutoCloseable {
   }
 
   /** A supervisor may start a killed node so fast that only its new process shows the kill. */
-  void awaitSilence(int node, Optional<String> run) {
+  void awaitSilence(int node, Optional<ProcessRun> run) {
     waitWhile(
         () ->
             responds(node) && lastRun(node).equals(run) ? "node " + node + " still responds" : "");
   }
 
-  void awaitOtherRun(int node, Optional<String> run) {
+  void awaitOtherRun(int node, Optional<ProcessRun> run) {
     waitWhile(
         () -> {
           if (!responds(node)) {

@@ -6,6 +6,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.plan.Survey.Finding;
 import io.flotilla.deploy.plan.Survey.Kind;
+import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Step;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class ClusterWatch {
   /** The other present findings, and the step after which each has appeared. */
   private final Map<Finding, String> since = new LinkedHashMap<>();
 
-  private final Map<Integer, String> runs = new TreeMap<>();
+  private final Map<Integer, ProcessRun> runs = new TreeMap<>();
 
   /** The nodes whose process a step has ended, and whose next one has not been seen yet. */
   private final Set<Integer> ended = new TreeSet<>();
@@ -292,7 +293,12 @@ final class ClusterWatch {
     now.runs()
         .forEach(
             (node, run) -> {
-              String earlier = runs.put(node, run);
+              ProcessRun earlier = runs.put(node, run);
+              if (earlier != null && earlier.store() != run.store()) {
+                // Replacing a disk may be the plan's purpose.
+                warn(
+                    "node " + node + " has lost its data, and has started with an empty directory");
+              }
               if (!ended.remove(node) && earlier != null && !earlier.equals(run)) {
                 restarted.add(node);
               }

@@ -6,6 +6,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.plan.Survey.Link;
+import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Step;
 import java.io.IOException;
@@ -161,7 +162,7 @@ final class NodeOperator {
       brake.act(() -> command(verb, nodes));
       return;
     }
-    Map<Integer, Optional<String>> before = Maps.toMap(nodes, cluster::lastRun);
+    Map<Integer, Optional<ProcessRun>> before = Maps.toMap(nodes, cluster::lastRun);
     brake.act(
         () -> {
           command(verb, nodes);
@@ -175,7 +176,7 @@ final class NodeOperator {
       ctl.await("may-stop", node, SHORT_TIMEOUT);
       reserved = Optional.of(node);
     }
-    Optional<String> before = cluster.lastRun(node);
+    Optional<ProcessRun> before = cluster.lastRun(node);
     brake.act(
         () -> {
           preparation.run();

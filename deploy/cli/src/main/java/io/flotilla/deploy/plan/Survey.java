@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 final class Survey {
   private final List<Integer> members;
   private final Map<Integer, NodeHealth> nodes;
-  private final Map<Integer, String> runs;
+  private final Map<Integer, ProcessRun> runs;
   private final List<GroupHealth> groups;
 
   /** Something that is wrong with the cluster, and that no fault of the plan explains. */
@@ -42,21 +42,27 @@ final class Survey {
     UNSETTLED
   }
 
+  /**
+   * Tells the runs of a node's process apart. A directory counts its starts, and an emptied one
+   * gets a new store id.
+   */
+  record ProcessRun(long store, long life) {}
+
   /** One direction of the connection between two nodes. */
   record Link(int from, int to) {}
 
   /**
    * @param members the nodes that the cluster needs
-   * @param runs tells the runs of a node's process apart, for the nodes that have started
+   * @param runs those of the nodes that have started
    */
-  Survey(Collection<Integer> members, NodeReports reports, Map<Integer, String> runs) {
+  Survey(Collection<Integer> members, NodeReports reports, Map<Integer, ProcessRun> runs) {
     this.members = List.copyOf(members);
     this.nodes = reports.byNode();
     this.runs = runs;
     this.groups = new ClusterHealth(reports).groups();
   }
 
-  Map<Integer, String> runs() {
+  Map<Integer, ProcessRun> runs() {
     return runs;
   }
 

@@ -14,9 +14,11 @@ import io.flotilla.bench.drill.report.DrillReport;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.sim.plan.Budget;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -118,6 +120,21 @@ final class GuestDrillTest {
     assertThat(temp.resolve("manual/junit.xml"))
         .content()
         .contains("failures=\"2\"", client.admin().clusterId().join(), "--max-pause=1us --seed=");
+  }
+
+  @Test
+  void manualDrillWarnsOfANodeThatIsLeftDown() throws Exception {
+    try (RealCluster cluster = new RealCluster(3, 1, 3, 4, temp.resolve("three")).start()) {
+      cluster.kill(3);
+      DrillRun run =
+          new DrillRun(
+              DrillScript.manual(InputStream.nullInputStream(), false),
+              new GivenCluster(cluster.endpoints(), Tls.NONE, map().groups().get(1)),
+              new DrillRun.Settings(600, 7, temp.resolve("manual"), 2, Budget.NONE),
+              line -> {});
+
+      assertThat(run.run(ORIGIN).notes()).contains("warning: at the end, node 3 cannot be reached");
+    }
   }
 
   private DrillRun drill(Drill drill) {

@@ -156,7 +156,8 @@ final class SabotageTest {
                 dynamicTest("rolling", () -> abortsBetweenNodes(cluster)),
                 dynamicTest("rollback", () -> rollbackHidesNoDamage(cluster)),
                 dynamicTest("crash", () -> commandExcusesNoLaterCrash(cluster)),
-                dynamicTest("lost setting", () -> restartMustKeepASetting(cluster))),
+                dynamicTest("lost setting", () -> restartMustKeepASetting(cluster)),
+                dynamicTest("lost data", () -> restartWithoutDataDrawsAWarning(cluster))),
             Stream.of(LIMITS, ABORT, LENIENT)
                 .map(budget -> dynamicTest("twins " + budget, () -> twinsPass(cluster, budget))))
         .flatMap(Function.identity())
@@ -222,6 +223,17 @@ final class SabotageTest {
         cluster.drill(plan, "", "wait: 1s", List.of("set 3 log.slow-operation 100ms")),
         "(restart: 3) failed",
         "slow-operation 100ms, not 2s");
+    cluster.repair();
+  }
+
+  private static void restartWithoutDataDrawsAWarning(SabotagedCluster cluster) throws IOException {
+    String plan =
+        plan(LENIENT, List.of("restart: 1"))
+            + "\ncommands:\n  restart: "
+            + String.join("; ", ask("stop 1"), ask("wipe 1"), ask("start 1"));
+
+    assertThat(cluster.drill(plan, "", "").succeeded().out())
+        .contains("warning: node 1 has lost its data");
     cluster.repair();
   }
 

@@ -195,6 +195,7 @@ final class SabotagedCluster implements AutoCloseable {
     List<Integer> nodes = Stream.of(words[1].split(",", -1)).map(Integer::valueOf).toList();
     switch (words[0]) {
       case "heal" -> machines.heal(nodes);
+      case "wipe" -> ground.wipe(nodes.get(0));
       case "add-nodes" -> machines.add(nodes);
       case "set" -> machines.set(nodes.get(0), Map.of(words[2], words[3]));
       default -> machines.control(Verb.valueOf(words[0].toUpperCase(Locale.ROOT)), nodes);

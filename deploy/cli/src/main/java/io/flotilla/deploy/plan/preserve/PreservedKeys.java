@@ -178,7 +178,7 @@ final class PreservedKeys implements Closeable {
             + Plural.of(keys, "key")
             + " below "
             + prefixes.stream().map(KeyText::quoted).collect(Collectors.joining(", "))
-            + (expired > 0 ? ", of which " + expired + " expired on time" : "");
+            + (expired > 0 ? ", except for " + expired + " whose TTL has ended" : "");
     if (differences.isEmpty()) {
       return new Comparison(scope + ": no difference", Optional.empty());
     }
