@@ -10,6 +10,7 @@ import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.raft.host.ClusterName;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
@@ -67,25 +68,30 @@ public final class SitesCommand extends ListingCommand {
 
     @Override
     protected void change(AdminClient admin) {
-      SiteStatus site =
+      var named =
           await(admin.status()).getSitesList().stream()
-              .filter(note -> note.getCluster().equals(cluster))
-              .map(note -> new SiteStatus(note, Instant.now()))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      CommandFailure.of(
-                          Exit.NO,
-                          "this cluster has no record of site %s; 'ctl sites' lists their ids",
-                          Printable.of(cluster)));
-      await(admin.forgetSite(cluster));
+              .filter(
+                  note ->
+                      !cluster.isEmpty()
+                          && ClusterName.mismatch(cluster, note.getCluster()).isEmpty())
+              .toList();
+      if (named.size() != 1) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "this cluster has %s %s; 'ctl sites' lists their ids",
+            named.isEmpty() ? "no record of site" : "several sites named",
+            Printable.of(cluster));
+      }
+      SiteStatus site = new SiteStatus(named.get(0), Instant.now());
+      await(admin.forgetSite(named.get(0).getCluster()));
       shell().out().println(site.name() + " is forgotten");
       shell()
           .warn(
               site.isStandby()
                   ? "nothing here reports any more that it falls behind, unless its mirror"
                       + " still runs and registers it again"
-                  : "it is not fenced, so it takes writes if it returns, and nothing here reports that; erase its disks, or run 'ctl demote' there");
+                  : "it is not fenced, so it takes writes if it returns, and nothing here reports"
+                        + " that; erase its disks, or run 'ctl demote' there");
     }
   }
 }

@@ -65,7 +65,8 @@ final class OtherSitesCommandTest {
           .containsPattern(
               "standby west at "
                   + nowhere
-                  + " has reported NO PROGRESS since .*, for 6\\d\\d.* s, and may have been promoted")
+                  + " has reported NO PROGRESS since .*, for 6\\d\\d.* s, and may have been"
+                  + " promoted")
           .contains("north at " + nowhere + " is NOT FENCED");
       CommandResult health = run(east, "ctl health");
       assertThat(health.exit()).isOne();
@@ -85,6 +86,12 @@ final class OtherSitesCommandTest {
           .contains("takes writes if it returns");
       assertThat(run(east, "ctl sites").out()).contains("west").doesNotContain("north");
       run(east, "ctl sites forget west").succeeded();
+
+      note(east, site("south-00000a-0000000a", Relation.STANDBY));
+      note(east, site("south-00000b-0000000b", Relation.STANDBY));
+      assertThat(run(east, "ctl sites forget south").err()).contains("several sites named south");
+      run(east, "ctl sites forget south-00000a-0000000a").succeeded();
+      run(east, "ctl sites forget south").succeeded();
       run(east, "ctl health").succeeded();
     }
   }
@@ -217,7 +224,8 @@ final class OtherSitesCommandTest {
           List.of("recover-controller", "recover", "recover --force all" + save)) {
         assertThat(CommandResult.run(("ctl " + command + survivor).split(" ")).err())
             .containsPattern(
-                "a recovery would lose (76|up to \\d+) changes that the standby has; its promotion would lose 0")
+                "a recovery would lose (76|up to \\d+) changes that the standby has; its promotion"
+                    + " would lose 0")
             .contains("PROMOTE the standby", "ctl promote --dry-run --endpoints " + endpoint(west));
       }
       assertThat(CommandResult.run(("ctl health" + survivor).split(" ")).out())
