@@ -64,8 +64,6 @@ public final class VerifyBackupCommand extends FlotillaCommand {
         ArchiveSurvey survey = verification.survey(place);
         print(survey);
         addBrokenAtEnd(survey, place, broken);
-      } else if (backup.hadArchive() && !backup.isAt(place)) {
-        shell().warn(place + ": had an archive when this backup was taken, and has none now");
       }
       if (unusable.stream().anyMatch(BackupSeries.Unusable::isDamaged)) {
         throw CommandFailure.of(

@@ -52,9 +52,9 @@ import picocli.CommandLine.Spec;
           + KeyNames.PREFIX
           + ".",
       "",
-      "The exit code is 1 if an operation failed, if --baseline finds a regression, or if --max-p99"
-          + " is not met: at --rate, or else at any rate. It is 5 if the results are too noisy for"
-          + " --baseline, or the trials of a search are too short."
+      "The exit code is 1 if an operation failed, if --baseline finds a regression, or if"
+          + " --max-p99 is not met: at --rate, or else at any rate. It is 5 if the results are too noisy for --baseline, or"
+          + " the trials of a search are too short."
     })
 final class BenchCommand extends EndpointsCommand {
   @Mixin private LoadOptions options = new LoadOptions();
@@ -94,8 +94,7 @@ final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--allow-errors",
       description =
-          "Exit with 0 even if operations failed, as expected under faults or overload. --max-p99"
-              + " still fails.")
+          "Exit with 0 even if operations failed, as expected under faults or overload. --max-p99 still fails.")
   private boolean allowsErrors;
 
   @Mixin private BaselineOptions baseline = new BaselineOptions();

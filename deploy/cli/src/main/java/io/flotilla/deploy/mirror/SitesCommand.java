@@ -90,8 +90,7 @@ public final class SitesCommand extends ListingCommand {
               site.isStandby()
                   ? "nothing here reports any more that it falls behind, unless its mirror"
                       + " still runs and registers it again"
-                  : "it is not fenced, so it takes writes if it returns, and nothing here reports"
-                        + " that; erase its disks, or run 'ctl demote' there");
+                  : "it is not fenced, so it takes writes if it returns, and nothing here reports that; erase its disks, or run 'ctl demote' there");
     }
   }
 }

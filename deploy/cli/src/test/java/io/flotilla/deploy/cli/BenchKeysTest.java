@@ -33,8 +33,7 @@ final class BenchKeysTest {
       assertThat(
               bench(
                       node,
-                      "--mix=get=50,insert=25,scan=25 --distribution=latest --value-bytes=100-4KiB"
-                          + " --json")
+                      "--mix=get=50,insert=25,scan=25 --distribution=latest --value-bytes=100-4KiB --json")
                   .succeeded()
                   .out())
           .contains("\"mix\":\"get=50,scan=25,insert=25\"", "\"value_bytes\":\"100-4096\"");

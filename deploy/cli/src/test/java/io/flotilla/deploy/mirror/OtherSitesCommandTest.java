@@ -65,8 +65,7 @@ final class OtherSitesCommandTest {
           .containsPattern(
               "standby west at "
                   + nowhere
-                  + " has reported NO PROGRESS since .*, for 6\\d\\d.* s, and may have been"
-                  + " promoted")
+                  + " has reported NO PROGRESS since .*, for 6\\d\\d.* s, and may have been promoted")
           .contains("north at " + nowhere + " is NOT FENCED");
       CommandResult health = run(east, "ctl health");
       assertThat(health.exit()).isOne();
@@ -224,8 +223,7 @@ final class OtherSitesCommandTest {
           List.of("recover-controller", "recover", "recover --force all" + save)) {
         assertThat(CommandResult.run(("ctl " + command + survivor).split(" ")).err())
             .containsPattern(
-                "a recovery would lose (76|up to \\d+) changes that the standby has; its promotion"
-                    + " would lose 0")
+                "a recovery would lose (76|up to \\d+) changes that the standby has; its promotion would lose 0")
             .contains("PROMOTE the standby", "ctl promote --dry-run --endpoints " + endpoint(west));
       }
       assertThat(CommandResult.run(("ctl health" + survivor).split(" ")).out())

@@ -88,7 +88,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /**
    * A backup with a good name that cannot be opened, so that restores pass over it.
    *
-   * @param isDamaged false if it may only be unfinished
+   * @param isDamaged false if it may only be unfinished or out of reach
    */
   public record Unusable(String reason, boolean isDamaged) {}
 
@@ -107,6 +107,9 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
         }
       } catch (DamagedFile damage) {
         found.add(new Unusable(Reasons.of(damage), true));
+      } catch (IOException | CopyFailure unreadable) {
+        // An old backup in cold storage must not stop the restore of a newer one.
+        found.add(new Unusable(home + ": cannot be read: " + Reasons.of(unreadable), false));
       }
     }
     return found;

@@ -100,11 +100,6 @@ public final class SavedBackup {
     return broken;
   }
 
-  /** Whether its series had an archive when it was taken. */
-  public boolean hadArchive() {
-    return manifest.pieces() > 0;
-  }
-
   /** The id of the cluster that it is from. */
   public String cluster() {
     return manifest.cluster();
@@ -113,11 +108,6 @@ public final class SavedBackup {
   @Override
   public String toString() {
     return place.storage().toString();
-  }
-
-  /** Whether {@code source} names this backup itself, and not its series. */
-  public boolean isAt(Place source) {
-    return place.equals(source);
   }
 
   Place place() {

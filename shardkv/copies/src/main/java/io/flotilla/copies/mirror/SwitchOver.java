@@ -89,7 +89,7 @@ public final class SwitchOver {
     standby.recover();
     standby.site.requireSpace();
     if (from.role() == ClusterRole.PRIMARY) {
-      advice = "; the standby was still catching up, and the primary was not demoted";
+      advice = "; the primary was not demoted";
     }
     getClose(standby);
     handOver(from.again(), standby);
@@ -107,8 +107,7 @@ public final class SwitchOver {
     // SAFETY one-successor-at-a-time: another standby of this primary may have been promoted
     if (!successor.isEmpty() && !successor.equals(to.name())) {
       throw new StandbyRefusal(
-          "the primary has handed over to %s; run ctl switch-over to that cluster, or ctl promote"
-              + " --if-demoted at the primary",
+          "the primary has handed over to %s; run ctl switch-over to that cluster, or ctl promote --if-demoted at the primary",
           successor);
     }
     if (!to.standing().isWhole()) {
@@ -187,7 +186,6 @@ public final class SwitchOver {
 
   private static StandbyRefusal farBehind() {
     return new StandbyRefusal(
-        "the standby is too far behind; let flotilla mirror catch up, and run ctl switch-over"
-            + " again");
+        "the standby is too far behind; let flotilla mirror catch up, and run ctl switch-over again");
   }
 }

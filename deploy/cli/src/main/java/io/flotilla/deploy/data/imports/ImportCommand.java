@@ -35,14 +35,12 @@ import picocli.CommandLine.Parameters;
     name = "import",
     header = "Load keys from TSV, CSV, JSON Lines or Redis.",
     description =
-        "Store every record of FILE (- is standard input). tsv and csv have a key and a value in"
-            + " each row. jsonl has {\"key\":..,\"value\":..} on each line, with key_b64 and"
-            + " value_b64 for bytes that are not UTF-8. The whole file is checked first, and"
-            + " nothing is stored if a line is invalid. A file of lost writes is replayed only if"
-            + " none of its keys has changed since. With --from, copy all keys of a Redis whose"
-            + " writers are stopped, compare them, and list those that differ or were left out. The"
-            + " exit code is then 1 if a key is listed, or if the source changed during the"
-            + " import.")
+        "Store every record of FILE (- is standard input). tsv and csv have a key and a value in each row. jsonl has"
+            + " {\"key\":..,\"value\":..} on each line, with key_b64 and value_b64 for bytes that are not"
+            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid."
+            + " A file of lost writes is replayed only if none of its keys has changed since."
+            + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left out."
+            + " The exit code is then 1 if a key is listed, or if the source changed during the import.")
 public final class ImportCommand extends DataCommand {
 
   @Mixin private ImportOptions options = new ImportOptions();
@@ -113,8 +111,7 @@ public final class ImportCommand extends DataCommand {
       if (checked.lost.isPresent()) {
         if (keepsLaterDeadlines) {
           throw CommandFailure.usage(
-              "--keep-later-deadlines does not apply to lost writes, where such a key is a"
-                  + " conflict");
+              "--keep-later-deadlines does not apply to lost writes, where such a key is a conflict");
         }
         LostWritesInput lost = checked.lost.get();
         return replay(
@@ -147,8 +144,7 @@ public final class ImportCommand extends DataCommand {
         || skipsConflicts
         || into.isPresent()) {
       throw CommandFailure.usage(
-          "--from and --exclude are for Redis, and take no FILE and no option for files or lost"
-              + " writes");
+          "--from and --exclude are for Redis, and take no FILE and no option for files or lost writes");
     }
     return new RedisImport(shell(), client, isDryRun, overwritesConflicts).run(redis, timeout());
   }
@@ -218,8 +214,7 @@ public final class ImportCommand extends DataCommand {
   private Checked count(RecordReader records, ClusterClock clock) throws IOException {
     if (expectsLostWrites()) {
       throw CommandFailure.usage(
-          "these options are for JSON lines of lost writes; if their first line is missing, give"
-              + " --lost-writes");
+          "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
     }
     long total = 0;
     ImportedCollections collections = new ImportedCollections();
@@ -255,9 +250,7 @@ public final class ImportCommand extends DataCommand {
       shell()
           .warn(
               doubtful.size()
-                  + " of its keys may hold older states or values derived from them, and no option"
-                  + " writes these; compare each with its 'expect', and remove 'may_be_older' from"
-                  + " the lines that you want");
+                  + " of its keys may hold older states or values derived from them, and no option writes these; compare each with its 'expect', and remove 'may_be_older' from the lines that you want");
     }
 
     replay.check();
@@ -268,16 +261,14 @@ public final class ImportCommand extends DataCommand {
     if (replay.isPartial()) {
       shell()
           .warn(
-              "the replay writes only a part of the file, so a transaction that also wrote a"
-                  + " skipped key is replayed only in part; check those keys afterwards");
+              "the replay writes only a part of the file, so a transaction that also wrote a skipped key is replayed only in part; check those keys afterwards");
     }
     if (replay.transactions() > 1) {
       shell()
           .warn(
               "the replay needs "
                   + replay.transactions()
-                  + " transactions, so readers may see a part of it; if it stops, import the file"
-                  + " again to complete it");
+                  + " transactions, so readers may see a part of it; if it stops, import the file again to complete it");
     }
     if (isDryRun) {
       return Exit.DONE;
