@@ -85,6 +85,9 @@ final class Checkpoints {
   void tick() {
     if (ticksToRetry > 0 && --ticksToRetry == 0) {
       start();
+    } else if (ticksToRetry > 0 && machine.room() != StateMachine.Room.ENOUGH) {
+      // Only a checkpoint frees memory, and all groups of the node wait for that.
+      hurry();
     }
     maybeStart();
     checkQuiet();

@@ -13,6 +13,8 @@ import io.flotilla.raft.host.LowMemoryMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** When checkpoints are written and retried. */
 class CheckpointsTest {
@@ -110,6 +112,20 @@ class CheckpointsTest {
     while (machine.asked.size() == 1) {
       checkpoints.tick();
       checkpoints.hurry();
+      ticks++;
+    }
+    assertThat(ticks).isBetween(10, 40);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LITTLE", "NONE"})
+  void failedCheckpointIsRetriedSoonWhileWritesWaitForMemory(StateMachine.Room room) {
+    grow();
+    machine.asked.get(0).failed(FULL);
+    machine.room = room;
+    int ticks = 0;
+    while (machine.asked.size() == 1) {
+      checkpoints.tick();
       ticks++;
     }
     assertThat(ticks).isBetween(10, 40);

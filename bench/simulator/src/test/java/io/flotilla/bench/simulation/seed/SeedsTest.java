@@ -94,6 +94,7 @@ final class SeedsTest {
         9_301_200, // A key's watch skips versions of a shard that then leaves.
         9_404_825, // A delayed request transfers a leadership before a node is slowed down.
         7_000_958, // A healthy primary is late with the cut for a promotion.
+        7_100_780, // A checkpoint fails, and memory fills up before its retry.
         178_964_772_020L, // Placement moves shards with a tiny change log before the faults.
         411_286_516_638L, // A repaired disk is filled again at once.
         9_953_718_598L, // A registration overtakes the first rise of the feature level.
