@@ -71,8 +71,11 @@ final class CoveredEntries {
 
   /** Takes the {@code live} entries that a new mark covers, and the previous one did not. */
   void add(EntryRuns live, long previousMark, LogPosition mark) {
+    if (mark.index() <= previousMark) {
+      return;
+    }
     // SAFETY covered-entries-are-committed: a log without the marked entry may be a stale one
-    if (mark.index() <= previousMark || !live.has(mark)) {
+    if (!live.has(mark)) {
       return;
     }
     List<EntryRuns.Run> runs = live.unbrokenBetween(previousMark + 1, mark.index());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.internal.v1.LinksResponse;
+import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
@@ -47,11 +48,14 @@ class FitnessWatchTest {
     write(60);
 
     assertThat(lagSeconds(3)).isBetween(40L, 60L);
+    assertThat(verdictOn(3)).isEqualTo(Fitness.Verdict.LAGGING);
     assertThat(lagSeconds(2)).isZero();
+    assertThat(verdictOn(2)).isEqualTo(Fitness.Verdict.FIT);
 
     link.rate(FAST);
     write(10);
     assertThat(lagSeconds(3)).isZero();
+    assertThat(verdictOn(3)).isEqualTo(Fitness.Verdict.FIT);
   }
 
   @Test
@@ -138,6 +142,10 @@ class FitnessWatchTest {
 
   private long lagSeconds(int node) {
     return fitness().lag(GROUP, node).toSeconds();
+  }
+
+  private Fitness.Verdict verdictOn(int node) {
+    return fitness().of(GROUP, leader().id(), node, ReplicaStatus.getDefaultInstance());
   }
 
   private Fitness fitness() {

@@ -52,6 +52,26 @@ final class LaggingMirrorTest extends TwoSites {
     assertThat(comparisons).isZero();
   }
 
+  @Test // the mirror stages the large values before it has seen the small ones that replace them
+  void aBacklogThatExceedsTheBufferIsAppliedInOrder() {
+    int keys = 180;
+    east.nodes().get(0).keepHistoryInMemory(64 * MIB);
+    stop(east);
+    restart(east);
+    follow().kill();
+    for (int i = 0; i < keys; i++) {
+      put(east, "{tag}" + i, "x".repeat(VALUE_BYTES));
+    }
+    for (int i = 0; i < keys; i++) {
+      put(east, "{tag}" + i, "new");
+    }
+
+    follow();
+
+    assertThat(rows(west).stream().filter(row -> row.endsWith("=new")).count()).isEqualTo(keys);
+    assertThat(comparisons).isZero();
+  }
+
   @Test
   void aStandbyWithoutRoomForTheBacklogStaysFullUntilItGetsRoom() {
     SimStandby.Job<Void> mirror = fillTheStandby();
