@@ -46,7 +46,7 @@ for module in "${modules[@]}"; do
   fi
 done
 jars=$(cat bench/simulator/target/class-path):$(cat raft/target/class-path)
-engine=$(tr ':' '\n' <<<"$jars" | grep -m 1 '/junit-platform-engine-[^/]*\.jar$')
+engine=$(grep -m 1 '/junit-platform-engine-[^/]*\.jar$' <<<"${jars//:/$'\n'}")
 launcher=${engine//junit-platform-engine/junit-platform-launcher}
 
 # What was compiled stands among the jars as it is in the checkout too: the copy comes first.
