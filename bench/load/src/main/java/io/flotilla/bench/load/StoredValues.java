@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,10 @@ import java.util.stream.LongStream;
  * whatever an earlier run has left.
  */
 public final class StoredValues {
+  /** The warning that keys were missing before the load began. */
+  public static final String ABSENT =
+      "keys are absent, which makes reads cheaper; leave out --no-preload";
+
   private static final int SAMPLED_KEYS_MAX = 64;
 
   private StoredValues() {}
@@ -24,22 +29,28 @@ public final class StoredValues {
    */
   public static List<String> check(Target target, LoadConfig load, boolean preloads) {
     Workload workload = load.workload();
-    if (workload.readsValues() && workload.mix().steps().contains(Step.TRANSFER)) {
-      return List.of("transfers replace values with short balances, which makes reads cheaper");
+    boolean transfers = workload.mix().steps().contains(Step.TRANSFER);
+    List<String> warnings = new ArrayList<>();
+    if (workload.readsValues() && transfers) {
+      warnings.add("transfers replace values with short balances, which makes reads cheaper");
     }
-    if (preloads) {
-      return List.of();
+    if (!preloads) {
+      checkSample(target, load, workload.readsValues() && !transfers).ifPresent(warnings::add);
     }
+    return warnings;
+  }
+
+  private static Optional<String> checkSample(Target target, LoadConfig load, boolean checksSizes) {
     List<Optional<ByteString>> sample;
     try {
       sample = sample(target, load);
     } catch (CompletionException unreadable) {
       // The load itself reports a cluster that does not respond.
-      return List.of("the keys of the earlier run could not be checked");
+      return Optional.of("the keys of the earlier run could not be checked");
     }
     IntSummaryStatistics sizes =
         sample.stream().flatMap(Optional::stream).mapToInt(ByteString::size).summaryStatistics();
-    if (workload.readsValues() && sizes.getCount() > 0 && !load.valueSizes().explains(sizes)) {
+    if (checksSizes && sizes.getCount() > 0 && !load.valueSizes().explains(sizes)) {
       throw new IllegalArgumentException(
           "the stored values have "
               + new ValueSizes(sizes.getMin(), sizes.getMax())
@@ -47,9 +58,7 @@ public final class StoredValues {
               + load.valueSizes()
               + "; change it, or leave out --no-preload");
     }
-    return sizes.getCount() < sample.size()
-        ? List.of("keys are absent, which makes reads cheaper; leave out --no-preload")
-        : List.of();
+    return sizes.getCount() < sample.size() ? Optional.of(ABSENT) : Optional.empty();
   }
 
   /** Evenly spread keys, with the last one. */

@@ -137,8 +137,9 @@ final class BenchCommand extends EndpointsCommand {
           run.preload(loads.get(0));
         }
         Findings findings = options.measure(run, loads, caveats);
-        // After a caveat, the keys of an earlier run may have been absent from the start.
-        keys.checkMisses(skipsPreload && !caveats.isEmpty() ? 0 : run.missedShare());
+        if (!caveats.contains(StoredValues.ABSENT)) {
+          keys.checkMisses(run.missedShare());
+        }
         return findings;
       } finally {
         keys.finish();

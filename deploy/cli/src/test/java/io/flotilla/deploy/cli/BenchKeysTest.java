@@ -45,6 +45,16 @@ final class BenchKeysTest {
   }
 
   @Test
+  void aLoadWithTransfersNamesKeysThatWereAbsentFromTheStart(@TempDir Path temp)
+      throws IOException {
+    try (SingleNode node = new SingleNode(temp)) {
+      assertThat(bench(node, "--mix=get=90,transfer=10 --no-preload").succeeded().err())
+          .contains("short balances", "keys are absent")
+          .doesNotContain("something has deleted");
+    }
+  }
+
+  @Test
   void aGateFailsIfItsKeysAreDeletedMeanwhile(@TempDir Path temp) throws IOException {
     try (SingleNode node = new SingleNode(temp)) {
       String gate =
