@@ -87,6 +87,18 @@ interface JoiningContract {
   }
 
   @Test
+  default void aStrayCallIsWarnedOfOnceWhicheverCodeOfTheJdkMakesIt() {
+    BlockingStore<String, Long> rows = numbers(store(), "turns/");
+    Runnable loops =
+        () -> {
+          for (Iterable<String> keys : List.of(List.of("k"), new ArrayList<>(List.of("k")))) {
+            keys.forEach(key -> rows.put(key, 1L));
+          }
+        };
+    assertThat(warningsOf(() -> rows.runAtomically(tx -> loops.run()))).hasSize(1);
+  }
+
+  @Test
   default void oneSettingRefusesEachStrayCall() {
     try (KeyValueStore client = clientWith(Nesting.REFUSE)) {
       BlockingStore<String, Long> rows = numbers(client, "{refused}/");

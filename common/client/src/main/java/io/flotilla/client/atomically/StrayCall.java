@@ -7,6 +7,7 @@ import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.OperationOrBuilder;
 import io.flotilla.v1.TransactRequest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -74,9 +75,17 @@ public enum StrayCall {
     if (WARNED.size() >= WARNED_STACKS_MAX) {
       WARNED.clear();
     }
-    if (WARNED.add(Arrays.hashCode(place.getStackTrace()))) {
+    if (WARNED.add(outsideJdk(place).hashCode())) {
       System.getLogger(TransactionScope.class.getName())
           .log(System.Logger.Level.WARNING, advice, place);
     }
+  }
+
+  /** The JDK's own frames may differ between two turns of one {@code forEach}, as on JDK 25. */
+  private static List<StackTraceElement> outsideJdk(Throwable place) {
+    return Arrays.stream(place.getStackTrace())
+        .filter(frame -> !frame.getClassName().startsWith("java."))
+        .filter(frame -> !frame.getClassName().startsWith("jdk."))
+        .toList();
   }
 }

@@ -4,6 +4,7 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.TransactionScope;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,6 +49,9 @@ final class CallerRuns<T> {
       return result.join();
     } catch (CompletionException failed) {
       throw Waits.unwrapped(failed);
+    } catch (CancellationException cancelled) {
+      // Since JDK 23, join throws a new exception in the place of the function's own.
+      throw (CancellationException) result.handle((value, failure) -> failure).join();
     }
   }
 
