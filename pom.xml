@@ -43,6 +43,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <javac.lint>-Xlint:all,-processing,-serial,-classfile</javac.lint>
     <!-- For .build/pom.xml. One argument: the plugin reads its options out of it. Warnings fail the build. -->
     <error-prone.plugin>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
@@ -461,7 +462,6 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
-            <failOnWarning>true</failOnWarning>
             <compilerArgs>
               <!-- processing: no processor claims JUnit's annotations. serial: nothing here is
                    ever serialized by the JDK. classfile: annotations of libraries. -->
@@ -793,12 +793,25 @@
       </modules>
     </profile>
     <profile>
+      <!-- Each JDK brings new warnings, which must not stop a user's build. The two profiles below
+           fail on them again. JDK 17 does not know this-escape, which generated messages trip. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape</javac.lint>
+      </properties>
+    </profile>
+    <profile>
       <!-- The format, Checkstyle, Error Prone and NullAway, which take longer than the quick tests. -->
       <id>lint</id>
       <modules>
         <module>.build</module>
       </modules>
       <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <lint.phase>verify</lint.phase>
       </properties>
     </profile>
@@ -809,6 +822,7 @@
         <module>.build</module>
       </modules>
       <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
         <lint.phase>verify</lint.phase>
         <tagged.phase>integration-test</tagged.phase>
       </properties>
@@ -839,16 +853,6 @@
       <properties>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A lint that JDK 17 does not know; generated messages trip it. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape</javac.lint>
       </properties>
     </profile>
     <!-- The checksums of protoc: the current version, and the oldest one of common/client. -->

@@ -36,7 +36,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.13.0</version>
         <configuration>
-          <failOnWarning>true</failOnWarning>
           <compilerArgument>-Xlint:all,-classfile,-path</compilerArgument>
         </configuration>
       </plugin>
@@ -46,4 +45,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The new warnings of a later JDK must not stop a user's benchmark. -->
+      <id>jdk-17</id>
+      <activation>
+        <jdk>17</jdk>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -114,8 +114,10 @@ class MachinesAgreeTest {
         "g");
   }
 
-  /** Corrupts a command, so that it is malformed or a different command. */
-  /** Version and tag stay intact, so that this release still knows the command. */
+  /**
+   * Corrupts a command, so that it is malformed or a different command. Version and tag stay
+   * intact, so that this release still knows the command.
+   */
   private static ByteString damaged(ByteString command, SplittableRandom random) {
     byte[] bytes = command.toByteArray();
     bytes[2 + random.nextInt(bytes.length - 2)] ^= (byte) (1 << random.nextInt(8));
