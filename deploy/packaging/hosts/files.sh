@@ -1,14 +1,14 @@
 # shellcheck shell=bash disable=SC2034
 # What `prepare` makes. Read from the root of the checkout.
 
-# deploy/release sets this commit.
-latest_release=52cc0b588b46b78e59bd5e416857d5acd946285e
+# deploy/release sets this version.
+latest_release=0.7.3
 
 # The last release with a lower feature level. Move it on when a new level begins.
-previous_level=f302b1692c79fb15e5fc651d0b583bccaaa7d12d
+previous_level=$(deploy/find-release 0.6)
 
 # The variable names another commit for one run.
-previous_release=${PREVIOUS_RELEASE:-$latest_release}
+previous_release=${PREVIOUS_RELEASE:-$(deploy/find-release $latest_release)}
 
 hosts_suite=bookworm
 hosts_packages=dbus,default-jre-headless,iproute2,libpam-systemd,openssh-server,sudo,systemd-container,systemd-sysv
