@@ -752,6 +752,8 @@
               <excludes>
                 io/flotilla/base/runtime/ThreadEventLoop.java,
                 io/flotilla/base/runtime/BriefLock.java,
+                io/flotilla/base/runtime/Daemons.java,
+                io/flotilla/base/runtime/Ticker.java,
                 io/flotilla/base/runtime/LoopPool.java,
                 io/flotilla/base/runtime/CallerLoop.java,
                 io/flotilla/base/tls/**,

@@ -115,7 +115,7 @@
       <allow pkg="io\.flotilla\.client\.(watch|request)" regex="true"/>
     </subpackage>
     <subpackage name="delivery">
-      <allow pkg="io\.flotilla\.client\.(delivery|watch)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(delivery|handoff|watch)" regex="true"/>
     </subpackage>
     <subpackage name="cut">
       <allow pkg="io\.flotilla\.client\.(cut|handoff|request|watch)" regex="true"/>
@@ -152,7 +152,7 @@
     </subpackage>
     <subpackage name="blocking">
       <allow class="io\.flotilla\.client\.(FunctionRunner|IdempotencyKey|KeyValueStore|TransactionScope|View)(\..*)?" regex="true"/>
-      <allow pkg="io\.flotilla\.client\.(blocking|request|watch|cut|feed|atomically|coordination)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(blocking|handoff|request|watch|cut|feed|atomically|coordination)" regex="true"/>
     </subpackage>
   </subpackage>
 

@@ -10,7 +10,7 @@ import io.flotilla.base.call.Retry.Time;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.client.request.PublicApi.Users;
 import io.flotilla.client.request.RetriedCall;
@@ -57,6 +57,8 @@ import io.flotilla.v1.UserRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * The controller's operations. Thread-safe; futures are completed on the client's loop.
@@ -75,23 +77,12 @@ public final class AdminClient {
       " runs an older release, which lacks this request; upgrade all nodes, then run 'ctl upgrade"
           + " finish'";
 
-  private final ClientSeams seams;
-  private final Endpoints endpoints;
-  private final Retry retry;
-  private final PendingWork pending;
+  private final Supplier<Maintenance> current;
   private final long deadlineNanos;
 
-  AdminClient(ClientSeams seams, Endpoints endpoints, PendingWork pending, long deadlineNanos) {
-    this.seams = seams;
-    this.endpoints = endpoints;
-    this.retry = new Retry(seams.loop(), seams.rpc(), seams.random());
-    this.pending = pending;
+  AdminClient(Supplier<Maintenance> current, long deadlineNanos) {
+    this.current = current;
     this.deadlineNanos = deadlineNanos;
-  }
-
-  /** Adds the map's nodes to the endpoints. */
-  void learn(ShardMap map) {
-    endpoints.learn(map);
   }
 
   /** Adds groups to the cluster. Shards move to them unless the request sets {@code hold}. */
@@ -358,13 +349,22 @@ public final class AdminClient {
 
   private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
       Method<Q, R> method, Q request, Decoder<R, T> decoder, Optional<T> ofOldRelease) {
+    Maintenance core = current.get();
+    ClientSeams seams = core.seams();
+    Endpoints endpoints = core.controllers();
+    Retry retry = new Retry(seams.loop(), seams.rpc(), seams.random());
     Time time = Time.until(seams.loop().nanoTime() + deadlineNanos, READ_NANOS);
-    CompletableFuture<T> result = seams.loop().newFuture();
-    AdminCall<R, T> call = new AdminCall<>(result, decoder, method.isRepeatable(), ofOldRelease);
-    return pending.submit(
-        result,
-        () -> call.running = retry.start(endpoints, method, () -> request, time, call),
-        closed -> call.close());
+    CompletableFuture<T> result =
+        method.isRepeatable()
+            ? GuardedLoop.newRead(seams.loop(), deadlineNanos)
+            : GuardedLoop.newWrite(seams.loop(), deadlineNanos, new AtomicReference<>());
+    AdminCall<R, T> call =
+        new AdminCall<>(result, endpoints, decoder, method.isRepeatable(), ofOldRelease);
+    return core.pending()
+        .submit(
+            result,
+            () -> call.running = retry.start(endpoints, method, () -> request, time, call),
+            closed -> call.close());
   }
 
   private interface Decoder<R, T> {
@@ -372,6 +372,7 @@ public final class AdminClient {
   }
 
   private final class AdminCall<R, T> extends RetriedCall<R, T> {
+    private final Endpoints endpoints;
     private final Decoder<R, T> decoder;
     private final boolean isRepeatable;
     private final Optional<T> ofOldRelease;
@@ -379,10 +380,12 @@ public final class AdminClient {
 
     AdminCall(
         CompletableFuture<T> result,
+        Endpoints endpoints,
         Decoder<R, T> decoder,
         boolean isRepeatable,
         Optional<T> ofOldRelease) {
       super(result);
+      this.endpoints = endpoints;
       this.decoder = decoder;
       this.isRepeatable = isRepeatable;
       this.ofOldRelease = ofOldRelease;

@@ -157,7 +157,7 @@ final class BulkCall<P, T> {
         ByteString key = keys.get(started.size());
         CompletableFuture<P> call = repeats.call(() -> part.apply(store, key));
         started.add(call);
-        var unused = call.whenComplete((value, thrown) -> ended(Optional.ofNullable(thrown)));
+        Futures.whenDone(call, (value, thrown) -> ended(Optional.ofNullable(thrown)));
       }
       if (running.get() == 0 && !hasNext()) {
         finish();

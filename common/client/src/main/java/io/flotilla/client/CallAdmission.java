@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.base.runtime.BriefLock;
+import io.flotilla.base.runtime.DeferredFuture;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
@@ -23,7 +24,7 @@ final class CallAdmission {
   }
 
   /** Takes room for a call, or throws BUSY or INTERRUPTED. */
-  void enter(CallOptions options, int bytes) {
+  private void enter(CallOptions options, int bytes) {
     if (options.window() == CallOptions.ADMITTED || options.window() == CallOptions.BULK) {
       pending.force(bytes);
     } else if (options.window() != CallOptions.NO_WINDOW && mayWait()) {
@@ -32,6 +33,20 @@ final class CallAdmission {
       throw new FlotillaException(
           FlotillaException.Code.BUSY,
           "the client's limit on pending requests or bytes is reached");
+    }
+  }
+
+  /**
+   * Takes room like {@link #enter}, and runs {@code handOver}, which gives the call to the loop. An
+   * error in between would leave the room taken for ever.
+   */
+  <T> T start(CallOptions options, int bytes, Supplier<T> handOver) {
+    try {
+      enter(options, bytes);
+      return handOver.get();
+    } catch (Error error) {
+      loop.reportError(error);
+      throw error;
     }
   }
 
@@ -51,6 +66,11 @@ final class CallAdmission {
     }
   }
 
+  /** Ends all waits for a window, because no pending call will leave any longer. */
+  void admitAll() {
+    pending.lift();
+  }
+
   void leave(int bytes) {
     pending.release(bytes);
   }
@@ -68,10 +88,13 @@ final class CallAdmission {
   /** Starts {@code call} if there is room, and counts it as one pending call until it ends. */
   <T> CompletableFuture<T> counted(CallOptions options, Supplier<CompletableFuture<T>> call) {
     try {
-      enter(options, 0);
+      return start(options, 0, () -> leavingAfter(call));
     } catch (FlotillaException busy) {
       return failed(busy);
     }
+  }
+
+  private <T> CompletableFuture<T> leavingAfter(Supplier<CompletableFuture<T>> call) {
     CompletableFuture<T> result;
     try {
       result = call.get();
@@ -89,7 +112,7 @@ final class CallAdmission {
   }
 
   private <T> CompletableFuture<T> failed(FlotillaException failure) {
-    CompletableFuture<T> result = loop.newFuture();
+    CompletableFuture<T> result = new DeferredFuture<>(loop);
     result.completeExceptionally(failure);
     return result;
   }

@@ -1,7 +1,9 @@
 package io.flotilla.client;
 
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.request.Requests;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,6 +86,13 @@ record CallOptions(
   CallOptions forParts(int kind) {
     return new CallOptions(
         deadlineNanos, kind, Optional.empty(), new AtomicReference<>(), listeners, trace);
+  }
+
+  /** The future of a call that has no timeout yet. */
+  <T> CompletableFuture<T> newCall(EventLoop loop, boolean isWrite) {
+    return isWrite
+        ? GuardedLoop.newWrite(loop, GuardedLoop.NO_TIMEOUT, failedWrite)
+        : loop.newFuture();
   }
 
   /** The future to give to the caller. */

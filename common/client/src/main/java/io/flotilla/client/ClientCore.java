@@ -11,6 +11,7 @@ import io.flotilla.client.call.Zone;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.cut.PinRequest;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.reserve.Uplink;
@@ -25,13 +26,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Assembles and closes the parts of one client, which all its variants share. Any thread. */
+/**
+ * Assembles and closes the parts of a client that belong to one loop. The {@link Supervisor}
+ * replaces them all together after an error. Any thread.
+ */
 final class ClientCore {
   final ClientSeams seams;
   final CallAdmission admission;
@@ -39,20 +41,20 @@ final class ClientCore {
   final KeyCalls keys;
   final ScanCalls scans;
   final TransactionCalls transactions;
-  final AdminClient admin;
-  final ReplicaClient replicas;
+  final Maintenance maintenance;
   final Watchers watchers;
   final Cuts cuts;
   final Views views;
   final Uplink uplink;
-  final Tasks coordination;
+
   final MapWatch watch;
   final EndpointNames names;
   final Zone zone;
   final CallerIds callerIds;
-  final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
-
-  final List<Consumer<String>> warningListeners = new CopyOnWriteArrayList<>();
+  final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+  private final LastingParts parts;
+  private final Tasks coordination;
+  private final ShardRouter router = new ShardRouter();
   private final Calls calls;
   private final Optional<ClusterChooser> chooser;
   private final Sessions sessions;
@@ -63,9 +65,6 @@ final class ClientCore {
   /** The scans, transactions and cuts, which fail if the client loses its cluster or its login. */
   private final PendingWork runs;
 
-  /** The calls to the controller and to replicas, which need no map. */
-  private final PendingWork maintenance;
-
   /** The endpoints of the cluster in use. The parts that forward calls share this list. */
   private final List<String> entrances;
 
@@ -74,39 +73,50 @@ final class ClientCore {
   private final AtomicInteger clustersLeft = new AtomicInteger();
 
   private final Optional<Runnable> stopLoop;
-  private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
   /** Owned by the loop. */
   private boolean isShuttingDown;
 
-  /**
-   * @param stopLoop empty if the loop is the caller's, so that nobody here may wait for it
-   */
-  ClientCore(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
-    this(seams, config, config.endpoints(), stopLoop);
+  /** The core of a supervised client, which runs {@code stopLoop} at the end of its close. */
+  ClientCore(ClientSeams seams, ClientConfig config, LastingParts parts, Runnable stopLoop) {
+    this(seams, config, config.endpoints(), parts, Optional.of(stopLoop));
   }
 
   /**
+   * A core on the caller's loop, which is never replaced.
+   *
    * @param configured takes the place of the endpoints in {@code config}, and may have addresses
    *     from {@link EndpointNames}
    */
-  ClientCore(
+  ClientCore(ClientSeams seams, ClientConfig config, List<String> configured) {
+    this(
+        seams,
+        config,
+        configured,
+        new LastingParts(seams.loop(), config, () -> {}),
+        Optional.empty());
+    parts.use(this);
+  }
+
+  private ClientCore(
       ClientSeams seams,
       ClientConfig config,
       List<String> configured,
+      LastingParts parts,
       Optional<Runnable> stopLoop) {
+    this.parts = parts;
+    this.coordination = parts.coordination;
     this.seams = seams;
     this.configured = configured;
     this.names = new EndpointNames(seams, this::replaceEndpoints);
     this.stopLoop = stopLoop;
     this.entrances = new ArrayList<>(configured.stream().distinct().toList());
-    long deadlineNanos = config.deadline().toNanos();
+
     this.admission = new CallAdmission(seams.loop(), config.maxPending());
     this.runs = new PendingWork(seams.loop());
-    this.maintenance = new PendingWork(seams.loop());
+
     this.conflicts = new ConflictBackoff(seams);
     Endpoints endpoints = new Endpoints(configured, seams.random());
-    ShardRouter router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
     Endpoints issuers = new Endpoints(endpoints);
     this.sessions = new Sessions(seams, issuers, watch);
@@ -115,10 +125,8 @@ final class ClientCore {
     this.callerSessions = new Sessions(seams, issuers, watch);
     this.callerIds = new CallerIds(seams.loop(), router, callerSessions);
     Endpoints controllers = new Endpoints(configured, seams.random());
-    this.admin = new AdminClient(seams, controllers, maintenance, deadlineNanos);
-    this.replicas = new ReplicaClient(seams, maintenance, deadlineNanos);
-    this.uplink = new Uplink(seams.loop(), maintenance);
-    this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
+    this.maintenance = new Maintenance(seams, controllers, new PendingWork(seams.loop()));
+    this.uplink = new Uplink(seams.loop(), maintenance.pending());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
     issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
@@ -139,7 +147,8 @@ final class ClientCore {
             flushes,
             conflicts,
             runs,
-            config.nesting());
+            config.nesting(),
+            parts);
     this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
     watch.onClusterChanged(this::forgetCluster);
     watch.onUndone(router::forget);
@@ -150,7 +159,28 @@ final class ClientCore {
             ? Optional.of(follow(config, endpoints, controllers, cutters))
             : Optional.empty();
     rotations.forEach(rotation -> rotation.onFailed(names::refresh));
-    seams.loop().execute(() -> names.start(configured, watch::start));
+    seams.loop().execute(this::start);
+  }
+
+  private void start() {
+    // SAFETY restarts-keep-the-cluster: another cluster may answer at the endpoints by now
+    parts.whereabouts.ifPresent(this::goOnFrom);
+    names.start(configured, watch::start);
+  }
+
+  private void goOnFrom(Whereabouts last) {
+    useEndpoints(last.endpoints());
+    chooser.ifPresent(guide -> guide.goOnAt(last.lineage().orElseThrow(), last.endpoints()));
+    watch.goOnFrom(last.cluster(), last.map());
+  }
+
+  LastingParts parts() {
+    return parts;
+  }
+
+  /** Whether it has a map. On the loop. */
+  boolean isConnected() {
+    return router.map().isPresent();
   }
 
   private ClusterChooser follow(
@@ -172,7 +202,11 @@ final class ClientCore {
 
   /** Passes a newer map to all parts. On the loop. */
   void take(ShardMap map) {
-    admin.learn(map);
+    parts.whereabouts =
+        Optional.of(
+            new Whereabouts(
+                watch.cluster(), map, List.copyOf(entrances), chooser.map(ClusterChooser::home)));
+    maintenance.controllers().learn(map);
     calls.take(map);
     watchers.mapChanged(map);
     cuts.mapChanged(map);
@@ -216,12 +250,13 @@ final class ClientCore {
     log(
         isSuccessor ? Level.INFO : Level.WARNING,
         "the client has gone from the cluster " + from + target);
-    listeners.forEach(listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
+    parts.listeners.forEach(
+        listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
   }
 
   private void warn(String message) {
     log(Level.WARNING, message);
-    warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
+    parts.warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
   }
 
   static void log(Level level, String message) {
@@ -236,13 +271,14 @@ final class ClientCore {
     return views.open(pins, options.deadlineNanos(), opened -> opened);
   }
 
+  /** Fails the calls and disconnects, without waiting for that. */
   void close() {
+    if (stopLoop.isPresent() && seams.loop() instanceof GuardedLoop guarded) {
+      guarded.noteClosed();
+    }
+    coordination.close();
     refuse();
     seams.loop().execute(this::shutDown);
-    // The process may end next, and the loop's thread with it.
-    if (stopLoop.isPresent() && !seams.loop().inLoop() && !coordination.leases().isEmpty()) {
-      disconnected.join();
-    }
   }
 
   private void forgetCluster() {
@@ -279,7 +315,7 @@ final class ClientCore {
     watchers.close("the client is closed");
     runs.close();
     conflicts.close();
-    maintenance.close();
+    maintenance.pending().close();
   }
 
   private void disconnect() {
@@ -291,25 +327,21 @@ final class ClientCore {
     disconnected.complete(null);
   }
 
-  /** Fails all calls after the loop has died, so that no caller waits forever. */
+  /**
+   * The loop has stopped, and its calls have ended. This frees those who wait for a window or a
+   * close, and touches no state of the loop.
+   */
   void abandon() {
-    try {
-      refuse();
-      views.abandon();
-      failCalls();
-      disconnect();
-      stopLoop.ifPresent(Runnable::run);
-    } finally {
-      disconnected.complete(null);
-    }
+    refuse();
+    admission.admitAll();
+    disconnected.complete(null);
   }
 
   private void refuse() {
-    coordination.close();
     flushes.close();
     inbox.close();
     runs.refuse();
     conflicts.refuse();
-    maintenance.refuse();
+    maintenance.pending().refuse();
   }
 }

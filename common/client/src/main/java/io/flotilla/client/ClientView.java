@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.view.Views;
 import io.flotilla.v1.GetRequest;
@@ -53,6 +54,14 @@ final class ClientView implements View {
   }
 
   private <T> CompletableFuture<T> counted(Supplier<CompletableFuture<T>> read) {
-    return options.deliver(core.admission.counted(options, read));
+    if (core.seams.loop() instanceof GuardedLoop loop && loop.isBroken()) {
+      return CompletableFuture.failedFuture(loop.failure(FlotillaException.Code.TOO_OLD));
+    }
+    return options.deliver(core.admission.counted(options, () -> timed(read.get())));
+  }
+
+  private <T> CompletableFuture<T> timed(CompletableFuture<T> read) {
+    GuardedLoop.retime(read, options.deadlineNanos());
+    return read;
   }
 }

@@ -86,6 +86,20 @@ final class ClusterChooser implements MapWatch.Guide {
     discovery.add(config.endpoints());
   }
 
+  /** The cluster that it has chosen. */
+  ClusterLineage home() {
+    return home;
+  }
+
+  /** Takes over the choice of the core that this one replaces. */
+  void goOnAt(ClusterLineage chosen, List<String> endpoints) {
+    home = chosen;
+    state = new Serving();
+    discovery.add(endpoints);
+    endpoints.forEach(address -> discovery.found(address, chosen.cluster));
+    alarm.ringWithin(0);
+  }
+
   /** Whether the rest of the client gets the maps. */
   boolean isSettled() {
     return !(state instanceof Choosing);

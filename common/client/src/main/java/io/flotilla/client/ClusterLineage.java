@@ -6,15 +6,18 @@ import io.flotilla.v1.ReservationResponse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 
-/** The cluster that a client belongs to, with all that it knows of that cluster's past. Pure. */
+/**
+ * The cluster that a client belongs to, with all that it knows of that cluster's past. It only
+ * gains facts, each in one step, so it stays true after an error and outlives a restart.
+ */
 final class ClusterLineage {
   /** Its id; empty until a client that names none has heard of one. */
   final String cluster;
 
-  private final Set<String> family = new TreeSet<>();
-  private long promotions;
+  private final Set<String> family = new ConcurrentSkipListSet<>();
+  private volatile long promotions;
 
   ClusterLineage(String cluster) {
     this.cluster = cluster;
@@ -23,7 +26,9 @@ final class ClusterLineage {
 
   /** Takes what the cluster says of itself. An older answer takes nothing away. */
   void learn(Lineage own) {
-    promotions = Math.max(promotions, own.getPromotions());
+    if (own.getPromotions() > promotions) {
+      promotions = own.getPromotions();
+    }
     family.addAll(own.getPredecessorsList());
   }
 

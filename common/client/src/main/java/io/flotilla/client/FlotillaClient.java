@@ -1,9 +1,6 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.NetworkLoop;
-import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
@@ -39,11 +36,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -61,18 +57,17 @@ import java.util.function.Supplier;
  * see {@link #withExecutor}. Cancelling the future of a call stops all attempts that are not yet
  * sent. A failed call completes with a {@link FlotillaException}, whose code says whether the call
  * may have taken effect.
+ *
+ * <p>After an error on its thread, such as an exhausted heap, the client fails its pending calls
+ * and restarts behind this object. Held locks, leases, caches and watches go on.
  */
 public final class FlotillaClient implements KeyValueStore {
-  private final ClientCore core;
+  private final LastingParts parts;
   private final CallOptions options;
 
-  private FlotillaClient(ClientCore core, CallOptions options) {
-    this.core = core;
+  private FlotillaClient(LastingParts parts, CallOptions options) {
+    this.parts = parts;
     this.options = options;
-  }
-
-  private FlotillaClient(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
-    this(new ClientCore(seams, config, stopLoop), CallOptions.of(config));
   }
 
   /**
@@ -86,38 +81,24 @@ public final class FlotillaClient implements KeyValueStore {
   /** Connects with the given settings. Returns immediately; calls wait for the cluster. */
   public static FlotillaClient connect(ClientConfig config) {
     requireUsableProtobuf();
-    AtomicReference<Runnable> onBroken = new AtomicReference<>();
-    NetworkLoop loop =
-        NetworkLoop.forApplication(
-            "flotilla-client",
-            failure -> {
-              broken(failure);
-              Optional.ofNullable(onBroken.get()).ifPresent(Runnable::run);
-            });
-    GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
-    ClientSeams seams =
-        new ClientSeams(loop, rpc.withFrames(ClientSeams.BATCH), new SplittableRandom());
-    FlotillaClient client =
-        new FlotillaClient(
-            seams,
-            config,
-            Optional.of(
-                () -> {
-                  rpc.close();
-                  loop.close();
-                }));
-    onBroken.set(client.core::abandon);
-    return client;
+    return on(new JvmHost(config.tls()), config);
+  }
+
+  /** Creates a client that restarts on {@code host} after an error. */
+  @Internal
+  public static FlotillaClient on(ClientHost host, ClientConfig config) {
+    return new FlotillaClient(Supervisor.start(host, config), CallOptions.of(config));
   }
 
   /** Creates a client on the given seams, which the caller still owns. Not for applications. */
   public static FlotillaClient over(ClientSeams seams, ClientConfig config) {
-    return new FlotillaClient(seams, config, Optional.empty());
+    return new FlotillaClient(
+        new ClientCore(seams, config, config.endpoints()).parts(), CallOptions.of(config));
   }
 
   @Override
   public FlotillaClient withDeadline(Duration deadline) {
-    return new FlotillaClient(core, options.withDeadline(deadline));
+    return new FlotillaClient(parts, options.withDeadline(deadline));
   }
 
   /**
@@ -127,7 +108,7 @@ public final class FlotillaClient implements KeyValueStore {
    * stays set. A call on the client's own thread never waits.
    */
   public FlotillaClient withWindow(int calls) {
-    return new FlotillaClient(core, options.withWindow(calls));
+    return new FlotillaClient(parts, options.withWindow(calls));
   }
 
   /**
@@ -136,31 +117,31 @@ public final class FlotillaClient implements KeyValueStore {
    * there. The function of {@link #atomically} runs there too, and may wait for its reads.
    */
   public FlotillaClient withExecutor(Executor executor) {
-    return new FlotillaClient(core, options.withExecutor(executor));
+    return new FlotillaClient(parts, options.withExecutor(executor));
   }
 
   /** A variant that also reports its reads, writes, scans and transactions to {@code listener}. */
   public FlotillaClient withListener(CallListener listener) {
-    return new FlotillaClient(core, options.withListener(listener));
+    return new FlotillaClient(parts, options.withListener(listener));
   }
 
   /**
    * Tells {@code listener} whenever this client, with all its variants, goes to another cluster.
    */
   public void onClusterChange(ClusterListener listener) {
-    core.listeners.add(Objects.requireNonNull(listener));
+    parts.listeners.add(Objects.requireNonNull(listener));
   }
 
   /** Whether it was given a zone. */
   @Internal
   public boolean hasZone() {
-    return core.zone.isNamed();
+    return core().zone.isNamed();
   }
 
   /** Also gives {@code listener} the logged warning about a zone without nodes, on the loop. */
   @Internal
   public void onWarning(Consumer<String> listener) {
-    core.warningListeners.add(listener);
+    parts.warningListeners.add(listener);
   }
 
   /**
@@ -169,7 +150,7 @@ public final class FlotillaClient implements KeyValueStore {
    * taken effect. Each {@link #withWindow} variant reports only its own failures.
    */
   public CompletableFuture<Void> flush() {
-    return core.flushes.flush(options);
+    return core().flushes.flush(options);
   }
 
   @Override
@@ -177,7 +158,7 @@ public final class FlotillaClient implements KeyValueStore {
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
     int slot = KeySlot.slot(key);
     if (options.listeners().all().isEmpty()) {
-      return core.keys.call(options, slot, request, result);
+      return core().keys.call(options, slot, request, result);
     }
     Operation.Builder operation;
     try {
@@ -187,43 +168,44 @@ public final class FlotillaClient implements KeyValueStore {
           () -> {
             throw invalid;
           };
-      return observed("invalid", own -> core.keys.call(own, slot, again, result));
+      return observed("invalid", own -> core().keys.call(own, slot, again, result));
     }
     if (FunctionRunner.isAskedFor(operation)) {
-      return core.keys.call(options, slot, () -> operation, result);
+      return core().keys.call(options, slot, () -> operation, result);
     }
     String name = operation.getRequestCase().name().toLowerCase(Locale.ROOT);
-    return observed(name, own -> core.keys.call(own, slot, () -> operation, result));
+    return observed(name, own -> core().keys.call(own, slot, () -> operation, result));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
     return observed(
-        "scan", own -> core.scans.page(own, Requests.scan(prefix, limit, token), ScanRows::page));
+        "scan", own -> core().scans.page(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(Range range) {
-    return FirstRows.page(range, request -> observed("scan", own -> core.scans.page(own, request)));
+    return FirstRows.page(
+        range, request -> observed("scan", own -> core().scans.page(own, request)));
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return observed("scan", own -> core.scans.response(own, request));
+    return observed("scan", own -> core().scans.response(own, request));
   }
 
   @Internal
   @Override
   public CompletableFuture<ScanResponse> scanWithoutToken(ScanRequest request) {
-    return observed("scan", own -> core.scans.page(own, request, rows -> rows.message().build()));
+    return observed("scan", own -> core().scans.page(own, request, rows -> rows.message().build()));
   }
 
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return ResourceFuture.of(
-        core.seams.loop(),
-        BufferedWatch.open(core.watchers, spec, options.deadlineNanos()),
+        parts.loop,
+        BufferedWatch.open(parts.loop, () -> core().watchers, spec, options.deadlineNanos()),
         Watch::close);
   }
 
@@ -232,29 +214,29 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
-    return new ChangeCheck(core.watchers, key, after, upTo, options.deadlineNanos()).start();
+    return new ChangeCheck(core().watchers, key, after, upTo, options.deadlineNanos()).start();
   }
 
   /** A watch that has not started, and that gives its changes to {@code sink} on the loop. */
   @Internal
   public Watcher watcher(WatchSpec spec, WatchSink sink) {
-    return new Watcher(core.watchers, spec, options.deadlineNanos(), sink);
+    return new Watcher(core().watchers, spec, options.deadlineNanos(), sink);
   }
 
   @Override
   public BlockingStore<String, String> blocking() {
     return BlockingStore.over(
-        new FlotillaClient(core, options.withoutExecutor()), core.seams.loop()::inLoop);
+        new FlotillaClient(parts, options.withoutExecutor()), parts.loop::inLoop);
   }
 
   @Override
   public Coordination coordination() {
-    return new Coordination(new FlotillaClient(core, options.forParts()), core.coordination);
+    return new Coordination(new FlotillaClient(parts, options.forParts()), parts.coordination);
   }
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return observed("transact", own -> core.transactions.transact(own, transaction.request()));
+    return observed("transact", own -> core().transactions.transact(own, transaction.request()));
   }
 
   /**
@@ -264,7 +246,9 @@ public final class FlotillaClient implements KeyValueStore {
   @Internal
   public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
-    return core.transactions.transact(options, transaction.request(), run -> run.checkWith(check));
+    return core()
+        .transactions
+        .transact(options, transaction.request(), run -> run.checkWith(check));
   }
 
   /**
@@ -273,54 +257,56 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public FlotillaClient overQuota(String reason) {
-    return new FlotillaClient(core, options.within(new CallTrace("", reason, false)));
+    return new FlotillaClient(parts, options.within(new CallTrace("", reason, false)));
   }
 
   /** The same for a node whose calls make no key larger, so that a nearly full disk takes them. */
   @Internal
   public FlotillaClient addingNothing() {
-    return new FlotillaClient(core, options.within(new CallTrace("", "", true)));
+    return new FlotillaClient(parts, options.within(new CallTrace("", "", true)));
   }
 
   /** The group that owns {@code key} as far as this client knows; 0 if none. */
   @Internal
   public int groupOf(ByteString key) {
-    return core.transactions.groupOf(key);
+    return core().transactions.groupOf(key);
   }
 
   /** The ids under which a node commits for other nodes. */
   @Internal
   public CallerIds callerIds() {
-    return core.callerIds;
+    return core().callerIds;
   }
 
   /** A transaction that has room for a guard of staged pages beside each key. */
   @Internal
   public CompletableFuture<TransactionResult> transactWide(Transaction transaction) {
-    return core.transactions.transact(options, transaction.request(), run -> {});
+    return core().transactions.transact(options, transaction.request(), run -> {});
   }
 
   /** A transaction that fails with {@code code} unless {@code hasRoom} accepts the bytes read. */
   @Internal
   public CompletableFuture<TransactionResult> transactWithin(
       Transaction transaction, LongPredicate hasRoom, FlotillaException.Code code) {
-    return core.transactions.transact(
-        options,
-        transaction.request(),
-        TransactionLimits.TOTAL_KEYS_MAX,
-        run -> run.readWithin(hasRoom, code));
+    return core()
+        .transactions
+        .transact(
+            options,
+            transaction.request(),
+            TransactionLimits.TOTAL_KEYS_MAX,
+            run -> run.readWithin(hasRoom, code));
   }
 
   /** A transaction that fails with BUSY after a conflict, instead of waiting for locks. */
   @Internal
   public CompletableFuture<TransactionResult> transactOnce(Transaction transaction) {
-    return core.transactions.transact(options, transaction.request(), TransactionRun::tryOnce);
+    return core().transactions.transact(options, transaction.request(), TransactionRun::tryOnce);
   }
 
   @Override
   public CompletableFuture<Long> count(Range range) {
     return FirstRows.count(
-        range, this::scan, all -> observed("count", own -> core.scans.count(own, all.request())));
+        range, this::scan, all -> observed("count", own -> core().scans.count(own, all.request())));
   }
 
   @Override
@@ -328,9 +314,20 @@ public final class FlotillaClient implements KeyValueStore {
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     Function<CallOptions, CompletableFuture<T>> start =
         own ->
-            core.transactions.atomically(own, function, new FlotillaClient(core, own.forParts()));
+            core()
+                .transactions
+                .atomically(own, function, new FlotillaClient(parts, own.forParts()));
     // One that joins another is no call of its own. It could wait for ever for a place in a window.
-    return core.transactions.runner(options).nest(function, () -> observed("atomically", start));
+    try {
+      return core()
+          .transactions
+          .runner(options)
+          .nest(function, () -> observed("atomically", start));
+    } catch (Error error) {
+      // The transaction may have started, and would wait for a function that its caller never runs.
+      parts.loop.reportError(error);
+      throw error;
+    }
   }
 
   @Override
@@ -361,7 +358,7 @@ public final class FlotillaClient implements KeyValueStore {
   private CompletableFuture<Long> delete(Function<RangeDelete, CompletableFuture<Long>> start) {
     return observed(
         "delete_range",
-        own -> core.keys.deleteRange(own, new FlotillaClient(core, own.forParts()), start));
+        own -> core().keys.deleteRange(own, new FlotillaClient(parts, own.forParts()), start));
   }
 
   private <T> CompletableFuture<T> observed(
@@ -369,13 +366,14 @@ public final class FlotillaClient implements KeyValueStore {
     Listeners listeners = options.listeners();
     return listeners.all().isEmpty()
         ? call.apply(options)
-        : listeners.observe(name, core.seams.loop(), trace -> call.apply(options.within(trace)));
+        : listeners.observe(name, parts.loop, trace -> call.apply(options.within(trace)));
   }
 
   private <T> CompletableFuture<T> bulk(String name, BulkCall<?, T> bulk) {
     return observed(
         name,
-        own -> core.keys.bulk(own, bulk, new FlotillaClient(core, own.forParts(CallOptions.BULK))));
+        own ->
+            core().keys.bulk(own, bulk, new FlotillaClient(parts, own.forParts(CallOptions.BULK))));
   }
 
   /**
@@ -383,12 +381,12 @@ public final class FlotillaClient implements KeyValueStore {
    * it. It fails with UNAVAILABLE, naming the group that is in the way, unless all groups serve.
    */
   public CompletableFuture<Cut> cut() {
-    return options.deliver(core.cuts.take(options.deadlineNanos()));
+    return options.deliver(core().cuts.take(options.deadlineNanos()));
   }
 
   @Override
   public CompletableFuture<View> view() {
-    return openView(/* isBackup= */ false, opened -> new ClientView(core, options, opened));
+    return openView(/* isBackup= */ false, (view, opened) -> view);
   }
 
   /**
@@ -397,16 +395,16 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public CompletableFuture<BackupView> backupView() {
-    return openView(
-        /* isBackup= */ true,
-        opened -> new BackupView(new ClientView(core, options, opened), opened.groups()));
+    return openView(/* isBackup= */ true, (view, opened) -> new BackupView(view, opened.groups()));
   }
 
-  private <T> CompletableFuture<T> openView(boolean isBackup, Function<Views.Opened, T> view) {
+  private <T> CompletableFuture<T> openView(
+      boolean isBackup, BiFunction<ClientView, Views.Opened, T> view) {
+    ClientCore core = core();
     return ResourceFuture.of(
-        core.seams.loop(),
+        parts.loop,
         core.openView(new PinRequest("", isBackup), options),
-        view,
+        opened -> view.apply(new ClientView(core, options, opened), opened),
         options.executor().orElse(Runnable::run),
         opened -> new ClientView(core, options, opened).close());
   }
@@ -417,9 +415,10 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Override
   public CompletableFuture<Feed> feed(FeedSpec spec) {
+    ClientCore core = core();
     long deadlineNanos = options.deadlineNanos();
     return ResourceFuture.of(
-        core.seams.loop(),
+        parts.loop,
         BufferedFeed.open(core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos),
         Feed::close);
   }
@@ -430,6 +429,7 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public CompletableFuture<Feed> feedWithLockKeys(FeedSpec spec) {
+    ClientCore core = core();
     long deadlineNanos = options.deadlineNanos();
     return BufferedFeed.openWithLockKeys(
         core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos);
@@ -437,35 +437,39 @@ public final class FlotillaClient implements KeyValueStore {
 
   /** The controller's operations. */
   public AdminClient admin() {
-    return core.admin;
+    return parts.admin;
   }
 
   /**
    * Maintenance calls to the replicas of a group, for {@code flotilla ctl}. Not for applications.
    */
   public ReplicaClient replicas() {
-    return core.replicas;
+    return parts.replicas;
   }
 
   /** Makes a restore or a mirror the only writer of the cluster. */
   @Internal
   public Reservations reservations() {
-    CallOptions parts = options.forParts();
+    CallOptions steps = options.forParts();
     return new Reservations(
-        (slot, request) -> core.keys.call(parts, slot, () -> request, outcome -> outcome),
-        core.admin,
-        core.seams,
-        core.uplink);
+        (slot, request) -> core().keys.call(steps, slot, () -> request, outcome -> outcome),
+        parts.admin,
+        () -> core().seams,
+        () -> core().uplink);
   }
 
   /**
    * Fails all pending and future calls, releases the locks and kept leases of this client, and
-   * disconnects. It waits up to 3 s for that release, except on the client's own thread.
-   * Idempotent.
+   * disconnects. It waits up to 3 s for that release, and briefly for the client's thread to end,
+   * except on that thread. Idempotent.
    */
   @Override
   public void close() {
-    core.close();
+    parts.close();
+  }
+
+  private ClientCore core() {
+    return parts.core();
   }
 
   /** Early releases of protobuf 4 lack the base classes of messages that also run on 3.25. */
@@ -476,11 +480,5 @@ public final class FlotillaClient implements KeyValueStore {
       throw new IllegalStateException(
           "flotilla-client needs protobuf-java 3.25, or 4.27.5 or later", unusable);
     }
-  }
-
-  /** Logs a broken invariant that has stopped the client. */
-  private static void broken(Throwable failure) {
-    System.getLogger(FlotillaClient.class.getName())
-        .log(System.Logger.Level.ERROR, "the client has stopped", failure);
   }
 }

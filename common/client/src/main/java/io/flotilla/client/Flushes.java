@@ -29,10 +29,10 @@ final class Flushes {
       CompletableFuture<Optional<Throwable>> ended,
       CompletableFuture<Void> recorded) {
     void follow() {
-      var unused =
-          write.whenComplete(
-              (value, failure) ->
-                  ended.complete(Optional.ofNullable(failure).filter(any -> !write.isCancelled())));
+      Futures.whenDone(
+          write,
+          (value, failure) ->
+              ended.complete(Optional.ofNullable(failure).filter(any -> !write.isCancelled())));
     }
   }
 
@@ -61,7 +61,7 @@ final class Flushes {
   }
 
   CompletableFuture<Void> flush(CallOptions options) {
-    Flush flush = new Flush(options, loop.newFuture());
+    Flush flush = new Flush(options, options.newCall(loop, true));
     inbox.add(flush);
     return options.deliver(flush.result());
   }
@@ -80,9 +80,10 @@ final class Flushes {
       writes.add(entry.recorded());
     }
     pending.get().forEach(call -> call.resultOfWrite().ifPresent(writes::add));
-    var unused =
-        CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((done, any) -> end(flush));
+    Futures.whenDone(
+        loop,
+        CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)),
+        (done, any) -> end(flush));
   }
 
   private void end(Flush flush) {

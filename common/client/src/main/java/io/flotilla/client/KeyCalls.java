@@ -1,9 +1,11 @@
 package io.flotilla.client;
 
+import io.flotilla.base.runtime.DeferredFuture;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Operation;
@@ -45,7 +47,6 @@ final class KeyCalls {
       int slot,
       Supplier<Operation.Builder> request,
       Function<Outcome, T> result) {
-    CompletableFuture<T> future = seams.loop().newFuture();
     // An invalid call has no operation that says whether it writes.
     boolean isWrite = true;
     try {
@@ -57,30 +58,46 @@ final class KeyCalls {
       if (isWrite || operation.hasGet()) {
         StrayCall.note(operation);
       }
-      int bytes = Requests.bytes(operation);
-      admission.enter(options, bytes);
-      PendingCall call =
-          new PendingCall(
-              operation,
-              isWrite,
-              slot,
-              seams.loop().nanoTime() + options.deadlineNanos(),
-              new FutureCompletion<>(future, result, admission, bytes, options, isWrite));
-      inbox.add(call);
+      return options.deliver(submit(options, slot, operation, isWrite, result));
     } catch (FlotillaException refused) {
       if (isWrite) {
         options.writeFailed(refused);
       }
+      CompletableFuture<T> future = new DeferredFuture<>(seams.loop());
       future.completeExceptionally(refused);
+      return options.deliver(future);
     }
-    return options.deliver(future);
+  }
+
+  private <T> CompletableFuture<T> submit(
+      CallOptions options,
+      int slot,
+      Operation.Builder operation,
+      boolean isWrite,
+      Function<Outcome, T> result) {
+    int bytes = Requests.bytes(operation);
+    return admission.start(
+        options,
+        bytes,
+        () -> {
+          CompletableFuture<T> future = options.newCall(seams.loop(), isWrite);
+          GuardedLoop.retime(future, options.deadlineNanos());
+          inbox.add(
+              new PendingCall(
+                  operation,
+                  isWrite,
+                  slot,
+                  seams.loop().nanoTime() + options.deadlineNanos(),
+                  new FutureCompletion<>(future, result, admission, bytes, options, isWrite)));
+          return future;
+        });
   }
 
   /**
    * @param parts makes the calls for the single keys
    */
   <T> CompletableFuture<T> bulk(CallOptions options, BulkCall<?, T> bulk, KeyValueStore parts) {
-    CompletableFuture<T> result = seams.loop().newFuture();
+    CompletableFuture<T> result = options.newCall(seams.loop(), bulk.isWrite());
     try {
       admission.check(options);
       bulk.run(parts, admission::hasRoomForBulk, result);
@@ -99,7 +116,7 @@ final class KeyCalls {
     } catch (FlotillaException busy) {
       return flushes.track(options, CompletableFuture.failedFuture(busy));
     }
-    RangeDelete delete = new RangeDelete(parts, seams.loop().newFuture(), clustersLeft);
+    RangeDelete delete = new RangeDelete(parts, options.newCall(seams.loop(), true), clustersLeft);
     return flushes.track(options, start.apply(delete.withId(rangeDeletes.incrementAndGet())));
   }
 

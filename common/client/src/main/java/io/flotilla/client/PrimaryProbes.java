@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.view.Views;
 import io.flotilla.v1.LookRequest;
 import io.flotilla.v1.Operation;
@@ -49,31 +50,30 @@ final class PrimaryProbes {
   static CompletableFuture<Views.Opened> openView(
       ClientCore core, PinRequest pins, CallOptions options) {
     long dueNanos = core.seams.loop().nanoTime() + options.deadlineNanos();
-    CompletableFuture<Views.Opened> result = core.seams.loop().newFuture();
-    var unused =
-        sendBeforeView(core, options)
-            .whenComplete(
-                (outcome, failure) -> {
-                  // The view explains a lasting failure better, such as that of an old release.
-                  // But a level that is too low has had its time, as a transient failure has.
-                  if (failure != null
-                      && Futures.causeOf(failure) instanceof FlotillaException known
-                      && (known.isTransient()
-                          || known.code() == FlotillaException.Code.UNSUPPORTED)) {
-                    result.completeExceptionally(known);
-                    return;
-                  }
-                  long leftNanos = Math.max(1, dueNanos - core.seams.loop().nanoTime());
-                  CompletableFuture<Views.Opened> open =
-                      core.views.open(pins, leftNanos, opened -> opened);
-                  Futures.onCancel(result, () -> open.cancel(false));
-                  Futures.forward(
-                      open,
-                      result,
-                      opened -> opened,
-                      Runnable::run,
-                      opened -> new ClientView(core, options, opened).close());
-                });
+    CompletableFuture<Views.Opened> result =
+        GuardedLoop.newRead(core.seams.loop(), options.deadlineNanos());
+    Futures.whenDone(
+        core.seams.loop(),
+        sendBeforeView(core, options),
+        (outcome, failure) -> {
+          // The view explains a lasting failure better, such as that of an old release.
+          // But a level that is too low has had its time, as a transient failure has.
+          if (failure != null
+              && Futures.causeOf(failure) instanceof FlotillaException known
+              && (known.isTransient() || known.code() == FlotillaException.Code.UNSUPPORTED)) {
+            result.completeExceptionally(known);
+            return;
+          }
+          long leftNanos = Math.max(1, dueNanos - core.seams.loop().nanoTime());
+          CompletableFuture<Views.Opened> open = core.views.open(pins, leftNanos, opened -> opened);
+          Futures.onCancel(result, () -> open.cancel(false));
+          Futures.forward(
+              open,
+              result,
+              opened -> opened,
+              Runnable::run,
+              opened -> new ClientView(core, options, opened).close());
+        });
     return result;
   }
 }

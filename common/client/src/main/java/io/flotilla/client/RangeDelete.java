@@ -221,7 +221,7 @@ public final class RangeDelete {
                 .thenAccept(this::take)
                 .exceptionally(this::failed);
         if (!taken.isDone()) {
-          var unused = taken.thenRun(this::run);
+          Futures.onResult(Futures.loopOf(result), taken, any -> run());
           return;
         }
       }

@@ -12,7 +12,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.TimeoutExtendingRpc;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.client.handoff.PendingWork;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.replica.LeaderCalls;
 import io.flotilla.client.replica.Verification;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Maintenance calls that go directly to the replicas of a group and need no controller.
@@ -50,22 +51,16 @@ public final class ReplicaClient {
     void at(long rows, int shard);
   }
 
-  private final ClientSeams seams;
-  private final Caller caller;
-  private final Caller pageCaller;
+  private final Supplier<Maintenance> current;
   private final AdaptiveBatchSize pages = AdaptiveBatchSize.growingTo(PAGE_BYTES_MAX);
-  private final PendingWork pending;
+
   private final long deadlineNanos;
 
   /**
    * @param deadlineNanos how long a group may have no leader, and a node may take to answer
    */
-  ReplicaClient(ClientSeams seams, PendingWork pending, long deadlineNanos) {
-    this.seams = seams;
-    this.caller = Caller.on(seams.loop(), seams.rpc()).whenConnected();
-    this.pageCaller =
-        Caller.on(seams.loop(), new TimeoutExtendingRpc(seams.loop(), seams.rpc())).whenConnected();
-    this.pending = pending;
+  ReplicaClient(Supplier<Maintenance> current, long deadlineNanos) {
+    this.current = current;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -74,8 +69,9 @@ public final class ReplicaClient {
    * digests in node order. There is no overall deadline.
    */
   public CompletableFuture<List<ReplicaDigest>> verify(GroupMembers group, Progress progress) {
-    Verification reading = new Verification(seams, leaderOf(group), group, progress);
-    return pending.submit(reading.future(), reading::start);
+    Maintenance core = current.get();
+    Verification reading = new Verification(core.seams(), leaderOf(core, group), group, progress);
+    return core.pending().submit(reading.future(), reading::start);
   }
 
   /**
@@ -83,21 +79,23 @@ public final class ReplicaClient {
    * acknowledged before this call.
    */
   public CompletableFuture<GroupBackup> openBackup(GroupMembers group) {
-    CompletableFuture<GroupBackup> backup = seams.loop().newFuture();
-    return pending.submit(
-        backup,
-        () ->
-            leaderOf(group)
-                .ask(
-                    backup,
-                    InternalApi.Backup.OPEN,
-                    openRequest(group).build(),
-                    OPEN_NANOS,
-                    response ->
-                        opened(group, response).isPresent()
-                            ? Optional.empty()
-                            : Optional.of(response.getNotLeader().getLeader()),
-                    response -> backup.complete(opened(group, response).orElseThrow())));
+    Maintenance core = current.get();
+    CompletableFuture<GroupBackup> backup = core.seams().loop().newFuture();
+    return core.pending()
+        .submit(
+            backup,
+            () ->
+                leaderOf(core, group)
+                    .ask(
+                        backup,
+                        InternalApi.Backup.OPEN,
+                        openRequest(group).build(),
+                        OPEN_NANOS,
+                        response ->
+                            opened(group, response).isPresent()
+                                ? Optional.empty()
+                                : Optional.of(response.getNotLeader().getLeader()),
+                        response -> backup.complete(opened(group, response).orElseThrow())));
   }
 
   /**
@@ -176,30 +174,37 @@ public final class ReplicaClient {
             .setAfter(after)
             .setWithCollections(true)
             .setSinceVersion(sinceVersion);
-    CompletableFuture<ChangePage> page = seams.loop().newFuture();
-    return pending.submit(page, () -> askForPage(backup.keeper(), request, bytes.getAsInt(), page));
+    Maintenance core = current.get();
+    CompletableFuture<ChangePage> page = core.seams().loop().newFuture();
+    return core.pending()
+        .submit(
+            page, () -> askForPage(core.seams(), backup.keeper(), request, bytes.getAsInt(), page));
   }
 
   private void askForPage(
+      ClientSeams seams,
       NodeAddress keeper,
       BackupPageRequest.Builder request,
       int bytes,
       CompletableFuture<ChangePage> page) {
     long beganNanos = seams.loop().nanoTime();
     Consumer<RpcFailure> fail = failing(keeper, page);
-    pageCaller.ask(
-        keeper.client(),
-        InternalApi.Backup.PAGE,
-        request.setLimitBytes(bytes).build(),
-        deadlineNanos,
-        response -> {
-          // A page without values is smaller than its limit, which must grow all the same.
-          pages.took(
-              response.getMore() ? bytes : response.getSerializedSize(),
-              seams.loop().nanoTime() - beganNanos);
-          readPage(response).ifPresentOrElse(page::complete, () -> fail.accept(Caller.MALFORMED));
-        },
-        fail);
+    Caller.on(seams.loop(), new TimeoutExtendingRpc(seams.loop(), seams.rpc()))
+        .whenConnected()
+        .ask(
+            keeper.client(),
+            InternalApi.Backup.PAGE,
+            request.setLimitBytes(bytes).build(),
+            deadlineNanos,
+            response -> {
+              // A page without values is smaller than its limit, which must grow all the same.
+              pages.took(
+                  response.getMore() ? bytes : response.getSerializedSize(),
+                  seams.loop().nanoTime() - beganNanos);
+              readPage(response)
+                  .ifPresentOrElse(page::complete, () -> fail.accept(Caller.MALFORMED));
+            },
+            fail);
   }
 
   /** Releases a backup. Its node also releases it after a minute without reads. */
@@ -213,8 +218,8 @@ public final class ReplicaClient {
         any -> Optional.of(true));
   }
 
-  private LeaderCalls leaderOf(GroupMembers group) {
-    return new LeaderCalls(seams, group, deadlineNanos);
+  private LeaderCalls leaderOf(Maintenance core, GroupMembers group) {
+    return new LeaderCalls(core.seams(), group, deadlineNanos);
   }
 
   private static BackupOpenRequest.Builder openRequest(GroupMembers group) {
@@ -228,15 +233,17 @@ public final class ReplicaClient {
       Q request,
       long nanos,
       Function<R, Optional<T>> reader) {
-    CompletableFuture<T> result = seams.loop().newFuture();
+    Maintenance core = current.get();
+    Caller caller = Caller.on(core.seams().loop(), core.seams().rpc()).whenConnected();
+    CompletableFuture<T> result = GuardedLoop.newRead(core.seams().loop(), nanos);
     Consumer<RpcFailure> fail = failing(node, result);
     Consumer<R> read =
         response ->
             reader
                 .apply(response)
                 .ifPresentOrElse(result::complete, () -> fail.accept(Caller.MALFORMED));
-    return pending.submit(
-        result, () -> caller.ask(node.client(), method, request, nanos, read, fail));
+    return core.pending()
+        .submit(result, () -> caller.ask(node.client(), method, request, nanos, read, fail));
   }
 
   private static Consumer<RpcFailure> failing(NodeAddress node, CompletableFuture<?> result) {

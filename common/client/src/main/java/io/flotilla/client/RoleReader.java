@@ -34,7 +34,7 @@ final class RoleReader {
             .withoutFollowing();
     this.cluster = cluster;
     this.addresses = addresses;
-    this.core = new ClientCore(seams, config, addresses, Optional.empty());
+    this.core = new ClientCore(seams, config, addresses);
     this.options = CallOptions.of(config);
   }
 

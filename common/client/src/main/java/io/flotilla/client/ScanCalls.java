@@ -4,6 +4,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.routing.ShardRouter;
@@ -85,15 +86,21 @@ final class ScanCalls {
     try {
       Requests.checkScan(request);
       StrayCall.READ.note();
-      admission.enter(options, 0);
-      RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
-      call.traceIn(options.trace());
-      pending.submit(call);
-      Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
+      admission.start(options, 0, () -> submit(options, result, withDeadline));
     } catch (FlotillaException refused) {
       result.completeExceptionally(refused);
     }
     return options.deliver(result);
+  }
+
+  private RangeCall submit(
+      CallOptions options, CompletableFuture<?> result, LongFunction<RangeCall> withDeadline) {
+    GuardedLoop.retime(result, options.deadlineNanos());
+    RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
+    call.traceIn(options.trace());
+    pending.submit(call);
+    Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
+    return call;
   }
 
   private void over(RangeCall scan) {

@@ -6,6 +6,7 @@ import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.transaction.TransactionRun;
@@ -27,6 +28,9 @@ final class TransactionCalls {
   private final PendingWork pending;
   private final Nesting nesting;
 
+  /** It outlives a restart, or a nested function would commit apart from the one around it. */
+  private final Object clientId;
+
   /** The router belongs to the loop, and a run may ask for priority on any thread. */
   private volatile Optional<ShardMap> map = Optional.empty();
 
@@ -36,7 +40,8 @@ final class TransactionCalls {
       Flushes flushes,
       ConflictBackoff conflicts,
       PendingWork pending,
-      Nesting nesting) {
+      Nesting nesting,
+      Object clientId) {
     this.seams = context.seams();
     this.context = context;
     this.admission = admission;
@@ -44,6 +49,7 @@ final class TransactionCalls {
     this.conflicts = conflicts;
     this.pending = pending;
     this.nesting = nesting;
+    this.clientId = clientId;
   }
 
   void mapChanged(ShardMap newer) {
@@ -70,7 +76,8 @@ final class TransactionCalls {
 
   CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request, int keysMax, Consumer<TransactionRun> adjust) {
-    CompletableFuture<TransactionResult> result = seams.loop().newFuture();
+    boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;
+    CompletableFuture<TransactionResult> result = options.newCall(seams.loop(), isWrite);
     int bytes = request.getSerializedSize();
     try {
       StrayCall.note(request);
@@ -78,11 +85,20 @@ final class TransactionCalls {
       if (problem.isPresent()) {
         throw Requests.invalid(problem.get());
       }
-      admission.enter(options, bytes);
+      admission.start(options, bytes, () -> submit(options, request, bytes, result, adjust));
     } catch (FlotillaException refused) {
       result.completeExceptionally(refused);
-      return flushes.track(options, result);
     }
+    return flushes.track(options, result);
+  }
+
+  private TransactionRun submit(
+      CallOptions options,
+      TransactRequest request,
+      int bytes,
+      CompletableFuture<TransactionResult> result,
+      Consumer<TransactionRun> adjust) {
+    GuardedLoop.retime(result, options.deadlineNanos());
     TransactionRun run =
         new TransactionRun(
             context,
@@ -97,7 +113,7 @@ final class TransactionCalls {
     adjust.accept(run);
     pending.submit(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
-    return flushes.track(options, result);
+    return run;
   }
 
   /**
@@ -108,7 +124,7 @@ final class TransactionCalls {
       Function<TransactionScope, ? extends CompletionStage<T>> function,
       KeyValueStore parts) {
     return flushes.track(
-        options, admission.counted(options, () -> run(setting(options), parts, function)));
+        options, admission.counted(options, () -> run(options, setting(options), parts, function)));
   }
 
   /**
@@ -126,7 +142,7 @@ final class TransactionCalls {
         } catch (FlotillaException busy) {
           return flushes.track(options, CompletableFuture.failedFuture(busy));
         }
-        return flushes.track(options, run(setting, wrapper, function));
+        return flushes.track(options, run(options, setting, wrapper, function));
       }
     };
   }
@@ -134,7 +150,7 @@ final class TransactionCalls {
   private OptimisticTransaction.Setting setting(CallOptions options) {
     Executor executor = options.executor().orElse(Runnable::run);
     return new OptimisticTransaction.Setting(
-        new OptimisticTransaction.Client(this, nesting, this::groupOf),
+        new OptimisticTransaction.Client(clientId, nesting, this::groupOf),
         conflicts.within(options.deadlineNanos()),
         seams.loop(),
         executor,
@@ -143,10 +159,13 @@ final class TransactionCalls {
   }
 
   private <T> CompletableFuture<T> run(
+      CallOptions options,
       OptimisticTransaction.Setting setting,
       KeyValueStore store,
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    CompletableFuture<T> result = seams.loop().newFuture();
+    CompletableFuture<T> result = options.newCall(seams.loop(), true);
+
+    GuardedLoop.retime(result, options.deadlineNanos());
     return new OptimisticTransaction<>(store, TransactionScope.around(function), setting, result)
         .start(store instanceof FlotillaClient);
   }

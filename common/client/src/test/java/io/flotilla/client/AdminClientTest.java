@@ -35,13 +35,12 @@ final class AdminClientTest {
     FakeCluster cluster = new FakeCluster(1, 1);
     ClientSeams real = cluster.seams();
     AdminClient admin =
-        new AdminClient(
+        admin(
             new ClientSeams(
                 real.loop(),
                 new HalfDead(new RpcFailure(RpcFailure.Code.UNAVAILABLE, REASON)),
                 real.random()),
             new Endpoints(List.of("alive:1", "dead:1"), real.random()),
-            new PendingWork(real.loop()),
             FakeCluster.SECOND);
     CompletableFuture<?> transfer = cluster.await(admin.transferLeader(3, 1));
     CompletionException thrown = catchThrowableOfType(CompletionException.class, transfer::join);
@@ -58,10 +57,9 @@ final class AdminClientTest {
         IntStream.rangeClosed(1, nodes).mapToObj(FakeCluster::address).toList();
     FirstAreSilent network = new FirstAreSilent(real.loop(), silent, new LinkedHashSet<>());
     AdminClient admin =
-        new AdminClient(
+        admin(
             new ClientSeams(real.loop(), network, real.random()),
             new Endpoints(addresses, real.random()),
-            new PendingWork(real.loop()),
             10 * FakeCluster.SECOND);
 
     List<CompletableFuture<StatusResponse>> answers =
@@ -81,10 +79,9 @@ final class AdminClientTest {
     FakeCluster cluster = new FakeCluster(1, 1);
     ClientSeams real = cluster.seams();
     AdminClient admin =
-        new AdminClient(
+        admin(
             new ClientSeams(real.loop(), new HalfDead(new RpcFailure(sent, words)), real.random()),
             new Endpoints(List.of("alive:1", "dead:1"), real.random()),
-            new PendingWork(real.loop()),
             FakeCluster.SECOND);
 
     CompletableFuture<?> resize = cluster.await(admin.resize(ResizeRequest.getDefaultInstance()));
@@ -128,5 +125,10 @@ final class AdminClientTest {
     public RpcStream open(String address, String method, RpcStream.Listener listener) {
       throw new AssertionError("an operator opens no stream");
     }
+  }
+
+  private static AdminClient admin(ClientSeams seams, Endpoints endpoints, long deadlineNanos) {
+    Maintenance core = new Maintenance(seams, endpoints, new PendingWork(seams.loop()));
+    return new AdminClient(() -> core, deadlineNanos);
   }
 }

@@ -96,9 +96,11 @@ final class CloseTest {
     pending.set(new PendingWork(closing));
     AdminClient admin =
         new AdminClient(
-            new ClientSeams(closing, real.rpc(), real.random()),
-            new Endpoints(List.of(FakeCluster.address(1)), real.random()),
-            pending.get(),
+            () ->
+                new Maintenance(
+                    new ClientSeams(closing, real.rpc(), real.random()),
+                    new Endpoints(List.of(FakeCluster.address(1)), real.random()),
+                    pending.get()),
             SECOND);
     assertThat(codeOf(admin.pin(1))).isEqualTo(Code.UNKNOWN_OUTCOME);
     assertThat(codeOf(admin.pin(1))).isEqualTo(Code.UNAVAILABLE);

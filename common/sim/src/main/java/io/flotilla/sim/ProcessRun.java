@@ -14,6 +14,7 @@ import java.util.Set;
 final class ProcessRun {
   final String name;
   final int ordinal;
+  final SharedConnections shared = new SharedConnections();
   private final Set<Connection> connections = new LinkedHashSet<>();
   private long diedAtNanos = Long.MAX_VALUE;
   private boolean silent;
@@ -25,6 +26,9 @@ final class ProcessRun {
 
     /** The pair of nodes may no longer be able to talk; check after a keepalive. */
     void cut(int from, int to);
+
+    /** If this is the calling side, the connection loses everything from now on. */
+    default void drop() {}
   }
 
   ProcessRun(String name, int ordinal) {

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * and faults. It cuts some writes into pieces, as TCP may.
  */
 public final class SimByteStream implements ByteStream {
-  private static final String METHOD = "bytes";
+  static final String METHOD = "bytes";
   private static final int PIECE_BYTES_MAX = 64 << 10;
 
   /** One in so many pieces is cut short. */

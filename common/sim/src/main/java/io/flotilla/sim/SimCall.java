@@ -10,9 +10,6 @@ import java.util.Optional;
 
 /** One unary call: delivered at most once, completed exactly once. */
 final class SimCall {
-  /** The pings of a real connection notice within this time that its other end has gone silent. */
-  private static final long KEEPALIVE_NANOS = 15_000_000_000L;
-
   private final SimNetwork network;
   private final Simulation simulation;
   private final SimNode caller;
@@ -23,6 +20,7 @@ final class SimCall {
   private final RpcReply reply;
   private final long timeoutNanos;
   private final long deadlineNanos;
+  private final long dropsBefore;
   private Optional<Answering> answering = Optional.empty();
   private boolean settled;
 
@@ -108,6 +106,7 @@ final class SimCall {
     this.simulation = network.simulation();
     this.caller = caller;
     this.callerLife = caller.life();
+    this.dropsBefore = callerLife.shared.drops();
     this.address = address;
     this.method = method;
     this.request = request;
@@ -124,7 +123,7 @@ final class SimCall {
         0,
         () -> settle(() -> reply.fail(noAnswer("timed out"))));
     keepAlive();
-    if (!network.isLost()) {
+    if (!callerLife.shared.isDead(address, simulation.now()) && !network.isLost()) {
       long arrival =
           simulation.now()
               + network.delayNanos(request.size())
@@ -137,14 +136,16 @@ final class SimCall {
 
   /** A call with a long timeout ends early if its request or its answer is lost. */
   private void keepAlive() {
-    long checkNanos = simulation.now() + KEEPALIVE_NANOS;
+    long checkNanos = simulation.now() + SharedConnections.KEEPALIVE_NANOS;
     if (checkNanos < deadlineNanos && !settled) {
       simulation.schedule(checkNanos, callerLife, "keepalive", 0, this::checkAlive);
     }
   }
 
   private void checkAlive() {
-    if (answering.filter(Answering::isAtWork).isPresent() || network.holds(caller, address)) {
+    boolean isAtWork =
+        answering.filter(Answering::isAtWork).isPresent() || network.holds(caller, address);
+    if (isAtWork && !isDropped()) {
       keepAlive();
     } else {
       settleSoon(noAnswer("keepalive failed"));
@@ -197,10 +198,14 @@ final class SimCall {
         "answer",
         response,
         () -> {
-          if (!network.isCut(from.ordinal(), caller.ordinal())) {
+          if (!network.isCut(from.ordinal(), caller.ordinal()) && !isDropped()) {
             settle(outcome);
           }
         });
+  }
+
+  private boolean isDropped() {
+    return callerLife.shared.drops() != dropsBefore;
   }
 
   private void settleSoon(RpcFailure failure) {

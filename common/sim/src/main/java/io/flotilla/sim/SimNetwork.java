@@ -134,6 +134,22 @@ public final class SimNetwork {
         .forEach(wire -> wire.halfOpen(to));
   }
 
+  /**
+   * The connections that {@code node} has opened for calls and streams lose everything and report
+   * nothing, as behind a NAT that has restarted. New connections work.
+   */
+  public void dropConnections(SimNode node) {
+    simulation.note(node, "connections dropped", 0);
+    node.life().shared.drop(simulation.now());
+    node.life().connections().forEach(ProcessRun.Connection::drop);
+  }
+
+  /** The later calls and streams of {@code node} use new connections. */
+  public void reconnect(SimNode node) {
+    simulation.meter().count("flotilla_sim_reconnects_total", 1);
+    node.life().shared.replace();
+  }
+
   /** Restores the link between {@code one} and {@code other} in both directions. */
   public void heal(SimNode one, SimNode other) {
     simulation.note(one, "healed", other.ordinal());

@@ -115,6 +115,17 @@ final class SimStream {
       }
     }
 
+    @Override
+    public void drop() {
+      if (this == client && !doomed) {
+        doomed = true;
+        giveUp(this, SharedConnections.KEEPALIVE_NANOS);
+        if (peer != this) {
+          giveUp(peer, SharedConnections.KEEPALIVE_NANOS);
+        }
+      }
+    }
+
     boolean isAt(String serverAddress) {
       return this != client && address.equals(serverAddress);
     }
@@ -195,10 +206,22 @@ final class SimStream {
 
   void open(String method) {
     client.life.keep(client);
-    client.carry("stream open", ByteString.EMPTY, () -> arrived(method));
+    // A stream of bytes has a connection to itself.
+    if (!method.equals(SimByteStream.METHOD)
+        && client.life.shared.isDead(address, simulation.now())) {
+      // gRPC takes a stream for ready as soon as its connection seems to be.
+      client.ready = true;
+      client.transport.execute(() -> client.listener.onReady());
+      client.drop();
+    } else {
+      client.carry("stream open", ByteString.EMPTY, () -> arrived(method));
+    }
   }
 
   private void arrived(String method) {
+    if (doomed) {
+      return;
+    }
     if (network.serverAt(address).isEmpty()) {
       client.over(new RpcFailure(RpcFailure.Code.UNSENT, "unknown address " + address));
       return;
@@ -248,8 +271,12 @@ final class SimStream {
   }
 
   private void giveUp(End end) {
+    giveUp(end, network.keepaliveNanos());
+  }
+
+  private void giveUp(End end, long delayNanos) {
     simulation.schedule(
-        simulation.now() + network.keepaliveNanos(),
+        simulation.now() + delayNanos,
         end.life,
         "stream broken",
         0,

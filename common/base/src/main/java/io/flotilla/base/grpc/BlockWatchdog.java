@@ -1,10 +1,10 @@
 package io.flotilla.base.grpc;
 
 import io.flotilla.base.grpc.HandoverLoop.Running;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.flotilla.base.runtime.Daemons;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +28,7 @@ final class BlockWatchdog {
   private static final int STALLED_CHECKS_MAX = 20;
 
   /** Not the timer of CompletableFuture, which runs continuations itself. */
-  private static final ScheduledThreadPoolExecutor TIMER = timer();
+  private static final ScheduledExecutorService TIMER = Daemons.timer("flotilla-watchdog", 1);
 
   private final HandoverLoop loop;
   private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -95,7 +95,7 @@ final class BlockWatchdog {
       Throwable where = new Throwable("the blocked continuation");
       where.setStackTrace(thread.getStackTrace());
       // On another thread, because the continuation may be blocked in the logger.
-      TIMER.getThreadFactory().newThread(() -> warn(where)).start();
+      Daemons.threads("flotilla-watchdog").newThread(() -> warn(where)).start();
     }
   }
 
@@ -106,13 +106,5 @@ final class BlockWatchdog {
             "a continuation blocks, which delays other requests; use an Async stage or"
                 + " withExecutor",
             where);
-  }
-
-  private static ScheduledThreadPoolExecutor timer() {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("flotilla-watchdog", true));
-    timer.setKeepAliveTime(10, TimeUnit.SECONDS);
-    timer.allowCoreThreadTimeOut(true);
-    return timer;
   }
 }

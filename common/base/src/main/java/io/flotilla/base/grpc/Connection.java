@@ -1,5 +1,6 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.runtime.Daemons;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -8,7 +9,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +23,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Any thread; no lock is held during channel operations.
  */
 final class Connection extends Channel {
+  static final ScheduledExecutorService TIMER = Daemons.timer("flotilla-connect", 1);
+
   private final ManagedChannel channel;
   private final ConnectTimeouts timeouts;
   private volatile int waits;
@@ -75,7 +78,12 @@ final class Connection extends Channel {
     channel.shutdownNow();
   }
 
-  private boolean isReady() {
+  /** Whether it was shut down, and its last call has ended. */
+  boolean isTerminated() {
+    return channel.isTerminated();
+  }
+
+  boolean isReady() {
     return channel.getState(false) == ConnectivityState.READY;
   }
 
@@ -84,8 +92,7 @@ final class Connection extends Channel {
     if (waiting.isEmpty() || waiting.get().hasSent()) {
       ConnectWait opened = new ConnectWait();
       waiting = Optional.of(opened);
-      CompletableFuture.delayedExecutor(timeouts.waitNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-          .execute(() -> waited(opened));
+      var unused = TIMER.schedule(() -> waited(opened), timeouts.waitNanos(), TimeUnit.NANOSECONDS);
     }
     return waiting.get();
   }

@@ -1,6 +1,7 @@
 package io.flotilla.base.grpc;
 
 import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.runtime.Daemons;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.HandshakeFailure;
 import io.flotilla.base.tls.Tls;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -36,10 +38,18 @@ final class Connections {
   /** The wait for a stream of bytes doubles with each timeout, so that a slow connect succeeds. */
   private static final int DIAL_DOUBLINGS_MAX = 4;
 
+  /** The threads of gRPC's own pool would stay for a second after the last channel. */
+  private static final Executor OFFLOADED = Daemons.pool("flotilla-offload");
+
   private static final String CLOSED = "the connection was closed";
 
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
+
+  /** Those that take no new calls, and may still have some under way. */
+  private final Set<Connection> retired = ConcurrentHashMap.newKeySet();
+
+  private final Runnable stopReloading;
   private final RpcLimits limits;
   private final Optional<NetworkLoop> loop;
   private final ConnectTimeouts timeouts;
@@ -51,6 +61,7 @@ final class Connections {
     this.limits = limits;
     this.loop = loop;
     this.timeouts = timeouts;
+    this.stopReloading = tls.isEnabled() ? GrpcTls.reloadFiles(tls) : () -> {};
   }
 
   /**
@@ -98,8 +109,16 @@ final class Connections {
     return slot == null || closed ? CLOSED : slot.failure;
   }
 
+  /** One that is still connecting stays, because a frozen server would get one after another. */
+  void retireAll() {
+    retired.removeIf(Connection::isTerminated);
+    slots.values().forEach(Slot::retire);
+  }
+
   void close() {
     closed = true;
+    stopReloading.run();
+    retired.forEach(Connection::shutdownNow);
     for (Slot slot : slots.values()) {
       slot.take().ifPresent(Connection::shutdownNow);
     }
@@ -142,6 +161,7 @@ final class Connections {
     }
     return builder
         .directExecutor()
+        .offloadExecutor(OFFLOADED)
         .disableRetry()
         .disableServiceConfigLookUp()
         .maxInboundMessageSize(limits.messageBytesMax())
@@ -223,6 +243,14 @@ final class Connections {
         connection = Optional.empty();
       }
       stalled.shutdownNow();
+    }
+
+    void retire() {
+      if (connection.filter(Connection::isReady).isPresent()) {
+        Optional<Connection> taken = take();
+        taken.ifPresent(retired::add);
+        taken.ifPresent(Connection::shutdown);
+      }
     }
 
     void drop(String address, Connection failed, Status status) {

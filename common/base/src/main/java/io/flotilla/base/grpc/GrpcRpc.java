@@ -15,7 +15,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -155,8 +154,8 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   private void showLife(String address) {
     RpcReply ignored = RpcReply.of(answer -> {}, failure -> {});
     // The transport is in the middle of a read, and must not be entered from there.
-    CompletableFuture.delayedExecutor(0, TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(() -> ask(address, HEALTH, ByteString.EMPTY, limits.keepAliveNanos(), ignored));
+    Connection.TIMER.execute(
+        () -> ask(address, HEALTH, ByteString.EMPTY, limits.keepAliveNanos(), ignored));
   }
 
   /**
@@ -181,6 +180,14 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   /** A {@link ByteStream.Dialer} with this client's TLS and routes. On the client's loop. */
   public void dial(String address, ByteStream.Acceptor connected, Consumer<RpcFailure> failed) {
     connections.dial(address, connected, () -> failed.accept(notConnected(address)));
+  }
+
+  /**
+   * Makes later calls open new connections. Those under way go on, and each old connection closes
+   * after its last one.
+   */
+  public void reconnect() {
+    connections.retireAll();
   }
 
   /** Cancels all calls in flight and closes the connections. */

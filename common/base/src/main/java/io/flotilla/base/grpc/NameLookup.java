@@ -3,10 +3,10 @@ package io.flotilla.base.grpc;
 import com.google.common.net.InetAddresses;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.runtime.Daemons;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,9 +15,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -31,14 +28,7 @@ import java.util.stream.Stream;
 final class NameLookup extends NameResolver.Factory {
   static final String TARGET = "flotilla:///node";
 
-  private static final Executor THREADS =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          1,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          new DefaultThreadFactory("flotilla-lookup", true));
+  private static final Executor THREADS = Daemons.pool("flotilla-lookup");
 
   private final HostPort address;
 

@@ -1,5 +1,6 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.runtime.DeferredFuture;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.tls.GrpcTls;
@@ -24,8 +25,10 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -77,10 +80,17 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     this.onFatal = onFatal;
   }
 
-  /** A loop that goes on while a continuation or a stage of one of its futures blocks. */
+  private NetworkLoop(ThreadFactory threads, Consumer<Throwable> onFatal) {
+    this.onFatal = onFatal;
+    this.loop = new HandoverLoop(threads, io(), TASKS_MILLIS_MAX, this::fail);
+  }
+
+  /**
+   * A loop that goes on while a continuation or a stage of one of its futures blocks. {@code
+   * onFatal} also receives the errors of the transport, on any thread.
+   */
   public static NetworkLoop forApplication(String name, Consumer<Throwable> onFatal) {
-    return new NetworkLoop(
-        new HandoverLoop(new DefaultThreadFactory(name, true), io(), TASKS_MILLIS_MAX), onFatal);
+    return new NetworkLoop(new DefaultThreadFactory(name, true), onFatal);
   }
 
   private static IoHandlerFactory io() {
@@ -137,9 +147,7 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
 
   @Override
   public <T> CompletableFuture<T> newFuture() {
-    return loop instanceof HandoverLoop handover
-        ? new DeferredFuture<>(this, handover)
-        : EventLoop.super.newFuture();
+    return loop instanceof HandoverLoop ? new DeferredFuture<>(this) : EventLoop.super.newFuture();
   }
 
   /**
@@ -153,6 +161,9 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     Future<?> end = loop.shutdownGracefully(quiet, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     if (!loop.inEventLoop()) {
       end.awaitUninterruptibly(CLOSE_MILLIS_MAX);
+      if (loop instanceof HandoverLoop handover) {
+        handover.awaitLastThread(Duration.ofMillis(QUIET_MILLIS));
+      }
     }
   }
 
@@ -204,8 +215,12 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     try {
       task.run();
     } catch (Throwable thrown) {
-      isOver = true;
-      onFatal.accept(thrown);
+      fail(thrown);
     }
+  }
+
+  private void fail(Throwable thrown) {
+    isOver = true;
+    onFatal.accept(thrown);
   }
 }

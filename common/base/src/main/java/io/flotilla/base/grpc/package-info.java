@@ -20,8 +20,7 @@
  * NetworkLoop                   an event loop that also serves sockets
  * ├ HalfCloseEpollHandler       keeps a half-closed socket in epoll
  * ├ HandoverLoop                moves a client's loop to a new thread
- * ├ BlockWatchdog               detects the blocked continuation that requires it
- * └ DeferredFuture              keeps continuations out of the loop's tasks
+ * └ BlockWatchdog               detects the blocked continuation that requires it
  * BoundedStream                 bounds the unsent bytes of a stream
  * ByteMethods, ByteMarshaller   methods whose messages are bytes
  * FailureStatus                 failures to gRPC statuses and back

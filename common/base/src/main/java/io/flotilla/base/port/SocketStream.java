@@ -191,12 +191,14 @@ public final class SocketStream implements ByteStream {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      // Bytes may be missing by now, and what follows here can fail for lack of memory.
+      isClosing = true;
+      abort();
       if (!(cause instanceof IOException
           || cause instanceof UncheckedIOException
           || cause instanceof DecoderException)) {
         LOG.error("closing the connection of {}", channel().remoteAddress(), cause);
       }
-      abort();
     }
   }
 }

@@ -19,6 +19,11 @@ public interface ForwardingRpc extends Rpc {
   }
 
   @Override
+  default void suspect(String address, long silentSinceNanos) {
+    inner().suspect(address, silentSinceNanos);
+  }
+
+  @Override
   default void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     inner().ask(address, method, request, timeoutNanos, reply);

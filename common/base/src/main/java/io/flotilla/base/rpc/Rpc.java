@@ -57,4 +57,10 @@ public interface Rpc {
   default boolean isCarrying(String address) {
     return false;
   }
+
+  /**
+   * A stream to {@code address} has been silent since this time of the loop, so later calls and
+   * streams may need a new connection. On the loop that uses the streams.
+   */
+  default void suspect(String address, long silentSinceNanos) {}
 }

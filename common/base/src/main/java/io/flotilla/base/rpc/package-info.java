@@ -7,6 +7,7 @@
  * ├ ForwardingRpc               changes only how streams are opened
  * ├ SlowTransferDetector        finds a message that arrives slowly
  * ├ TimeoutExtendingRpc         waits for such a message
+ * ├ ReconnectingRpc             replaces connections that fall silent
  * ├ Distance                    what long links do to limits
  * ├ CongestionWindow            how much of a copy may be under way
  * └ AdaptiveBatchSize           how many bytes suit the rate of a link

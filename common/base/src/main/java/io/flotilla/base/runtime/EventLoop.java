@@ -51,6 +51,12 @@ public interface EventLoop {
     continuation.run();
   }
 
+  /**
+   * An error, such as an exhausted heap, has interrupted work for this loop outside its tasks, and
+   * may have left its state half changed. A loop that can be replaced stops. Any thread.
+   */
+  default void reportError(Error error) {}
+
   /** A future for this loop to complete. Waiting for it on this loop throws. Any thread. */
   default <T> CompletableFuture<T> newFuture() {
     return new LoopFuture<>(this);

@@ -14,6 +14,11 @@ public class LoopFuture<T> extends CompletableFuture<T> {
     this.loop = loop;
   }
 
+  /** The loop that completes this future. */
+  public final EventLoop loop() {
+    return loop;
+  }
+
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
     return new LoopFuture<>(loop);

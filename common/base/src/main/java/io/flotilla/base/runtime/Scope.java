@@ -74,6 +74,11 @@ public final class Scope implements EventLoop {
   }
 
   @Override
+  public void reportError(Error error) {
+    loop.reportError(error);
+  }
+
+  @Override
   public <T> CompletableFuture<T> newFuture() {
     return loop.newFuture();
   }

@@ -32,6 +32,11 @@ public final class GrpcTls {
     offloadHandshake(socket);
   }
 
+  /** Reads the files again every second, until the result is run. */
+  public static Runnable reloadFiles(Tls tls) {
+    return TlsContexts.of(tls).use();
+  }
+
   /** Keeps the handshake of a new outgoing connection off its loop. */
   public static void offloadHandshake(Channel socket) {
     socket.pipeline().addFirst(new OffloadedHandshake(failure -> {}));

@@ -1,6 +1,6 @@
 package io.flotilla.base.tls;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.flotilla.base.runtime.Daemons;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
@@ -18,10 +18,14 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Executors;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -45,9 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TlsContexts {
   /** Runs handshakes and reads files, so that no event loop does. */
-  static final ScheduledExecutorService THREADS =
-      Executors.newScheduledThreadPool(
-          2, new ThreadFactoryBuilder().setDaemon(true).setNameFormat("flotilla-tls-%d").build());
+  static final ScheduledExecutorService THREADS = Daemons.timer("flotilla-tls", 2);
 
   private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
   private static final long POLL_SECONDS = 1;
@@ -67,6 +69,8 @@ final class TlsContexts {
   private volatile Credentials current;
   private volatile Optional<Expiry> expiry = Optional.empty();
   private volatile Consumer<String> onReload = loaded -> {};
+  private final Set<Object> users = new HashSet<>();
+  private Future<?> polls = CompletableFuture.completedFuture(true);
   private long installedNanos;
   private String lastProblem = "";
   private Optional<Object> otherCopy = Optional.empty();
@@ -85,11 +89,16 @@ final class TlsContexts {
     install(first);
   }
 
-  /** Reads the files again every second until the result is garbage. */
+  /**
+   * A node's files are read again every second until the result is garbage, and a client's while it
+   * is in {@link #use}.
+   */
   static TlsContexts watch(Credentials first, OptionalInt node) {
     try {
       TlsContexts contexts = new TlsContexts(first, node);
-      pollLater(new WeakReference<>(contexts));
+      if (node.isPresent()) {
+        var unusedStop = contexts.use();
+      }
       return contexts;
     } catch (GeneralSecurityException | IOException refused) {
       throw new TlsFileException(
@@ -107,6 +116,20 @@ final class TlsContexts {
   synchronized Object otherCopy(BiFunction<Credentials, OptionalInt, ?> create) {
     otherCopy = otherCopy.or(() -> Optional.of(create.apply(current, node)));
     return otherCopy.orElseThrow();
+  }
+
+  /**
+   * Polls the files until the result is run. An application may keep its settings in a static
+   * field, and a thread that polled for them would keep the application from being unloaded.
+   */
+  synchronized Runnable use() {
+    if (users.isEmpty()) {
+      Runnable poll = pollOf(new WeakReference<>(this));
+      polls = THREADS.scheduleWithFixedDelay(poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+    }
+    Object user = new Object();
+    users.add(user);
+    return () -> leave(user);
   }
 
   boolean isOfNode() {
@@ -160,16 +183,21 @@ final class TlsContexts {
     }
   }
 
-  private static void pollLater(WeakReference<TlsContexts> watched) {
-    Runnable poll =
-        () -> {
-          TlsContexts contexts = watched.get();
-          if (contexts != null) {
-            contexts.reload();
-            pollLater(watched);
-          }
-        };
-    var unused = THREADS.schedule(poll, POLL_SECONDS, TimeUnit.SECONDS);
+  private synchronized void leave(Object user) {
+    if (users.remove(user) && users.isEmpty()) {
+      polls.cancel(false);
+    }
+  }
+
+  /** An exception ends the polls. */
+  private static Runnable pollOf(WeakReference<TlsContexts> watched) {
+    return () -> {
+      try {
+        Optional.ofNullable(watched.get()).orElseThrow(CancellationException::new).reload();
+      } catch (OutOfMemoryError passing) {
+        // The next poll reads the files.
+      }
+    };
   }
 
   private void reload() {

@@ -36,7 +36,8 @@ public final class JoinedTransaction<T> {
       OptimisticTransaction.Setting setting) {
     outer.enter();
     // Side by side, two of them could read the same value, and one would undo the other's write.
-    var unused = outer.lineUp(turn).thenRun(() -> run(function, outer.inner(setting)));
+    Futures.onResult(
+        setting.loop(), outer.lineUp(turn), any -> run(function, outer.inner(setting)));
     Futures.onCancel(result, () -> end(() -> {}, () -> {}));
     return result;
   }

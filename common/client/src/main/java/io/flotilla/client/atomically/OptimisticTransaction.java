@@ -13,6 +13,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
@@ -157,6 +158,8 @@ public final class OptimisticTransaction<T> {
   }
 
   private void takePriorities(int conflicts, KeyPriorities.Used keys, long id) {
+    // From here on, the function may take any time, and its calls have timeouts of their own.
+    GuardedLoop.retime(result, GuardedLoop.NO_TIMEOUT);
     KeyPriorities priorities = new KeyPriorities(store, setting.client().groups(), id);
     // A run that has lost despite its priorities may have taken longer than the runs before it.
     long runNanos =
@@ -166,11 +169,12 @@ public final class OptimisticTransaction<T> {
     CompletableFuture<?> taken = priorities.take(keys, runNanos, result::isDone);
     Extensions extensions = new Extensions(priorities);
     extensions.next();
-    var unused =
-        taken.thenRun(
-            () ->
-                Futures.execute(
-                    setting.runs(), () -> new Run(conflicts, priorities, extensions).start()));
+    Futures.onResult(
+        setting.loop(),
+        taken,
+        any ->
+            Futures.execute(
+                setting.runs(), () -> new Run(conflicts, priorities, extensions).start()));
   }
 
   /** Keeps the priorities of a slow run, also while it waits for the rest of them. */
@@ -303,20 +307,19 @@ public final class OptimisticTransaction<T> {
     }
 
     private void confirm(Compare read, Runnable done) {
-      var unused =
-          reads
-              .isCurrent(read)
-              .whenComplete(
-                  (isCurrent, failure) -> {
-                    if (failure != null) {
-                      fail(failure);
-                    } else if (isCurrent) {
-                      done.run();
-                    } else {
-                      // This counts as no conflict, so that a slow reader never ends with BUSY.
-                      next(conflicts, reads.usedWith(List.of(), lost));
-                    }
-                  });
+      Futures.whenDone(
+          setting.loop(),
+          reads.isCurrent(read),
+          (isCurrent, failure) -> {
+            if (failure != null) {
+              fail(failure);
+            } else if (isCurrent) {
+              done.run();
+            } else {
+              // This counts as no conflict, so that a slow reader never ends with BUSY.
+              next(conflicts, reads.usedWith(List.of(), lost));
+            }
+          });
     }
 
     private void commit(
@@ -334,20 +337,21 @@ public final class OptimisticTransaction<T> {
       }
       CompletableFuture<TransactionResult> commit = send(priorities.pass(transaction));
       Futures.onCancel(result, () -> commit.cancel(false));
-      var unused =
-          commit.whenComplete(
-              (outcome, failure) -> {
-                priorities.end();
-                if (failure != null) {
-                  failed.accept(failure);
-                } else if (outcome.succeeded()) {
-                  done.accept(outcome.reports());
-                } else if (outcome.failed().filter(FailedCondition::getIsBounds).isPresent()) {
-                  failed.accept(KeyWrites.outOfBounds(outcome.failed().orElseThrow().getKey()));
-                } else {
-                  conflicted(outcome.failed().map(FailedCondition::getKey));
-                }
-              });
+      Futures.whenDone(
+          setting.loop(),
+          commit,
+          (outcome, failure) -> {
+            priorities.end();
+            if (failure != null) {
+              failed.accept(failure);
+            } else if (outcome.succeeded()) {
+              done.accept(outcome.reports());
+            } else if (outcome.failed().filter(FailedCondition::getIsBounds).isPresent()) {
+              failed.accept(KeyWrites.outOfBounds(outcome.failed().orElseThrow().getKey()));
+            } else {
+              conflicted(outcome.failed().map(FailedCondition::getKey));
+            }
+          });
     }
 
     private void conflicted(Optional<ByteString> key) {

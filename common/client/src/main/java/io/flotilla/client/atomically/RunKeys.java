@@ -75,21 +75,20 @@ public final class RunKeys {
             CurrentRun.execute(Optional.empty(), () -> failed.accept(Futures.causeOf(failure)));
     Consumer<T> succeed =
         value -> CurrentRun.execute(Optional.empty(), () -> succeeded.accept(value));
-    var unused =
-        asCurrent(() -> CompletableFuture.completedFuture(this).thenCompose(function))
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    stages.succeeded();
-                    Runnable end =
-                        () ->
-                            stages.lostFailure().ifPresentOrElse(fail, () -> succeed.accept(value));
-                    var unusedEnd = stages.ended().thenRun(end);
-                  } else {
-                    fail.accept(failure);
-                  }
-                  stages.leave();
-                });
+    Futures.whenDone(
+        stages.loop,
+        asCurrent(() -> CompletableFuture.completedFuture(this).thenCompose(function)),
+        (value, failure) -> {
+          if (failure == null) {
+            stages.succeeded();
+            Runnable end =
+                () -> stages.lostFailure().ifPresentOrElse(fail, () -> succeed.accept(value));
+            Futures.onResult(stages.loop, stages.ended(), any -> end.run());
+          } else {
+            fail.accept(failure);
+          }
+          stages.leave();
+        });
   }
 
   /** Executes {@code code} as a part of this run, so that its transactions join the run. */

@@ -29,15 +29,16 @@ final class RunRead<T> {
     this.stages = stages;
     this.delivered = stages.newRead(this::deliver);
     stages.enter();
-    var unused =
-        stored.whenComplete(
-            (found, failure) -> {
-              completion.complete(
-                  failure == null
-                      ? () -> delivered.complete(found)
-                      : () -> delivered.completeExceptionally(failure));
-              Futures.execute(deliveries, this::deliver);
-            });
+    Futures.whenDone(
+        stages.loop,
+        stored,
+        (found, failure) -> {
+          completion.complete(
+              failure == null
+                  ? () -> delivered.complete(found)
+                  : () -> delivered.completeExceptionally(failure));
+          Futures.execute(deliveries, this::deliver);
+        });
   }
 
   /** Waits for the store, whose call has a deadline. */

@@ -2,6 +2,7 @@ package io.flotilla.client.atomically;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.LoopFuture;
+import io.flotilla.client.handoff.Futures;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 final class RunStages {
   private static final long REVIEW_NANOS = 10_000_000;
 
-  private final EventLoop loop;
+  final EventLoop loop;
 
   /** Starts with the function. It never rises from 0. */
   private final AtomicInteger open = new AtomicInteger(1);
@@ -203,8 +204,7 @@ final class RunStages {
 
     /** Unlike the stage's own methods, allOf makes no further stage of this class. */
     private void whenDone(Consumer<Throwable> action) {
-      var unused =
-          CompletableFuture.allOf(this).whenComplete((any, thrown) -> action.accept(thrown));
+      Futures.whenDone(loop, CompletableFuture.allOf(this), (any, thrown) -> action.accept(thrown));
     }
 
     private void end(Throwable thrown) {

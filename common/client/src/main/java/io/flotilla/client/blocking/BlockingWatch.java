@@ -1,11 +1,13 @@
 package io.flotilla.client.blocking;
 
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +21,10 @@ public final class BlockingWatch<K, V> implements AutoCloseable {
   private final KeyspaceLayout<K, V> layout;
   private final Waits waits;
   private final AtomicBoolean hasListener = new AtomicBoolean();
+
+  /** An error that has ended a poll, perhaps after that had taken changes. */
+  private final AtomicReference<Error> interruption = new AtomicReference<>();
+
   private volatile boolean isClosed;
 
   BlockingWatch(Watch watch, KeyspaceLayout<K, V> layout, Waits waits) {
@@ -33,7 +39,18 @@ public final class BlockingWatch<K, V> implements AutoCloseable {
    */
   public List<Change<K, V>> poll(Duration timeout) {
     requireNoListener(hasListener.get());
-    return next(timeout);
+    Error earlier = interruption.get();
+    if (earlier != null) {
+      close();
+      throw new FlotillaException(
+          FlotillaException.Code.TOO_OLD, "the watch may have lost changes to " + earlier, earlier);
+    }
+    try {
+      return next(timeout);
+    } catch (Error error) {
+      interruption.set(error);
+      throw error;
+    }
   }
 
   /**

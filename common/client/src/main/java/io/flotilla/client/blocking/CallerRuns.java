@@ -2,12 +2,14 @@ package io.flotilla.client.blocking;
 
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.handoff.Futures;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -34,9 +36,9 @@ final class CallerRuns<T> {
 
   T runIn(Start<T> start) {
     CompletableFuture<T> result = start.with(this::handOver);
-    var unused = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
     try {
-      for (Optional<Runnable> next = tasks.take(); next.isPresent(); next = tasks.take()) {
+      var unused = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
+      for (Optional<Runnable> next = take(result); next.isPresent(); next = take(result)) {
         next.get().run();
       }
     } catch (InterruptedException interrupt) {
@@ -44,6 +46,10 @@ final class CallerRuns<T> {
       if (result.cancel(false)) {
         throw hasReturned ? Waits.interruptedWrite() : Waits.interrupted();
       }
+    } catch (Error error) {
+      // Nobody is left to run the function, so the transaction would stay pending for ever.
+      Futures.loopOf(result).reportError(error);
+      throw error;
     }
     try {
       return result.join();
@@ -52,6 +58,18 @@ final class CallerRuns<T> {
     } catch (CancellationException cancelled) {
       // Since JDK 23, join throws a new exception in the place of the function's own.
       throw (CancellationException) result.handle((value, failure) -> failure).join();
+    }
+  }
+
+  /** The heap may have had no room for the empty element, so this also looks at the result. */
+  private Optional<Runnable> take(CompletableFuture<T> result) throws InterruptedException {
+    while (true) {
+      Optional<Runnable> next = tasks.poll(1, TimeUnit.SECONDS);
+      if (next != null) {
+        return next;
+      } else if (result.isDone() && tasks.isEmpty()) {
+        return Optional.empty();
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import io.flotilla.base.runtime.Daemons;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
@@ -8,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +24,8 @@ final class TakenLocks {
   private record Taker(Thread thread, String name) {}
 
   private static final Map<Taker, HeldLock> HELD = new ConcurrentHashMap<>();
+
+  private static final ScheduledExecutorService TIMER = Daemons.timer("flotilla-locks", 1);
 
   private TakenLocks() {}
 
@@ -40,13 +44,15 @@ final class TakenLocks {
     HeldLock own = HELD.get(new Taker(thread, name));
     if (own != null && FunctionRunner.isSameClient(store, own.store())) {
       Throwable call = new IllegalStateException("the second call is here");
-      CompletableFuture.delayedExecutor(WARNING_SECONDS, TimeUnit.SECONDS, Runnable::run)
-          .execute(
+      var unused =
+          TIMER.schedule(
               () -> {
                 if (!wait.isDone() && own.isHeld()) {
                   warn(thread, name, call);
                 }
-              });
+              },
+              WARNING_SECONDS,
+              TimeUnit.SECONDS);
     }
     return wait;
   }

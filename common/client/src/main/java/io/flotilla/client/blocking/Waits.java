@@ -80,6 +80,11 @@ record Waits(BooleanSupplier isOnLoop) {
       var unused = future.thenAccept(discard);
       Thread.currentThread().interrupt();
       throw onInterrupt.get();
+    } catch (Error error) {
+      // A lock that nobody has would otherwise be renewed for ever.
+      future.cancel(false);
+      var unused = future.thenAccept(discard);
+      throw error;
     } finally {
       resume.run();
     }

@@ -16,6 +16,7 @@ import io.flotilla.v1.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -62,11 +63,15 @@ final class NodeStream {
   /** The id of the cluster, until the first frame has named it. */
   private String cluster;
 
+  /** Since when an answer is owed and no frame has come; empty if none is owed. */
+  private Optional<Long> silentSince = Optional.empty();
+
   private long receivedNanos;
   private long highestAnswered;
   private int withdrawn;
   private boolean isFlushQueued;
   private boolean isAlarmSet;
+  private boolean isAccepted;
   private boolean isOver;
 
   NodeStream(
@@ -97,6 +102,20 @@ final class NodeStream {
   /** Whether no attempt is queued or in flight. */
   boolean isIdle() {
     return queue.isEmpty() && sent.size() == 0;
+  }
+
+  /** Whether the connection was made. */
+  boolean isAccepted() {
+    return isAccepted;
+  }
+
+  boolean hasAnswered() {
+    return highestAnswered > 0;
+  }
+
+  /** Since when it has been owed an answer without receiving a frame. */
+  Optional<Long> silentSince() {
+    return isOver ? Optional.empty() : silentSince;
   }
 
   /** Whether a frame was received recently. */
@@ -156,6 +175,7 @@ final class NodeStream {
   }
 
   private void ready() {
+    isAccepted = true;
     reachability.connected(address);
     flush();
   }
@@ -223,6 +243,7 @@ final class NodeStream {
       }
       if (bytes > 0) {
         pace.sent(first, frame.getOperationsCount(), now);
+        silentSince = silentSince.isPresent() ? silentSince : Optional.of(now);
       }
       if (bytes > 0 || frame.getCancelledCount() > 0) {
         stream.send(frame.setCluster(cluster).build().toByteString());
@@ -246,6 +267,7 @@ final class NodeStream {
         highestAnswered = Math.max(highestAnswered, outcome.getCall());
         sent.remove(outcome.getCall()).ifPresent(attempt -> answered(attempt, outcome, now));
       }
+      silentSince = sent.size() > 0 ? Optional.of(now) : Optional.empty();
       if (!queue.isEmpty() && !isFlushQueued) {
         // After the continuations of these answers, so that their calls share the frame.
         isFlushQueued = true;

@@ -10,11 +10,11 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One stream per node, opened on demand. Owned by the loop. */
+/** One link per node, opened on demand. Owned by the loop. */
 final class NodeStreams {
   private final ClientSeams seams;
   private final NodeStream.Listener listener;
-  private final TreeMap<String, NodeStream> streams = new TreeMap<>();
+  private final TreeMap<String, NodeLink> links = new TreeMap<>();
   private final List<String> endpoints;
   private final Supplier<String> cluster;
   private final Reachability reachability;
@@ -63,14 +63,17 @@ final class NodeStreams {
 
   /** The stream to {@code address}, reopened if it has ended. */
   private NodeStream direct(String address) {
-    NodeStream known = streams.get(address);
-    if (known != null && !known.isOver()) {
-      return known;
+    NodeLink link = links.get(address);
+    if (link == null) {
+      link = new NodeLink(seams.loop(), seams.rpc(), () -> open(address));
+      links.put(address, link);
     }
-    NodeStream opened =
-        new NodeStream(address, cluster.get(), seams.rpc(), seams.loop(), reachability, listener);
-    streams.put(address, opened);
-    return opened;
+    return link.stream();
+  }
+
+  private NodeStream open(String address) {
+    return new NodeStream(
+        address, cluster.get(), seams.rpc(), seams.loop(), reachability, listener);
   }
 
   /** Closes idle streams to nodes that no longer serve any group. */
@@ -82,7 +85,7 @@ final class NodeStreams {
       }
     }
     reachability.keepOnly(serving);
-    streams
+    links
         .entrySet()
         .removeIf(
             entry -> {
@@ -95,7 +98,7 @@ final class NodeStreams {
   }
 
   void close() {
-    streams.values().forEach(NodeStream::close);
-    streams.clear();
+    links.values().forEach(NodeLink::close);
+    links.clear();
   }
 }

@@ -264,9 +264,11 @@ public final class PendingCall extends DueHeap.Entry {
     return List.of(dropped);
   }
 
-  /** Whether an earlier attempt is still open on the same stream. */
+  /** Whether an earlier attempt is still open at the same address. */
   boolean isRepetition(Attempt attempt) {
-    return open.stream().anyMatch(other -> other.stream == attempt.stream && other.id < attempt.id);
+    return open.stream()
+        .anyMatch(
+            other -> other.stream.address.equals(attempt.stream.address) && other.id < attempt.id);
   }
 
   /** Removes an attempt that was answered, withdrawn or lost with its stream. */

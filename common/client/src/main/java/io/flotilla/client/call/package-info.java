@@ -8,8 +8,9 @@
  * ├ NearReads, Zone         send reads to a replica in the client's zone
  * ├ PendingCall, Attempt    a call, and one try of it
  * ├ DueHeap                 their timeouts
- * └ NodeStreams             one stream for each node
+ * └ NodeStreams             one link for each node
  *   ├ Reachability          the addresses that work
+ *   ├ NodeLink              replaces a stream that falls silent
  *   └ NodeStream            batches attempts into frames
  *     ├ FramePace           decides when to send a frame
  *     ├ AttemptTable        the attempts that were sent

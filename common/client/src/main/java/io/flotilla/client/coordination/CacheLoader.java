@@ -47,6 +47,10 @@ final class CacheLoader {
   private final NavigableMap<ByteString, WatchToken> pages = new TreeMap<>(KeyOrder.UNSIGNED);
 
   private Optional<Watch> watch = Optional.empty();
+
+  /** The key whose listeners may not have heard of its change yet. */
+  private Optional<ByteString> changing = Optional.empty();
+
   private boolean hasLoaded;
   private long bytes;
 
@@ -65,11 +69,34 @@ final class CacheLoader {
   /** Any thread. */
   CompletableFuture<PrefixCache> start() {
     tasks.track(cache.ended, this::end);
+    tasks.loop.execute(
+        () -> {
+          tasks.loop.keep(cache.ended, this::resume);
+          begin();
+        });
+    return loaded;
+  }
+
+  private void begin() {
     tasks.then(cache.ended, cause -> watch.ifPresent(Watch::close), never -> {});
     tasks.then(cache.ended, catchUps::end, never -> {});
     tasks.then(loaded, done -> {}, this::end);
-    tasks.loop.execute(this::load);
-    return loaded;
+    load();
+  }
+
+  /**
+   * The client has restarted. Each row was once true, and a load replaces them all. Everything else
+   * may be half changed, and is made anew.
+   */
+  private void resume() {
+    watch.ifPresent(Watch::close);
+    catchUps.forget();
+    bytes =
+        cache.rows.entrySet().stream()
+            .mapToLong(row -> sizeOf(row.getKey(), Optional.of(row.getValue())))
+            .sum();
+    changing.ifPresent(this::tell);
+    begin();
   }
 
   /** The failure for a scan without a watch token. */
@@ -186,6 +213,7 @@ final class CacheLoader {
     if (LockKeys.is(key) && !LockKeys.areAskedFor(prefix)) {
       return;
     }
+    changing = Optional.of(key);
     Optional<VersionedValue> old =
         Optional.ofNullable(
             row.isPresent() ? cache.rows.put(key, row.get()) : cache.rows.remove(key));
@@ -193,8 +221,13 @@ final class CacheLoader {
     if (bytes > BYTES_MAX) {
       end(Requests.invalid("the prefix is above a cache's 256 MiB"));
     } else if (!row.equals(old)) {
-      cache.listeners.forEach(listener -> tasks.tell(() -> listener.accept(key)));
+      tell(key);
     }
+    changing = Optional.empty();
+  }
+
+  private void tell(ByteString key) {
+    cache.listeners.forEach(listener -> tasks.tell(() -> listener.accept(key)));
   }
 
   private static long sizeOf(ByteString key, Optional<VersionedValue> row) {

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.ScanResponse;
@@ -44,6 +45,7 @@ final class CatchUps {
   CompletableFuture<Void> add(Duration timeout) {
     long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(timeout), TIMEOUT_NANOS_MAX));
     Waiter waiter = new Waiter();
+    GuardedLoop.retime(waiter.result, nanos);
     tasks.track(waiter.result, waiter::fail);
     tasks.loop.execute(() -> end.ifPresentOrElse(waiter::fail, () -> waiter.start(nanos)));
     return waiter.result;
@@ -54,6 +56,12 @@ final class CatchUps {
     watch = Optional.of(opened);
     // An earlier goal may lie in another cluster, and would then never be reached.
     waiting.forEach(waiter -> waiter.goal.ifPresent(earlier -> waiter.scan()));
+  }
+
+  /** The client has restarted, which has failed the callers. */
+  void forget() {
+    waiting.clear();
+    watch = Optional.empty();
   }
 
   /** Answers the callers whose goals the cache has reached. */

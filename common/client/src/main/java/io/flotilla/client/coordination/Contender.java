@@ -158,8 +158,9 @@ final class Contender {
         // A client that was still connecting has no such limit yet.
         patience.ifPresent(Contender.this::limitFirstLook);
       }
+      tasks.loop.keep(lease.ended, this::resume);
       current = Optional.of(this);
-      tasks.then(lease.ended, ended -> watch.ifPresent(Watch::close), never -> {});
+      closeWatchAtEnd();
       tasks.then(lease.lost(), this::lost, never -> {});
       tasks.then(
           store.put(key, owner, PutOptions.lease(lease.lease())),
@@ -168,6 +169,20 @@ final class Contender {
             look();
           },
           lease::lose);
+    }
+
+    private void closeWatchAtEnd() {
+      tasks.then(lease.ended, ended -> watch.ifPresent(Watch::close), never -> {});
+    }
+
+    /** The client has restarted, which has failed the call unless it had won the lock. */
+    private void resume() {
+      watch.ifPresent(Watch::close);
+      closeWatchAtEnd();
+      tasks.then(
+          result,
+          lock -> lock.filter(any -> isHolder).ifPresentOrElse(any -> look(), lease::leave),
+          failure -> lease.leave());
     }
 
     private void lost(FlotillaException cause) {

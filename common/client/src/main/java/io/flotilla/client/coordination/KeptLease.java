@@ -9,9 +9,11 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A lease that renews itself until it is closed or lost. It counts as lost as soon as this process
@@ -57,7 +59,7 @@ public final class KeptLease implements AutoCloseable {
     this.lease = lease;
     this.ttlNanos = ttlNanos;
     this.renewedNanos = grantedNanos;
-    this.lost = tasks.loop.newFuture();
+    this.lost = tasks.loop.newLastingFuture();
   }
 
   static CompletableFuture<KeptLease> grant(
@@ -82,6 +84,7 @@ public final class KeptLease implements AutoCloseable {
           KeptLease kept = new KeptLease(store, tasks, lease, ttl.toNanos(), sentNanos);
           tasks.remember(kept, kept.revoked);
           tasks.track(kept.ended, kept::lose);
+          tasks.loop.keep(kept.revoked, kept::resume);
           kept.renewed(sentNanos);
           if (kept.isAlive()) {
             if (!granted.complete(kept)) {
@@ -107,7 +110,7 @@ public final class KeptLease implements AutoCloseable {
   public boolean isAlive() {
     // SAFETY holder-doubts-first: a paused process may ask before its timers have run
     if (nanosLeft() <= 0) {
-      lose(new FlotillaException(Code.LEASE_EXPIRED, "the lease could not be renewed in time"));
+      lose(notRenewed());
     }
     return !isOver.get();
   }
@@ -122,12 +125,13 @@ public final class KeptLease implements AutoCloseable {
    * the client goes on trying in the background.
    */
   public CompletableFuture<Void> release() {
-    isOver.set(true);
     isReleased = true;
-    CompletableFuture<Void> released = tasks.loop.newFuture();
+    isOver.set(true);
+    CompletableFuture<Void> released =
+        GuardedLoop.newWrite(tasks.loop.current(), GuardedLoop.NO_TIMEOUT, new AtomicReference<>());
     CompletableFuture<Boolean> first = revoke(REVOKES_MAX);
     Futures.onFailure(first, released::completeExceptionally);
-    var unused = first.thenRun(() -> released.complete(null));
+    Futures.onResult(tasks.loop, first, existed -> released.complete(null));
     stop();
     return released;
   }
@@ -155,10 +159,30 @@ public final class KeptLease implements AutoCloseable {
    */
   void lose(FlotillaException cause) {
     if (isOver.compareAndSet(false, true)) {
-      lost.complete(cause);
-      stop();
-      tasks.loop.schedule(ttlNanos / MARGIN_OF, this::leaveOnce);
+      announceLoss(cause);
     }
+  }
+
+  private void announceLoss(FlotillaException cause) {
+    lost.complete(cause);
+    stop();
+    tasks.loop.schedule(ttlNanos / MARGIN_OF, this::leaveOnce);
+  }
+
+  /** The client has restarted. The time of the last renewal is all that a living lease rests on. */
+  private void resume() {
+    if (isReleased) {
+      stop();
+      revokeAgain(REVOKES_MAX);
+    } else if (isOver.get()) {
+      announceLoss(notRenewed());
+    } else {
+      renewed(renewedNanos);
+    }
+  }
+
+  private static FlotillaException notRenewed() {
+    return new FlotillaException(Code.LEASE_EXPIRED, "the lease could not be renewed in time");
   }
 
   /** Releases the lease without waiting. */

@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Lease;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.LastingLoop;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class Tasks {
   /** A call has already been repeated until its deadline, so this only prevents a busy loop. */
   static final long RETRY_NANOS = 100_000_000;
 
-  final EventLoop loop;
+  final LastingLoop loop;
   private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
   private final Map<Long, KeptLease> unrevoked = new ConcurrentSkipListMap<>();
   private final BooleanSupplier isConnected;
@@ -33,13 +34,13 @@ public final class Tasks {
    * @param loop runs one task at a time
    */
   public Tasks(EventLoop loop) {
-    this(loop, () -> true);
+    this(new LastingLoop(loop), () -> true);
   }
 
   /**
    * @param isConnected whether the store has found its cluster; it is asked on the loop
    */
-  public Tasks(EventLoop loop, BooleanSupplier isConnected) {
+  public Tasks(LastingLoop loop, BooleanSupplier isConnected) {
     this.loop = loop;
     this.isConnected = isConnected;
   }
@@ -63,6 +64,11 @@ public final class Tasks {
    */
   public void loseLeases(FlotillaException cause) {
     unrevoked.values().forEach(kept -> kept.lose(cause));
+  }
+
+  /** Tells the holders whose leases could have ended, for a loop whose timers do not run. */
+  public void checkLeases() {
+    unrevoked.values().forEach(KeptLease::isAlive);
   }
 
   boolean isClosed() {
@@ -90,10 +96,10 @@ public final class Tasks {
     }
   }
 
-  /** Continues in a task of the loop. */
+  /** Continues in a task of the loop, unless the client restarts first. */
   <T> void then(
       CompletableFuture<T> call, Consumer<T> onResult, Consumer<FlotillaException> onFailure) {
-    Futures.continueOn(loop, call, onResult, onFailure);
+    Futures.continueOn(loop.current(), call, onResult, onFailure);
   }
 
   /** Runs an application's listener, which must not be able to stop the loop. */

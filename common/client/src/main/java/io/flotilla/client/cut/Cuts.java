@@ -14,6 +14,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.request.RetriedCall;
 import io.flotilla.internal.v1.GroupLook;
@@ -82,7 +83,7 @@ public final class Cuts {
 
   private CompletableFuture<PinnedCut> submit(TakeCutRequest.Builder message, long timeoutNanos) {
     Time time = Time.until(loop.nanoTime() + timeoutNanos, CALL_NANOS);
-    CompletableFuture<PinnedCut> result = loop.newFuture();
+    CompletableFuture<PinnedCut> result = GuardedLoop.newRead(loop, timeoutNanos);
     var unused = result.whenComplete((cut, failure) -> requests.decrementAndGet());
     if (requests.incrementAndGet() > PENDING_MAX) {
       result.completeExceptionally(

@@ -1,8 +1,10 @@
 package io.flotilla.client.delivery;
 
+import io.flotilla.base.runtime.DeferredFuture;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.delivery.Backlog.Batch;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
@@ -38,6 +40,7 @@ public final class ChangeBuffer {
   private final AtomicReference<Backlog> state;
   private final Queue<NextCall> calls = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isReviewing = new AtomicBoolean();
+  private final AtomicReference<Error> deliveryError = new AtomicReference<>();
   private volatile long reviewNanos = REVIEW_NANOS_MIN;
   private volatile Optional<FlotillaException> failure = Optional.empty();
 
@@ -106,18 +109,35 @@ public final class ChangeBuffer {
 
   /** Why the watch has ended. */
   public Optional<FlotillaException> failure() {
-    return failure;
+    return failure.or(() -> Optional.ofNullable(deliveryError.get()).map(ChangeBuffer::lostTo));
+  }
+
+  /** Where the next changes must begin. */
+  WatchToken received() {
+    return state().received();
+  }
+
+  /** An error has interrupted a delivery, which may have lost changes. It allocates nothing. */
+  void interrupted(Error error) {
+    deliveryError.compareAndSet(null, error);
+    loop.reportError(error);
+  }
+
+  /** The client has restarted, and its timers are gone. */
+  void resume() {
+    isReviewing.set(false);
+    failure().ifPresentOrElse(this::fail, this::wake);
   }
 
   boolean hasNews() {
-    return state().hasFree() || failure.isPresent();
+    return state().hasFree() || failure().isPresent();
   }
 
   void enlist(NextCall call) {
     if (!calls.contains(call)) {
       calls.add(call);
     }
-    failure.ifPresentOrElse(this::fail, this::wake);
+    failure().ifPresentOrElse(this::fail, this::wake);
   }
 
   /** Lends the free changes to a future, if there are any and it is still wanted. */
@@ -160,15 +180,20 @@ public final class ChangeBuffer {
 
   /** Offers in a stage of the loop's own future, so that the application's stages may block. */
   private void offer(NextCall call) {
-    CompletableFuture<Void> turn = loop.newFuture();
+    CompletableFuture<Void> turn = new DeferredFuture<>(loop);
     // The JDK runs this stage after the next one, or on the loop's new thread if that one blocks.
-    var unusedResume = turn.thenRun(call.future::runOtherStages);
-    var unused = turn.thenRun(() -> call.offer(call.future::isAwaited));
+    Futures.onResult(loop, turn, any -> call.future.runOtherStages());
+    Futures.onResult(loop, turn, any -> call.offer(call.future::isAwaited));
     turn.complete(null);
   }
 
   private Backlog state() {
     return Objects.requireNonNull(state.get());
+  }
+
+  private static FlotillaException lostTo(Error error) {
+    return new FlotillaException(
+        FlotillaException.Code.TOO_OLD, "the watch may have lost changes to " + error, error);
   }
 
   private static void warn() {

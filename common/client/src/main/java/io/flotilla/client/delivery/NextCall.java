@@ -57,6 +57,11 @@ final class NextCall {
     // Only a stage of another future may have been abandoned without a trace.
     boolean isOpenly = future.isAwaitedOpenly();
     lent = buffer.lend(isWanted);
-    return lent.isPresent() && future.complete(isOpenly ? lent.get().read() : lent.get());
+    try {
+      return lent.isPresent() && future.complete(isOpenly ? lent.get().read() : lent.get());
+    } catch (Error error) {
+      buffer.interrupted(error);
+      throw error;
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
 import java.util.ArrayDeque;
@@ -42,7 +43,7 @@ public final class BufferedFeed implements Feed, FeedSink {
   private BufferedFeed(
       Watchers watchers, Supplier<CompletableFuture<Cut>> cuts, FeedSpec spec, long deadlineNanos) {
     this.loop = watchers.loop();
-    this.opened = loop.newFuture();
+    this.opened = GuardedLoop.newRead(loop, deadlineNanos);
     this.run = new FeedRun(watchers, cuts, spec, deadlineNanos, this);
   }
 

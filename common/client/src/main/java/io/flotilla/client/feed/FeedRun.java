@@ -107,16 +107,15 @@ public final class FeedRun {
   }
 
   private void takeCut(Consumer<Cut> taken, Consumer<FlotillaException> failed) {
-    var unused =
-        cuts.get()
-            .whenComplete(
-                (cut, failure) -> {
-                  if (failure == null) {
-                    taken.accept(cut);
-                  } else {
-                    failed.accept((FlotillaException) Futures.causeOf(failure));
-                  }
-                });
+    Futures.whenDone(
+        cuts.get(),
+        (cut, failure) -> {
+          if (failure == null) {
+            taken.accept(cut);
+          } else {
+            failed.accept((FlotillaException) Futures.causeOf(failure));
+          }
+        });
   }
 
   /** May run on the thread that started the feed. The watcher's start hands over to the loop. */

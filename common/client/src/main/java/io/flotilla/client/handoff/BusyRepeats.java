@@ -42,20 +42,20 @@ public final class BusyRepeats {
       Supplier<CompletableFuture<T>> start,
       CompletableFuture<T> result) {
     Futures.onCancel(result, () -> call.cancel(false));
-    var unused =
-        call.whenComplete(
-            (value, failure) -> {
-              long now = successes.get();
-              if (failure == null) {
-                successes.incrementAndGet();
-                result.complete(value);
-              } else if (isBusy(failure) && now > before && !result.isDone()) {
-                atOnceMax = Math.max(AT_ONCE_MIN, (now - before) / PARTS_OF_DEADLINE);
-                follow(start.get(), now, start, result);
-              } else {
-                result.completeExceptionally(Futures.causeOf(failure));
-              }
-            });
+    Futures.whenDone(
+        call,
+        (value, failure) -> {
+          long now = successes.get();
+          if (failure == null) {
+            successes.incrementAndGet();
+            result.complete(value);
+          } else if (isBusy(failure) && now > before && !result.isDone()) {
+            atOnceMax = Math.max(AT_ONCE_MIN, (now - before) / PARTS_OF_DEADLINE);
+            follow(start.get(), now, start, result);
+          } else {
+            result.completeExceptionally(Futures.causeOf(failure));
+          }
+        });
   }
 
   private static boolean isBusy(Throwable failure) {

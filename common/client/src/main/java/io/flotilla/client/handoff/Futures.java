@@ -1,6 +1,8 @@
 package io.flotilla.client.handoff;
 
+import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.LoopFuture;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,6 +20,8 @@ import java.util.function.Supplier;
  * back to the call.
  */
 public final class Futures {
+  private static final EventLoop NO_LOOP = new CallerLoop();
+
   private Futures() {}
 
   public static <S, T> CompletableFuture<T> map(
@@ -49,19 +54,21 @@ public final class Futures {
                 mapped.complete(null);
               }
             });
-    var unused =
-        source.whenComplete(
-            (value, failure) -> {
-              Runnable complete =
-                  failure == null
-                      ? () -> {
-                        if (!complete(mapped, () -> result.apply(value))) {
-                          onUnwanted.accept(value);
-                        }
-                      }
-                      : () -> mapped.completeExceptionally(failure);
-              execute(executor, complete);
-            });
+    Runnable release = GuardedLoop.guardFollower(source, mapped);
+    whenDone(
+        source,
+        (value, failure) -> {
+          Runnable complete =
+              failure == null
+                  ? () -> {
+                    if (!complete(mapped, () -> result.apply(value))) {
+                      onUnwanted.accept(value);
+                    }
+                  }
+                  : () -> mapped.completeExceptionally(failure);
+          execute(executor, complete);
+          release.run();
+        });
   }
 
   /**
@@ -77,6 +84,50 @@ public final class Futures {
       future.completeExceptionally(thrown);
       return false;
     }
+  }
+
+  /**
+   * Runs the next step of a call when {@code source} has ended. The JDK would put an error of that
+   * step into a future that nobody reads, and the call would never end. So {@code loop} hears of
+   * it.
+   */
+  public static <T> void whenDone(
+      EventLoop loop, CompletableFuture<T> source, BiConsumer<? super T, Throwable> step) {
+    var unused =
+        source.whenComplete(
+            (value, failure) -> {
+              try {
+                step.accept(value, failure);
+              } catch (Error error) {
+                // SAFETY stages-report-errors: nothing else would end the call of this step
+                loop.reportError(error);
+              }
+            });
+  }
+
+  /** The same for the loop of {@code source}, if it has one. */
+  public static <T> void whenDone(
+      CompletableFuture<T> source, BiConsumer<? super T, Throwable> step) {
+    whenDone(loopOf(source), source, step);
+  }
+
+  /** The same for a step that follows only a result. */
+  public static <T> void onResult(EventLoop loop, CompletableFuture<T> source, Consumer<T> step) {
+    whenDone(
+        loop,
+        source,
+        (value, failure) -> {
+          if (failure == null) {
+            step.accept(value);
+          } else if (causeOf(failure) instanceof Error error) {
+            throw error;
+          }
+        });
+  }
+
+  /** The loop that completes {@code future}, or else one that only ignores errors. */
+  public static EventLoop loopOf(CompletableFuture<?> future) {
+    return future instanceof LoopFuture<?> own ? own.loop() : NO_LOOP;
   }
 
   /** Completes when all calls have ended, with their results in the same order. */
@@ -100,13 +151,14 @@ public final class Futures {
       CompletableFuture<T> call,
       Consumer<T> onResult,
       Consumer<FlotillaException> onFailure) {
-    var unused =
-        call.whenComplete(
-            (result, failure) ->
-                loop.execute(
-                    failure == null
-                        ? () -> onResult.accept(result)
-                        : () -> onFailure.accept(typed(failure))));
+    whenDone(
+        loop,
+        call,
+        (result, failure) ->
+            loop.execute(
+                failure == null
+                    ? () -> onResult.accept(result)
+                    : () -> onFailure.accept(typed(failure))));
   }
 
   private static FlotillaException typed(Throwable failure) {
@@ -129,13 +181,13 @@ public final class Futures {
 
   /** Gives {@code action} the failure of {@code future}, if it fails. */
   public static void onFailure(CompletableFuture<?> future, Consumer<Throwable> action) {
-    var unused =
-        future.whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                action.accept(failure);
-              }
-            });
+    whenDone(
+        future,
+        (value, failure) -> {
+          if (failure != null) {
+            action.accept(failure);
+          }
+        });
   }
 
   public static void onCancel(CompletableFuture<?> future, Runnable action) {

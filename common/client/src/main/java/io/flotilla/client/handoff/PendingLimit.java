@@ -38,6 +38,7 @@ public final class PendingLimit {
           Comparator.comparingInt(Waiter::calls).thenComparingLong(Waiter::ticket));
 
   private final AtomicLong tickets = new AtomicLong();
+  private volatile boolean isLifted;
 
   public PendingLimit(int callsMax, long bytesMax) {
     this.callsMax = callsMax;
@@ -88,7 +89,17 @@ public final class PendingLimit {
   }
 
   private boolean tryAcquireInWindow(int size, int calls) {
+    if (isLifted) {
+      force(size);
+      return true;
+    }
     return tryAcquire(size, calls, Math.max(size, BULK_BYTES_MAX));
+  }
+
+  /** Lets all present and later waiters in. */
+  public void lift() {
+    isLifted = true;
+    admitWaiters();
   }
 
   /** Reserves capacity above the limit, for a part of a call that was admitted. */

@@ -44,16 +44,22 @@ public final class ResourceFuture<T> extends LoopFuture<T> {
       Function<S, T> result,
       Executor executor,
       Consumer<S> release) {
-    ResourceFuture<T> future = new ResourceFuture<>(loop);
-    var unused =
-        future.whenComplete(
-            (value, failure) -> {
-              if (!call.isDone()) {
-                call.cancel(false);
-              }
-            });
-    Futures.forward(call, future, result, executor, release);
-    return future;
+    try {
+      ResourceFuture<T> future = new ResourceFuture<>(loop);
+      var unused =
+          future.whenComplete(
+              (value, failure) -> {
+                if (!call.isDone()) {
+                  call.cancel(false);
+                }
+              });
+      Futures.forward(call, future, result, executor, release);
+      return future;
+    } catch (Error error) {
+      // The call has started, and nobody would release its result.
+      loop.reportError(error);
+      throw error;
+    }
   }
 
   @Override

@@ -8,6 +8,8 @@
  * Futures        carries a result back, and a cancellation forth
  * ResourceFuture carries a result that must be closed, or releases it if nobody takes it
  * BusyRepeats    repeats the refused calls of a work with many keys, while that makes progress
+ * GuardedLoop    stops at the first error, and can end the open calls without the loop
+ * LastingLoop    takes leases, caches and watches to the next loop after a restart
  * </pre>
  */
 package io.flotilla.client.handoff;

@@ -12,6 +12,7 @@ import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.RoleRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -31,17 +32,19 @@ public final class Reservations {
     CompletableFuture<Outcome> send(int slot, Operation.Builder request);
   }
 
-  final Uplink uplink;
+  final Supplier<Uplink> uplink;
 
   private final Sender sender;
   private final AdminClient admin;
-  private final ClientSeams seams;
+  private final Supplier<ClientSeams> current;
 
-  public Reservations(Sender sender, AdminClient admin, ClientSeams seams, Uplink uplink) {
+  /** The suppliers give other objects after a restart of the client. */
+  public Reservations(
+      Sender sender, AdminClient admin, Supplier<ClientSeams> current, Supplier<Uplink> uplink) {
     this.uplink = uplink;
     this.sender = sender;
     this.admin = admin;
-    this.seams = seams;
+    this.current = current;
   }
 
   /** The reservation of shard 0. */
@@ -100,6 +103,7 @@ public final class Reservations {
   }
 
   private CompletableFuture<ReservedWriter> draw(ReservationSnapshot seen, long mark) {
+    ClientSeams seams = current.get();
     CompletableFuture<ReservedWriter> next = seams.loop().newFuture();
     seams
         .loop()

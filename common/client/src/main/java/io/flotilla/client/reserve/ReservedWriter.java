@@ -181,7 +181,7 @@ public final class ReservedWriter {
     }
     List<CompletableFuture<Void>> shards = new ArrayList<>();
     byShard.forEach(
-        (shard, its) -> shards.add(reservations.uplink.send(id, new ShardRows(shard, its))));
+        (shard, its) -> shards.add(reservations.uplink.get().send(id, new ShardRows(shard, its))));
     return Futures.all(shards).thenAccept(done -> {});
   }
 

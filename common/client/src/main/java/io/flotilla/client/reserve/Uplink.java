@@ -4,10 +4,12 @@ import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.PendingWork;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Keeps only so many bytes of reserved writes under way as the link carries in about a second.
@@ -40,7 +42,8 @@ public final class Uplink {
 
   /** Sends all batches, and completes when the last one is stored. */
   CompletableFuture<Void> send(long writer, Batches batches) {
-    CompletableFuture<Void> result = loop.newFuture();
+    CompletableFuture<Void> result =
+        GuardedLoop.newWrite(loop, GuardedLoop.NO_TIMEOUT, new AtomicReference<>());
     return pending.submit(
         result,
         () -> {

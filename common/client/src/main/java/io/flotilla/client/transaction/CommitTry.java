@@ -3,6 +3,7 @@ package io.flotilla.client.transaction;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Session;
 import io.flotilla.client.session.Sessions;
@@ -315,21 +316,22 @@ final class CommitTry {
 
   /** If the locks time out meanwhile, home has aborted this try, whatever the check says. */
   private void decideAfter(CompletableFuture<Boolean> check) {
-    var unused =
-        check.whenComplete(
-            (holds, failure) ->
-                run.context
-                    .seams()
-                    .loop()
-                    .execute(
-                        () -> {
-                          if (!Boolean.TRUE.equals(holds)) {
-                            decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
-                          }
-                          if (run.isAt(this)) {
-                            decide();
-                          }
-                        }));
+    Futures.whenDone(
+        run.context.seams().loop(),
+        check,
+        (holds, failure) ->
+            run.context
+                .seams()
+                .loop()
+                .execute(
+                    () -> {
+                      if (!Boolean.TRUE.equals(holds)) {
+                        decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+                      }
+                      if (run.isAt(this)) {
+                        decide();
+                      }
+                    }));
   }
 
   private void decide() {

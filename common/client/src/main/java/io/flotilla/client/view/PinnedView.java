@@ -139,15 +139,15 @@ public final class PinnedView {
     for (CompletableFuture<PinResponse> answer : answers) {
       Futures.onFailure(answer, kept::completeExceptionally);
     }
-    var unused =
-        Futures.all(answers)
-            .thenRun(
-                () -> {
-                  answers.stream()
-                      .flatMap(answer -> answer.join().getShardsList().stream())
-                      .forEach(shard -> rows.put(shard.getShard(), shard.getRows()));
-                  kept.complete(rows);
-                });
+    Futures.onResult(
+        views.seams.loop(),
+        Futures.all(answers),
+        all -> {
+          answers.stream()
+              .flatMap(answer -> answer.join().getShardsList().stream())
+              .forEach(shard -> rows.put(shard.getShard(), shard.getRows()));
+          kept.complete(rows);
+        });
     return kept;
   }
 
@@ -171,7 +171,7 @@ public final class PinnedView {
     CompletableFuture<T> outer = views.seams.loop().newFuture();
     Futures.onFailure(inner, outer::completeExceptionally);
     Futures.onCancel(outer, () -> inner.cancel(false));
-    var unused = inner.thenAccept(value -> outer.complete(convert.apply(value)));
+    Futures.onResult(views.seams.loop(), inner, value -> outer.complete(convert.apply(value)));
     return outer;
   }
 
@@ -197,7 +197,7 @@ public final class PinnedView {
             timeoutNanos);
     Futures.onFailure(answer, outcome::completeExceptionally);
     Futures.onCancel(outcome, () -> answer.cancel(false));
-    var unused = answer.thenAccept(response -> parse(response, outcome));
+    Futures.onResult(views.seams.loop(), answer, response -> parse(response, outcome));
     return outcome;
   }
 
@@ -249,15 +249,16 @@ public final class PinnedView {
     public Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion) {
       CompletableFuture<Outcome> page =
           read(scan.getShards(0), Operation.newBuilder().setScan(scan), timeoutNanos);
-      var unused =
-          page.whenComplete(
-              (outcome, failure) -> {
-                if (failure instanceof FlotillaException refused) {
-                  completion.failed(refused);
-                } else if (failure == null) {
-                  completion.answered(outcome);
-                }
-              });
+      Futures.whenDone(
+          views.seams.loop(),
+          page,
+          (outcome, failure) -> {
+            if (failure instanceof FlotillaException refused) {
+              completion.failed(refused);
+            } else if (failure == null) {
+              completion.answered(outcome);
+            }
+          });
       return new Asked(page::isDone, () -> page.cancel(false));
     }
   }

@@ -80,9 +80,10 @@ public final class Views {
     CompletableFuture<PinnedCut> taken = cuts.takePinned(pins, timeoutNanos);
     Futures.onFailure(taken, result::completeExceptionally);
     // The cut may be there already, and this thread may not be the loop's.
-    var unused =
-        taken.thenAccept(
-            cut -> inbox.add(new Task(() -> claim(cut, deadlineNanos, convert, result), result)));
+    Futures.onResult(
+        seams.loop(),
+        taken,
+        cut -> inbox.add(new Task(() -> claim(cut, deadlineNanos, convert, result), result)));
     return result;
   }
 
@@ -150,16 +151,16 @@ public final class Views {
     PinnedView view = viewOf(cut);
     renewLater(view);
     var unusedEnd = view.dropped.thenRun(() -> handOver(view));
-    var unused =
-        view.keep(deadlineNanos - seams.loop().nanoTime())
-            .whenComplete(
-                (rows, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(notOpened(failure));
-                  } else {
-                    result.complete(convert.apply(new Opened(view, cut.cut(), groups(cut, rows))));
-                  }
-                });
+    Futures.whenDone(
+        seams.loop(),
+        view.keep(deadlineNanos - seams.loop().nanoTime()),
+        (rows, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(notOpened(failure));
+          } else {
+            result.complete(convert.apply(new Opened(view, cut.cut(), groups(cut, rows))));
+          }
+        });
     Futures.onFailure(result, failure -> drop(view));
   }
 

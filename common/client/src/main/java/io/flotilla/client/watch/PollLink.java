@@ -146,8 +146,12 @@ final class PollLink {
       silentTicks = 0;
     }
     // A paused node keeps its connections open.
-    if (++silentTicks >= (followsStall && isReached ? SILENT_TICKS_AFTER_STALL : SILENT_TICKS)
-        || unusedTicks >= UNUSED_TICKS_MAX) {
+    boolean isSilent =
+        ++silentTicks >= (followsStall && isReached ? SILENT_TICKS_AFTER_STALL : SILENT_TICKS);
+    if (isSilent && !isOver) {
+      rpc.suspect(address, loop.nanoTime() - (silentTicks - 1) * TICK_NANOS);
+    }
+    if (isSilent || unusedTicks >= UNUSED_TICKS_MAX) {
       end("no response from " + address);
     } else if (!isOver) {
       loop.schedule(TICK_NANOS, this::tick);

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.ReconnectingRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
@@ -145,13 +146,16 @@ public final class SimCluster {
    */
   public FlotillaClient client(String name, ClientConfig settings, UnaryOperator<Rpc> wrapper) {
     SimNode machine = simulation.node(name);
-    EventLoop loop = machine.loop("client");
     return FlotillaClient.over(
-        new ClientSeams(
-            loop,
-            wrapper.apply(frames.client(simulation.network().rpc(machine), loop, machine)),
-            machine.random("client")),
+        seams(machine, machine.loop("client"), wrapper),
         settings.zone().isEmpty() ? settings.withZone(zoneOf(name)) : settings);
+  }
+
+  /** The network of a client on {@code loop}, in the layers that an application's client has. */
+  public ClientSeams seams(SimNode machine, EventLoop loop, UnaryOperator<Rpc> wrapper) {
+    Rpc framed = frames.client(simulation.network().rpc(machine), loop, machine);
+    Rpc rpc = new ReconnectingRpc(framed, loop, () -> simulation.network().reconnect(machine));
+    return new ClientSeams(loop, wrapper.apply(rpc), machine.random("client"));
   }
 
   /** The steps of automatic placement that have begun, in the words of the log. */

@@ -47,7 +47,8 @@ public enum Feature {
   PROMOTION(15),
   ROLLING_SETTINGS(15),
   ZONES(17),
-  TYPED_ROWS(20);
+  TYPED_ROWS(20),
+  CLIENT_TROUBLES(20);
 
   private final int percent;
 

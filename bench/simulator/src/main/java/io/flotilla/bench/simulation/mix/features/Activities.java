@@ -13,6 +13,7 @@ import io.flotilla.bench.simulation.mix.library.Functions;
 import io.flotilla.bench.simulation.mix.library.LockHolders;
 import io.flotilla.bench.simulation.mix.library.MovedLocks;
 import io.flotilla.bench.simulation.mix.library.StarvedHolder;
+import io.flotilla.bench.simulation.mix.library.TroubledClient;
 import io.flotilla.bench.simulation.mix.library.WideCalls;
 import io.flotilla.bench.simulation.mix.users.Users;
 import io.flotilla.bench.simulation.mix.watch.Feeds;
@@ -61,6 +62,7 @@ public final class Activities {
       case REDIS -> new RedisClients(random);
       case CUTS -> new CutTakers(random);
       case FUNCTIONS -> new Functions(random);
+      case CLIENT_TROUBLES -> new TroubledClient(random);
       case APPLICATION -> new Application(random);
       case WIDE_CALLS -> new WideCalls(random);
       case COUNTS -> new Counts(random);
