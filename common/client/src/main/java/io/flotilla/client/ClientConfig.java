@@ -4,6 +4,8 @@ import static io.flotilla.client.request.Requests.invalid;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.Authorization;
+import io.flotilla.base.tls.SecretFile;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
@@ -11,6 +13,8 @@ import io.flotilla.client.request.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -66,9 +70,6 @@ public record ClientConfig(
     }
     cluster = cluster.strip();
     zone = zone.strip();
-    if (!cluster.isEmpty() && onSuccessor != OnSuccessor.FOLLOW) {
-      throw invalid("only a client that follows failovers can name its cluster");
-    }
   }
 
   /** Settings with the default {@link Nesting} and no zone. */
@@ -104,7 +105,7 @@ public record ClientConfig(
   }
 
   /**
-   * A copy for a client that uses only this cluster and its successors.
+   * A copy for a client that uses only this cluster, and its successors if it follows them.
    *
    * @param id the whole id, as {@code flotilla ctl status} prints it
    */
@@ -178,7 +179,7 @@ public record ClientConfig(
 
   /** A copy that logs in by a password of any bytes. Call {@code withTls} first. */
   public ClientConfig withPassword(String user, ByteString password) {
-    return withAuthorization(Secrets.basic(user, password));
+    return withLogin(() -> Authorization.fixed(Secrets.basic(user, password)));
   }
 
   /** The same for a password in UTF-8. */
@@ -186,16 +187,61 @@ public record ClientConfig(
     return withPassword(user, Utf8.encode(password));
   }
 
-  /** A copy that logs in by a token. Call {@code withTls} first. */
-  public ClientConfig withToken(String token) {
-    return withAuthorization(Secrets.bearer(token));
+  /** The same for a password that changes, in the way of {@link #withTokenSupplier}. */
+  public ClientConfig withPasswordSupplier(String user, Supplier<String> passwords) {
+    return withLogin(
+        () -> Authorization.from(() -> Secrets.basic(user, Utf8.encode(next(passwords)))));
   }
 
-  private ClientConfig withAuthorization(String header) {
+  /** The same for a password in a file, in the way of {@link #withTokenFile}. */
+  public ClientConfig withPasswordFile(String user, Path file) {
+    return withLogin(
+        () -> new SecretFile("the password", file).login(secret -> Secrets.basic(user, secret)));
+  }
+
+  /** A copy that logs in by a token. Call {@code withTls} first. */
+  public ClientConfig withToken(String token) {
+    return withLogin(() -> Authorization.fixed(Secrets.bearer(token)));
+  }
+
+  /**
+   * The same for a token that changes. Calls, locks, watches and feeds outlive the change.
+   *
+   * @param tokens is called now, and again when a node rejects the token, at most once a second.
+   *     Those calls have a thread of their own, so they may block. If one throws or returns no
+   *     other token, the rejected requests fail with UNAUTHENTICATED
+   */
+  public ClientConfig withTokenSupplier(Supplier<String> tokens) {
+    return withLogin(() -> Authorization.from(() -> Secrets.bearer(next(tokens))));
+  }
+
+  /**
+   * The same for a token in a file, which is read now, and again when a node rejects the token. A
+   * pipe is read only once.
+   *
+   * @throws FlotillaException with INVALID_ARGUMENT if the file cannot be used now
+   */
+  public ClientConfig withTokenFile(Path file) {
+    return withLogin(
+        () ->
+            new SecretFile("the token", file)
+                .login(secret -> Secrets.bearer(secret.toStringUtf8())));
+  }
+
+  private ClientConfig withLogin(Supplier<Authorization> login) {
     if (!tls.isRequired()) {
       throw invalid("a password or token needs TLS; call withTls first");
     }
-    return withTls(tls.withAuthorization(header));
+    try {
+      return withTls(tls.withAuthorization(login.get()));
+    } catch (TlsFileException unusable) {
+      throw invalid(String.valueOf(unusable.getMessage()));
+    }
+  }
+
+  private static String next(Supplier<String> secrets) {
+    return Optional.ofNullable(secrets.get())
+        .orElseThrow(() -> invalid("the supplier has returned null"));
   }
 
   private static String address(String text) {

@@ -52,13 +52,14 @@ public final class FlotillaAutoConfiguration {
   @ConditionalOnMissingBean(KeyValueStore.class)
   FlotillaClient flotillaClient(
       FlotillaProperties properties,
+      Environment environment,
       ObjectProvider<CallListener> listeners,
       ObjectProvider<ClusterListener> changes) {
     // A test must never fall back to the real cluster.
     FlotillaProperties.require(
         properties.testKit() == FlotillaProperties.TestKit.NONE,
         "flotilla.test-kit needs the dependency io.flotilla:flotilla-testkit");
-    FlotillaClient client = connect(properties.config(), listeners);
+    FlotillaClient client = connect(properties.config(environment), listeners);
     // The beans are looked up late, so that they may depend on the client.
     client.onClusterChange(
         (from, to, isSuccessor) ->

@@ -1,5 +1,7 @@
 package io.flotilla.spring;
 
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -7,6 +9,8 @@ import io.flotilla.client.Nesting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -28,6 +32,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param clusterId the id of the expected cluster; the client uses only it and its successors
  * @param nesting what happens to calls on a store inside the function of a transaction
  * @param zone where the application runs; it reads from the replicas there
+ * @param passwordFile the file with the password, which is read again when that is rejected
+ * @param tokenFile the file with the token, which is read again when that is rejected
  */
 @ConfigurationProperties("flotilla")
 public record FlotillaProperties(
@@ -43,11 +49,33 @@ public record FlotillaProperties(
     @DefaultValue("none") TestKit testKit,
     @DefaultValue("") String clusterId,
     @DefaultValue("join") Nesting nesting,
-    @DefaultValue("") String zone) {
+    @DefaultValue("") String zone,
+    @DefaultValue("") String passwordFile,
+    @DefaultValue("") String tokenFile) {
   static final String CACHE_PREFIX = "cache/";
 
   @ConstructorBinding
   public FlotillaProperties {}
+
+  /** Properties with no password or token in a file. */
+  public FlotillaProperties(
+      List<String> endpoints,
+      Duration deadline,
+      String ca,
+      String cert,
+      String key,
+      String user,
+      String password,
+      String token,
+      Cache cache,
+      TestKit testKit,
+      String clusterId,
+      Nesting nesting,
+      String zone) {
+    this(
+        endpoints, deadline, ca, cert, key, user, password, token, cache, testKit, clusterId,
+        nesting, zone, "", "");
+  }
 
   /** Properties with the default nesting and no zone. */
   public FlotillaProperties(
@@ -118,12 +146,25 @@ public record FlotillaProperties(
     return "FlotillaProperties" + endpoints;
   }
 
-  /** Refuses a half-given login or TLS, with which the client would silently connect without. */
-  ClientConfig config() {
+  /**
+   * Refuses a half-given login or TLS, with which the client would silently connect without.
+   *
+   * @param environment is asked again when a secret has been rejected
+   */
+  ClientConfig config(Environment environment) {
     require(cert.isEmpty() == key.isEmpty(), "set flotilla.cert and flotilla.key together");
     require(
-        user.isEmpty() == password.isEmpty(), "set flotilla.user and flotilla.password together");
-    require(user.isEmpty() || token.isEmpty(), "set flotilla.user or flotilla.token, not both");
+        password.isEmpty() || passwordFile.isEmpty(),
+        "set flotilla.password or flotilla.password-file, not both");
+    require(
+        token.isEmpty() || tokenFile.isEmpty(),
+        "set flotilla.token or flotilla.token-file, not both");
+    require(
+        user.isEmpty() == (password + passwordFile).isEmpty(),
+        "set flotilla.user and flotilla.password together");
+    require(
+        user.isEmpty() || (token + tokenFile).isEmpty(),
+        "set flotilla.user or flotilla.token, not both");
     ClientConfig config =
         ClientConfig.of(endpoints)
             .withDeadline(deadline)
@@ -131,17 +172,36 @@ public record FlotillaProperties(
             .withNesting(nesting)
             .withZone(zone);
     if (ca.isEmpty()) {
-      require((cert + user + token).isEmpty(), "a certificate or a login needs flotilla.ca");
+      require(
+          (cert + user + token + tokenFile).isEmpty(),
+          "a certificate or a login needs flotilla.ca");
       return config;
     }
     config =
         cert.isEmpty()
             ? config.withTls(Path.of(ca))
             : config.withTls(Path.of(ca), Path.of(cert), Path.of(key));
-    if (!user.isEmpty()) {
-      return config.withPassword(user, password);
+    return withLogin(
+        config, () -> Binder.get(environment).bindOrCreate("flotilla", FlotillaProperties.class));
+  }
+
+  private ClientConfig withLogin(ClientConfig config, Supplier<FlotillaProperties> current) {
+    if (!passwordFile.isEmpty()) {
+      return config.withPasswordFile(user, Path.of(passwordFile));
+    } else if (!password.isEmpty()) {
+      return config.withPasswordSupplier(user, firstThen(password, () -> current.get().password()));
+    } else if (!tokenFile.isEmpty()) {
+      return config.withTokenFile(Path.of(tokenFile));
     }
-    return token.isEmpty() ? config : config.withToken(token);
+    return token.isEmpty()
+        ? config
+        : config.withTokenSupplier(firstThen(token, () -> current.get().token()));
+  }
+
+  /** An application may have made these properties itself, so the first secret is theirs. */
+  private static Supplier<String> firstThen(String first, Supplier<String> later) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    return () -> isFirst.getAndSet(false) ? first : later.get();
   }
 
   static void require(boolean holds, String problem) {

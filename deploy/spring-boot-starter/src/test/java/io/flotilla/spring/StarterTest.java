@@ -3,6 +3,22 @@ package io.flotilla.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.client.Secrets;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import org.springframework.boot.test.util.TestPropertyValues;
+import io.flotilla.base.tls.Authorization;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Base64;
+import java.security.cert.X509Certificate;
+import java.security.KeyStore;
+import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.springframework.context.ApplicationContext;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.testkit.FakeFlotilla;
@@ -116,6 +132,9 @@ final class StarterTest {
   @Test
   void wrongPropertiesStopTheApplicationAndNameTheCause() {
     assertRefused(runner.withPropertyValues("flotilla.token=secret"), "needs flotilla.ca");
+    assertRefused(runner.withPropertyValues("flotilla.token-file=t"), "needs flotilla.ca");
+    assertRefused(runner.withPropertyValues("flotilla.token=t", "flotilla.token-file=t"), "both");
+    assertRefused(runner.withPropertyValues("flotilla.password-file=p"), "password together");
     assertRefused(runner.withPropertyValues("flotilla.cert=a.crt"), "key together");
     assertRefused(runner.withPropertyValues("flotilla.user=ada"), "password together");
     assertRefused(
@@ -123,11 +142,44 @@ final class StarterTest {
   }
 
   @Test
+  void eachKindOfSecretIsReadAgainWhenItIsRejected(@TempDir Path temp) throws Exception {
+    Path file = Files.createTempFile(temp, "secret", "");
+    for (String name : List.of("token", "token-file", "password", "password-file")) {
+      boolean isToken = name.startsWith("token");
+      boolean isFile = name.endsWith("file");
+      Files.writeString(file, "first\n");
+      fake.withPropertyValues(
+              writeCa(temp.resolve("ca.crt")),
+              "flotilla.user=" + (isToken ? "" : "ada"),
+              "flotilla." + name + "=" + (isFile ? file : "first"))
+          .run(
+              context -> {
+                Authorization login = config(context).tls().login();
+                Files.writeString(file, "second\n");
+                TestPropertyValues.of("flotilla." + name + "=" + (isFile ? file : "second"))
+                    .applyTo(context);
+
+                CompletableFuture<Object> judged = new CompletableFuture<>();
+                RpcReply reply = RpcReply.of(judged::complete, judged::complete);
+                login
+                    .guard(login.header(), reply, () -> judged.complete("again"))
+                    .fail(new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "revoked"));
+                judged.join();
+                assertThat(login.header())
+                    .isEqualTo(
+                        isToken
+                            ? Secrets.bearer("second")
+                            : Secrets.basic("ada", ByteString.copyFromUtf8("second")));
+              });
+    }
+  }
+
+  @Test
   void theIdOfTheClusterReachesTheClient() {
     fake.withPropertyValues("flotilla.cluster-id=east")
         .run(
             context ->
-                assertThat(context.getBean(FlotillaProperties.class).config().cluster())
+                assertThat(config(context).cluster())
                     .isEqualTo("east"));
   }
 
@@ -136,11 +188,25 @@ final class StarterTest {
     fake.withPropertyValues("flotilla.zone=eu-a")
         .run(
             context ->
-                assertThat(context.getBean(FlotillaProperties.class).config().zone())
+                assertThat(config(context).zone())
                     .isEqualTo("eu-a"));
   }
 
   private static void assertRefused(ApplicationContextRunner runner, String cause) {
     runner.run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(cause));
+  }
+
+  private static ClientConfig config(ApplicationContext context) {
+    return context.getBean(FlotillaProperties.class).config(context.getEnvironment());
+  }
+
+  /** Any certificate does, because nothing connects. */
+  private static String writeCa(Path file) throws Exception {
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init((KeyStore) null);
+    X509Certificate any = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0];
+    String text = Base64.getMimeEncoder().encodeToString(any.getEncoded());
+    Files.writeString(file, "-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n");
+    return "flotilla.ca=" + file;
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.tls.Authorization;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -25,20 +26,24 @@ public final class FramedRpc implements ForwardingRpc {
   private static final long REFUSAL_NANOS = 250_000_000;
 
   /** What an address has done recently: it has refused a stream, or else it needed gRPC. */
-  private record Lesson(Optional<RpcFailure> refusal, long untilNanos) {}
+  private record Lesson(Optional<RpcFailure> refusal, String header, long untilNanos) {
+    boolean appliesTo(String other) {
+      return refusal.isEmpty() || header.equals(other);
+    }
+  }
 
   final Rpc grpc;
   final ByteStream.Dialer dialer;
   final EventLoop loop;
   final FrameLimits limits;
   private final Predicate<String> isFramed;
-  private final String authorization;
+  private final Authorization authorization;
   private final TreeMap<String, Lesson> lessons = new TreeMap<>();
   private final TreeMap<String, Long> carryingUntilNanos = new TreeMap<>();
 
   /**
    * @param isFramed says which methods may use frames
-   * @param authorization the header that {@code grpc} sends; empty without one
+   * @param authorization the login that {@code grpc} uses
    */
   public FramedRpc(
       Rpc grpc,
@@ -46,7 +51,7 @@ public final class FramedRpc implements ForwardingRpc {
       EventLoop loop,
       FrameLimits limits,
       Predicate<String> isFramed,
-      String authorization) {
+      Authorization authorization) {
     this.grpc = grpc;
     this.dialer = dialer;
     this.loop = loop;
@@ -67,10 +72,12 @@ public final class FramedRpc implements ForwardingRpc {
     }
     long now = loop.nanoTime();
     lessons.values().removeIf(lesson -> now - lesson.untilNanos() >= 0);
-    Opening opening = new Opening(this, address, method, listener);
+    String header = authorization.header();
+    Opening opening =
+        new Opening(this, address, method, header, authorization.guard(header, listener));
     Lesson lesson = lessons.get(address);
-    if (lesson == null) {
-      opening.dial(Frame.of(Frame.Kind.OPEN, method, authorization));
+    if (lesson == null || !lesson.appliesTo(header)) {
+      opening.dial(Frame.of(Frame.Kind.OPEN, method, header));
     } else {
       lesson.refusal().ifPresentOrElse(opening::refuse, opening::fallBack);
     }
@@ -92,7 +99,8 @@ public final class FramedRpc implements ForwardingRpc {
 
   /** A stream has become ready over gRPC. */
   void fellBack(String address) {
-    lessons.putIfAbsent(address, new Lesson(Optional.empty(), loop.nanoTime() + FALLBACK_NANOS));
+    lessons.putIfAbsent(
+        address, new Lesson(Optional.empty(), "", loop.nanoTime() + FALLBACK_NANOS));
   }
 
   /** The node may be restarting, and its next release may speak frames. */
@@ -101,7 +109,7 @@ public final class FramedRpc implements ForwardingRpc {
   }
 
   /** A node has ended a framed stream for a reason that a new one would meet again. */
-  void refused(String address, RpcFailure reason) {
-    lessons.put(address, new Lesson(Optional.of(reason), loop.nanoTime() + REFUSAL_NANOS));
+  void refused(String address, String header, RpcFailure reason) {
+    lessons.put(address, new Lesson(Optional.of(reason), header, loop.nanoTime() + REFUSAL_NANOS));
   }
 }

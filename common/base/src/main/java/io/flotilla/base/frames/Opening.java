@@ -27,6 +27,7 @@ final class Opening implements RpcStream {
   private final FramedRpc rpc;
   private final String address;
   private final String method;
+  private final String header;
   private final Listener listener;
   private final List<ByteString> queue = new ArrayList<>();
   private Optional<RpcStream> stream = Optional.empty();
@@ -38,10 +39,11 @@ final class Opening implements RpcStream {
   private boolean isListening = true;
   private boolean isOver;
 
-  Opening(FramedRpc rpc, String address, String method, Listener listener) {
+  Opening(FramedRpc rpc, String address, String method, String header, Listener listener) {
     this.rpc = rpc;
     this.address = address;
     this.method = method;
+    this.header = header;
     this.listener = listener;
   }
 
@@ -207,7 +209,7 @@ final class Opening implements RpcStream {
         fallBack();
       } else {
         if (reason.isDefinite()) {
-          rpc.refused(address, reason);
+          rpc.refused(address, header, reason);
         }
         end(reason);
       }

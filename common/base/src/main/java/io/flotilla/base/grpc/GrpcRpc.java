@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.tls.Authorization;
 import io.flotilla.base.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -32,7 +33,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
 
   private final RpcLimits limits;
   private final Connections connections;
-  private final Optional<String> authorization;
+  private final Authorization authorization;
   private final ByteMethods methods = new ByteMethods();
   private final SlowAnswers slowAnswers = new SlowAnswers(this::showLife);
 
@@ -57,14 +58,14 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   }
 
   private GrpcRpc(RpcLimits limits, Optional<NetworkLoop> loop, Tls tls) {
-    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT, tls), tls.authorization());
+    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT, tls), tls.login());
   }
 
   GrpcRpc(RpcLimits limits, Connections connections) {
-    this(limits, connections, Optional.empty());
+    this(limits, connections, Authorization.NONE);
   }
 
-  private GrpcRpc(RpcLimits limits, Connections connections, Optional<String> authorization) {
+  private GrpcRpc(RpcLimits limits, Connections connections, Authorization authorization) {
     this.authorization = authorization;
     this.limits = limits;
     this.connections = connections;
@@ -94,7 +95,11 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             .withStreamTracerFactory(tracer);
     ClientCall<ByteString, ByteString> call =
         connection.get().newCall(methods.unary(method), options);
-    call.start(new Answer(address, connection.get(), tracer, reply), headers());
+    long endNanos = System.nanoTime() + timeoutNanos;
+    String header = authorization.header();
+    Runnable again = () -> ask(address, method, request, endNanos - System.nanoTime(), reply);
+    RpcReply guarded = authorization.guard(header, reply, again);
+    call.start(new Answer(address, connection.get(), tracer, guarded), headers(header));
     // Request two messages, to detect a server that sends more than one.
     call.request(2);
     call.sendMessage(request);
@@ -131,13 +136,14 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     }
     SendTracer tracer = new SendTracer(slowAnswers.from(address));
     CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(tracer);
+    String header = authorization.header();
     ClientStream stream =
         new ClientStream(
             connection.get().newCall(methods.stream(method), options),
             limits,
-            listener,
+            authorization.guard(header, listener),
             (status, trailers) -> failure(address, connection.get(), status, trailers, tracer));
-    stream.start(headers());
+    stream.start(headers(header));
     return stream;
   }
 
@@ -169,12 +175,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   /** The same on top of {@code others}, whose streams do not share a refusal of this method. */
   public Rpc withFrames(String method, Rpc others) {
     return new FramedRpc(
-        others,
-        this::dial,
-        connections.loop(),
-        limits.ofFrames(),
-        method::equals,
-        authorization.orElse(""));
+        others, this::dial, connections.loop(), limits.ofFrames(), method::equals, authorization);
   }
 
   /** A {@link ByteStream.Dialer} with this client's TLS and routes. On the client's loop. */
@@ -210,9 +211,11 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     return notConnected(address);
   }
 
-  private Metadata headers() {
+  private static Metadata headers(String header) {
     Metadata headers = new Metadata();
-    authorization.ifPresent(value -> headers.put(AUTHORIZATION, value));
+    if (!header.isEmpty()) {
+      headers.put(AUTHORIZATION, header);
+    }
     return headers;
   }
 

@@ -24,17 +24,17 @@ public final class Tls {
   private final Optional<TlsContexts> contexts;
   private final boolean isRequired;
   private final boolean needsClientCertificate;
-  private final Optional<String> authorization;
+  private final Authorization authorization;
 
   private Tls(Optional<TlsContexts> contexts, boolean isRequired) {
-    this(contexts, isRequired, true, Optional.empty());
+    this(contexts, isRequired, true, Authorization.NONE);
   }
 
   private Tls(
       Optional<TlsContexts> contexts,
       boolean isRequired,
       boolean needsClientCertificate,
-      Optional<String> authorization) {
+      Authorization authorization) {
     this.needsClientCertificate = needsClientCertificate;
     this.authorization = authorization;
     this.contexts = contexts;
@@ -76,8 +76,13 @@ public final class Tls {
 
   /** A copy whose calls carry this {@code authorization} header. Plaintext must be refused. */
   public Tls withAuthorization(String header) {
+    return withAuthorization(Authorization.fixed(header));
+  }
+
+  /** The same with a header that may change. All users of the copy share it. */
+  public Tls withAuthorization(Authorization login) {
     Check.that(isRequired, "a secret is sent only over TLS");
-    return new Tls(contexts, true, needsClientCertificate, Optional.of(header));
+    return new Tls(contexts, true, needsClientCertificate, login);
   }
 
   /** A copy for a port that requires a login instead of a client certificate. */
@@ -85,8 +90,13 @@ public final class Tls {
     return new Tls(contexts, isRequired, false, authorization);
   }
 
-  /** The header of every call. It is a secret. */
+  /** The header of the next call. It is a secret. */
   public Optional<String> authorization() {
+    return Optional.of(authorization.header()).filter(header -> !header.isEmpty());
+  }
+
+  /** The source of that header. */
+  public Authorization login() {
     return authorization;
   }
 

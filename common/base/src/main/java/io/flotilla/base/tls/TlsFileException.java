@@ -2,7 +2,10 @@ package io.flotilla.base.tls;
 
 import java.nio.file.Path;
 
-/** A certificate or key file cannot be used. The message is one line and contains no secret. */
+/**
+ * The file of a certificate or a secret cannot be used. The message is one line and contains no
+ * secret.
+ */
 public final class TlsFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -7,6 +7,7 @@
  * ├ Pem, PrivateKeys             read the files
  * ├ ChainCheck                   names what is wrong with the own certificate
  * ├ CertificateNames             node:ID and user:NAME
+ * ├ Authorization, SecretFile    a password or token, which is read again when it is refused
  * ├ Expiry                       when they must be renewed
  * └ TlsContexts                  the engines' settings, updated when the files change
  * GrpcTls, ServerTls             apply a Tls to outgoing and accepted connections

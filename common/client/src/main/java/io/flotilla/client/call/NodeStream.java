@@ -189,6 +189,9 @@ final class NodeStream {
       listener.onDenied(refused, FlotillaException.denied(reason));
       return;
     }
+    if (reason.code() == RpcFailure.Code.UNAVAILABLE) {
+      queue.forEach(attempt -> attempt.call.refusedAsUnavailable(attempt.node(), reason.message()));
+    }
     boolean isUnsent = reason.code() == RpcFailure.Code.UNSENT;
     if (isUnsent) {
       reachability.failed(address, reason.message(), loop.nanoTime());

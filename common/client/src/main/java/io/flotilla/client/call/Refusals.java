@@ -64,8 +64,8 @@ final class Refusals {
         invalid(call, refusal);
         return;
       }
-      case UNAUTHENTICATED ->
-          calls.deny(call, new FlotillaException(Code.UNAUTHENTICATED, refusal.getMessage()));
+      // The node ends the stream next, and only that end says whether there is another login.
+      case UNAUTHENTICATED -> {}
       case PERMISSION_DENIED -> {
         // Slow logins leave attempts open on other nodes. Their refusals make the outcome known.
         if (!call.dependsOnOpenAttempts()) {

@@ -109,6 +109,11 @@ final class PollLink {
     }
     try {
       for (PollResponse response : PollResponses.parseFrom(frame).getResponsesList()) {
+        if (response.getFailure().equals(RpcFailure.Code.UNAUTHENTICATED.name())) {
+          // Only the login of a new stream shows whether the client has other credentials.
+          end(response.getMessage());
+          return;
+        }
         Consumer<PollResponse> caller = callers.remove(response.getId());
         if (caller != null) {
           caller.accept(response);

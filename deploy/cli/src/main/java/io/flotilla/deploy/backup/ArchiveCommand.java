@@ -9,6 +9,7 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.backup.ArchiveJob;
 import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.storage.Place;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ClientCommand;
@@ -20,6 +21,7 @@ import io.flotilla.deploy.command.SignalStop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,7 +54,8 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
       names = "--wait",
       description =
           "Warn and retry while the cluster is unreachable or rejects the credentials, as"
-              + " it does before init.")
+              + " it does before init. Once TARGET has a backup, a rejection that outlasts"
+              + " --timeout ends the command.")
   private boolean waits;
 
   @Option(
@@ -70,6 +73,9 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
   private String target = "";
 
   private long reportDueNanos = System.nanoTime();
+
+  /** Since when the cluster has denied each try. */
+  private OptionalLong deniedNanos = OptionalLong.empty();
 
   public ArchiveCommand(Shell shell) {
     super(shell);
@@ -95,7 +101,11 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
     return Exit.DONE;
   }
 
-  /** A new cluster is silent until its init, and gets the user of its backups a little later. */
+  /**
+   * A new cluster is silent until its init, and gets the user of its backups a little later. Once
+   * there is a backup, a lasting denial is no such start. A process that went on would look well to
+   * its supervisor while it saves nothing.
+   */
   private void archiveWhenAdmitted(FlotillaClient client, Place series) throws IOException {
     while (true) {
       try {
@@ -105,10 +115,20 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
         if (!waits || !NOT_YET.contains(failure.code())) {
           throw failure;
         }
+        if (isDeniedTooLong(failure) && !BackupSeries.names(series).isEmpty()) {
+          throw failure;
+        }
         shell().warn("waiting for the cluster: " + Reasons.of(failure));
         Await.pause(WAIT_PAUSE.toMillis());
       }
     }
+  }
+
+  private boolean isDeniedTooLong(FlotillaException failure) {
+    long now = System.nanoTime();
+    deniedNanos =
+        failure.isDenial() ? OptionalLong.of(deniedNanos.orElse(now)) : OptionalLong.empty();
+    return now - deniedNanos.orElse(now) >= timeout().toNanos();
   }
 
   private void archive(FlotillaClient client, Place series) throws IOException {
@@ -133,6 +153,7 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
 
   @Override
   public void archived(Cut cut) {
+    deniedNanos = OptionalLong.empty();
     if (System.nanoTime() - reportDueNanos >= 0) {
       BackupNotice.sendArchived(endpoints(), tls(), REPORT_TIMEOUT, cut.time());
       reportDueNanos = System.nanoTime() + REPORT_PAUSE.toNanos();

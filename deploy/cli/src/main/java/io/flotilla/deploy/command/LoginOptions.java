@@ -4,6 +4,8 @@ import static io.flotilla.deploy.config.ClientVariables.PASSWORD;
 import static io.flotilla.deploy.config.ClientVariables.TOKEN;
 import static io.flotilla.deploy.config.ClientVariables.USER;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.tls.Authorization;
 import io.flotilla.client.Secrets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -44,8 +46,8 @@ final class LoginOptions {
     return Stream.of(USER, PASSWORD, TOKEN).anyMatch(name -> variable(shell, name).isPresent());
   }
 
-  /** The {@code authorization} header. An option or a variable must be given. */
-  String header(Shell shell) {
+  /** The login. An option or a variable must be given. */
+  Authorization authorization(Shell shell) {
     boolean byToken = hasOption() ? tokenFile.isPresent() : variable(shell, TOKEN).isPresent();
     boolean byPassword =
         hasOption()
@@ -55,11 +57,13 @@ final class LoginOptions {
       throw CommandFailure.usage("give a token or a user with a password, not both");
     }
     if (byToken) {
-      return Secrets.bearer(
-          tokenFile
-              .map(file -> SecretInput.read(shell, "--token-file", file).toStringUtf8())
-              .or(() -> variable(shell, TOKEN))
-              .orElseThrow());
+      return tokenFile
+          .map(
+              file ->
+                  SecretInput.login(
+                      shell, "--token-file", file, token -> Secrets.bearer(token.toStringUtf8())))
+          .orElseGet(
+              () -> Authorization.fixed(Secrets.bearer(variable(shell, TOKEN).orElseThrow())));
     }
     String name =
         user.or(() -> variable(shell, USER))
@@ -67,15 +71,18 @@ final class LoginOptions {
     if (!Secrets.isName(name)) {
       throw CommandFailure.usage("%s", Secrets.NAME_RULE);
     }
-    return Secrets.basic(
-        name,
-        passwordFile
-            .map(file -> SecretInput.read(shell, "--password-file", file))
-            .or(() -> variable(shell, PASSWORD).map(SecretInput::decoded))
+    if (passwordFile.isPresent()) {
+      return SecretInput.login(
+          shell, "--password-file", passwordFile.get(), password -> Secrets.basic(name, password));
+    }
+    ByteString password =
+        variable(shell, PASSWORD)
+            .map(SecretInput::decoded)
             .orElseGet(
                 () ->
                     SecretInput.ask(
-                        shell, "Password of " + name, "--password-file or " + PASSWORD)));
+                        shell, "Password of " + name, "--password-file or " + PASSWORD));
+    return Authorization.fixed(Secrets.basic(name, password));
   }
 
   private static Optional<String> variable(Shell shell, String name) {

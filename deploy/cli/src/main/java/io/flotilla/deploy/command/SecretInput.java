@@ -1,15 +1,14 @@
 package io.flotilla.deploy.command;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.text.TextLines;
-import io.flotilla.base.tls.Pem;
+import io.flotilla.base.text.Reasons;
+import io.flotilla.base.tls.Authorization;
+import io.flotilla.base.tls.SecretFile;
+import io.flotilla.base.tls.TlsFileException;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 
@@ -17,9 +16,6 @@ import picocli.CommandLine.ITypeConverter;
  * Reads passwords, tokens and keys. Messages quote no path, which may be a secret given by mistake.
  */
 public final class SecretInput {
-  private static final int FILE_BYTES_MAX = 4096;
-  private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\ufeff");
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\t]]");
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}&&[^\t]]");
   private static final Pattern PADDED = Pattern.compile("^\\h|\\h$");
   private static final Pattern SEVERAL_LINES =
@@ -36,13 +32,16 @@ public final class SecretInput {
     }
   }
 
-  /**
-   * The secret in a file, or in standard input for "-". Of a text file with one line, it is that
-   * line in UTF-8. Of any other file, it is all bytes but a byte order mark and a last line break.
-   */
+  /** The secret in a file, or in standard input for "-". See {@link SecretFile#read()}. */
   public static ByteString read(Shell shell, String option, Path file) {
-    ByteString content = content(shell, option, file);
-    return onlyLine(content).orElseGet(() -> trimmed(content));
+    SecretFile secret = new SecretFile(option, file);
+    try {
+      return isStandardInput(file) ? secret.read(shell.in()) : secret.read();
+    } catch (TlsFileException unusable) {
+      throw CommandFailure.usage("%s", Reasons.of(unusable));
+    } catch (IOException unreadable) {
+      throw CommandFailure.usage("the file of %s cannot be read", option);
+    }
   }
 
   /**
@@ -68,26 +67,16 @@ public final class SecretInput {
     return password;
   }
 
-  private static ByteString content(Shell shell, String option, Path file) {
-    try {
-      if (file.toString().equals("-")) {
-        return content(shell.in(), option);
-      }
-      if (Files.isRegularFile(file) && Pem.isOpenToAll(file)) {
-        throw CommandFailure.usage(
-            "every user can read the file of %s; run chmod 600 on it", option);
-      }
-      try (InputStream in = Files.newInputStream(file)) {
-        return content(in, option);
-      }
-    } catch (NoSuchFileException missing) {
-      throw CommandFailure.usage(
-          "the file of %s does not exist; give a path, and not the secret itself", option);
-    } catch (IOException unreadable) {
-      throw CommandFailure.usage(
-          "the file of %s %s",
-          option, Files.isDirectory(file) ? "is a directory" : "cannot be read");
-    }
+  /** A login with the secret in a file or in standard input. See {@link SecretFile#login}. */
+  static Authorization login(
+      Shell shell, String option, Path file, Function<ByteString, String> header) {
+    return isStandardInput(file)
+        ? Authorization.fixed(header.apply(read(shell, option, file)))
+        : new SecretFile(option, file).login(header);
+  }
+
+  private static boolean isStandardInput(Path file) {
+    return file.toString().equals("-");
   }
 
   /**
@@ -113,35 +102,5 @@ public final class SecretInput {
       throw CommandFailure.usage("the password is not text in this locale; give it in a file");
     }
     return ByteString.copyFromUtf8(text);
-  }
-
-  private static ByteString content(InputStream in, String option) throws IOException {
-    ByteString bytes = ByteString.copyFrom(in.readNBytes(FILE_BYTES_MAX + 1));
-    if (bytes.size() > FILE_BYTES_MAX) {
-      throw CommandFailure.usage("the file of %s is too large for a secret", option);
-    }
-    return bytes;
-  }
-
-  /** Editors add empty lines, and PowerShell writes UTF-16. */
-  private static Optional<ByteString> onlyLine(ByteString content) {
-    try {
-      TextLines lines = TextLines.of(content.newInput());
-      Optional<String> first = lines.nextNonBlank();
-      return lines.nextNonBlank().isPresent()
-          ? Optional.empty()
-          : first.filter(line -> !CONTROL.matcher(line).find()).map(ByteString::copyFromUtf8);
-    } catch (IOException notText) {
-      return Optional.empty();
-    }
-  }
-
-  private static ByteString trimmed(ByteString bytes) {
-    int lineBreak =
-        bytes.endsWith(ByteString.copyFromUtf8("\r\n"))
-            ? 2
-            : bytes.endsWith(ByteString.copyFromUtf8("\n")) ? 1 : 0;
-    return bytes.substring(
-        bytes.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.size() : 0, bytes.size() - lineBreak);
   }
 }

@@ -60,7 +60,7 @@ final class TlsOptions {
                         ca,
                         file(shell, certFile, "--cert", CERT),
                         file(shell, keyFile, "--key", KEY)));
-        loaded = hasLogin ? secured.withAuthorization(login.header(shell)) : secured;
+        loaded = hasLogin ? secured.withAuthorization(login.authorization(shell)) : secured;
         loaded.expiry().flatMap(end -> end.warning(Instant.now())).ifPresent(shell::warn);
       } catch (TlsFileException unusable) {
         throw CommandFailure.usage("%s", Reasons.of(unusable));

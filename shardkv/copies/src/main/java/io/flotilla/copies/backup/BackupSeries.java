@@ -298,7 +298,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   }
 
   /** Newest first. */
-  static List<String> names(Place parent) throws IOException {
+  public static List<String> names(Place parent) throws IOException {
     return parent.storage().list().stream()
         .filter(NAME.asMatchPredicate())
         .sorted(Comparator.reverseOrder())

@@ -11,6 +11,7 @@ import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.tls.Authorization;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNode;
@@ -69,7 +70,7 @@ public final class FramedBatches {
         loop,
         LIMITS,
         method -> ports.isPresent() && isBatch(method),
-        "");
+        Authorization.NONE);
   }
 
   RpcServer server(RpcServer server, EventLoop loop, SimNode machine) {

@@ -17,6 +17,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.tls.Authorization;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -41,7 +42,8 @@ final class FallbackTest {
   private final EventLoop loop = machine.loop("main");
   private final Rpc plain = simulation.network().rpc(machine);
   private final ByteStream.Dialer dialer = SimByteStream.dialer(plain, loop, machine.random("x"));
-  private final Rpc rpc = new FramedRpc(plain, this::dial, loop, LIMITS, METHOD::equals, "");
+  private final Rpc rpc =
+      new FramedRpc(plain, this::dial, loop, LIMITS, METHOD::equals, Authorization.NONE);
   private final Recorder byFrames = new Recorder();
   private final Recorder byGrpc = new Recorder();
   private final Recorder client = new Recorder();

@@ -28,8 +28,13 @@ public final class UserGate {
   private final Origin origin;
 
   public UserGate(String user) {
-    this.mark = user + "@";
-    this.origin = new Origin(user + ":1", "user:" + user, "");
+    this(user, "");
+  }
+
+  /** A gate for a login by {@code header}, which takes precedence over the certificate. */
+  public UserGate(String name, String header) {
+    this.mark = name + "@";
+    this.origin = new Origin(name + ":1", "user:" + name, header);
   }
 
   /** The network of a client with the user's certificate. */
