@@ -213,7 +213,7 @@ public final class FakeFlotilla implements KeyValueStore {
     Supplier<Outcome> execute =
         () ->
             priority
-                .before(operation)
+                .before(key, operation, deadline)
                 .orElseGet(() -> new FakeOperations(rows, expiry).execute(key, operation.build()));
     // A renewal runs in the background, so it would take a loss that is meant for the test's write.
     boolean isWrite = !operation.hasGet() && !operation.getLease().hasKeepAlive();
@@ -238,7 +238,7 @@ public final class FakeFlotilla implements KeyValueStore {
     TransactRequest request = transaction.request();
     Supplier<TransactionResult> execute =
         () -> {
-          priority.beforeCommit(request.getPriority());
+          priority.beforeCommit(request, deadline);
           return transactions.execute(request);
         };
     boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;

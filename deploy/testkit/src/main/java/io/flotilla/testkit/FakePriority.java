@@ -1,15 +1,26 @@
 package io.flotilla.testkit;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.OperationOrBuilder;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PriorityKey;
+import io.flotilla.v1.TransactRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The priority of a run of {@code atomically} that has lost several conflicts. The fake has one for
- * all keys, and the writes of other threads wait for its end. The caller holds the monitor.
+ * The priorities of the runs of {@code atomically} that have lost several conflicts. As on a node,
+ * a write waits only for a priority on its own keys, and for at most half of its timeout. The
+ * caller holds the monitor.
  */
 final class FakePriority {
   private static final Outcome GRANTED =
@@ -20,71 +31,125 @@ final class FakePriority {
                   .setTtlMs(TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX))
           .build();
 
+  private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
   private final Object monitor;
-  private Optional<Thread> taker = Optional.empty();
-  private long holder;
-  private long beganNanos;
-  private long endNanos;
+  private final Map<Long, Holder> holders = new HashMap<>();
+
+  /** One run. Its own thread never waits for it, because nothing else would end it. */
+  private static final class Holder {
+    final Thread taker = Thread.currentThread();
+    final Set<ByteString> keys = new HashSet<>();
+    final List<ByteString> prefixes = new ArrayList<>();
+    final long beganNanos = System.nanoTime();
+    long endNanos;
+
+    boolean delays(PriorityKey use) {
+      ByteString key = use.getKey();
+      return keys.contains(key)
+          || prefixes.stream().anyMatch(key::startsWith)
+          || (use.getIsPrefix() && keys.stream().anyMatch(held -> held.startsWith(key)));
+    }
+  }
 
   FakePriority(Object monitor) {
     this.monitor = monitor;
   }
 
   /** Returns the answer to a request for priority, which reads nothing; empty for other calls. */
-  Optional<Outcome> before(OperationOrBuilder operation) {
-    if (!operation.hasGet()) {
-      await(0);
+  Optional<Outcome> before(ByteString key, OperationOrBuilder operation, Duration timeout) {
+    if (operation.hasLease() || operation.hasDeleteRange()) {
+      return Optional.empty();
+    } else if (!operation.hasGet()) {
+      await(0, List.of(use(key)), patienceNanos(timeout));
     } else if (operation.getPriorityMillis() == 0) {
       end(operation.getPriority());
     } else if (operation.getPriorityMillis() == TransactionLimits.PRIORITY_EXTENSION) {
       extend(operation.getPriority());
     } else {
-      take(operation.getPriority(), operation.getPriorityMillis());
+      take(operation);
     }
     return operation.getPriorityKeysCount() > 0 ? Optional.of(GRANTED) : Optional.empty();
   }
 
-  private void take(long priority, int millis) {
-    await(priority);
-    taker = Optional.of(Thread.currentThread());
-    holder = priority;
-    beganNanos = System.nanoTime();
-    endNanos = beganNanos + TimeUnit.MILLISECONDS.toNanos(millis);
+  private void take(OperationOrBuilder request) {
+    await(request.getPriority(), request.getPriorityKeysList(), Long.MAX_VALUE);
+    Holder holder = holders.computeIfAbsent(request.getPriority(), id -> new Holder());
+    for (PriorityKey use : request.getPriorityKeysList()) {
+      holder.keys.add(use.getKey());
+      if (use.getIsPrefix()) {
+        holder.prefixes.add(use.getKey());
+      }
+    }
+    holder.endNanos =
+        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getPriorityMillis());
   }
 
   private void extend(long priority) {
-    long heldNanos = System.nanoTime() - beganNanos;
-    if (priority == holder && heldNanos < endNanos - beganNanos) {
-      endNanos =
-          beganNanos
+    Holder holder = holders.get(priority);
+    long now = System.nanoTime();
+    if (holder != null && holder.endNanos - now > 0) {
+      holder.endNanos =
+          holder.beganNanos
               + Math.min(
-                  heldNanos + TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_MILLIS_MAX),
+                  now
+                      - holder.beganNanos
+                      + TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_MILLIS_MAX),
                   TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX));
     }
   }
 
-  void beforeCommit(long priority) {
-    await(priority);
-    end(priority);
+  /** A transaction that only reads does not wait. */
+  void beforeCommit(TransactRequest request, Duration timeout) {
+    if (request.getThenCount() + request.getOtherwiseCount() > 0 && !holders.isEmpty()) {
+      List<PriorityKey> uses =
+          TransactionLimits.keys(request).stream().map(FakePriority::use).toList();
+      await(request.getPriority(), uses, patienceNanos(timeout));
+    }
+    end(request.getPriority());
+  }
+
+  private static PriorityKey use(ByteString key) {
+    return PriorityKey.newBuilder().setKey(key).build();
+  }
+
+  private static long patienceNanos(Duration timeout) {
+    return Math.min(timeout.toNanos() / 2, PATIENCE_NANOS_MAX);
   }
 
   private void end(long priority) {
-    if (priority != 0 && priority == holder) {
-      holder = 0;
+    if (holders.remove(priority) != null) {
       monitor.notifyAll();
     }
   }
 
-  private void await(long priority) {
+  private void await(long own, List<PriorityKey> uses, long patienceNanos) {
+    long beganNanos = System.nanoTime();
     try {
-      while (holder != 0
-          && holder != priority
-          && !taker.equals(Optional.of(Thread.currentThread()))
-          && endNanos - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(monitor, endNanos - System.nanoTime());
+      while (true) {
+        long leftNanos = patienceNanos - (System.nanoTime() - beganNanos);
+        long waitNanos = Math.min(leftNanos, heldNanos(own, uses));
+        if (waitNanos <= 0) {
+          return;
+        }
+        TimeUnit.NANOSECONDS.timedWait(monitor, waitNanos);
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** How long the priorities of others on these keys last, unless they are extended. */
+  private long heldNanos(long own, List<PriorityKey> uses) {
+    long now = System.nanoTime();
+    holders.values().removeIf(holder -> holder.endNanos - now <= 0);
+    return holders.entrySet().stream()
+        .filter(each -> each.getKey() != own)
+        .map(Map.Entry::getValue)
+        .filter(holder -> !holder.taker.equals(Thread.currentThread()))
+        .filter(holder -> uses.stream().anyMatch(holder::delays))
+        .mapToLong(holder -> holder.endNanos - now)
+        .max()
+        .orElse(0);
   }
 }

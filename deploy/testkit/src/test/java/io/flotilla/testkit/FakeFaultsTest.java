@@ -5,6 +5,7 @@ import static io.flotilla.client.FlotillaException.Code.UNKNOWN_OUTCOME;
 import static io.flotilla.testkit.StoreContract.assertFails;
 import static io.flotilla.testkit.StoreContract.assertInvalid;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
@@ -27,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +93,31 @@ final class FakeFaultsTest {
     }
 
     assertThat(slow.join()).isGreaterThan(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void priorityHoldsOnlyItsOwnKeysAndOnlyForHalfOfAWritersTimeout() {
+    KeyValueStore hasty = other.withDeadline(Duration.ofMillis(200));
+    AtomicLong longestNanos = new AtomicLong();
+    Executor ownThread = task -> new Thread(task).start();
+
+    assertThatThrownBy(
+            () ->
+                fake.blocking()
+                    .withDeadline(Duration.ofSeconds(3))
+                    .runAtomically(
+                        tx -> {
+                          tx.put("copy", tx.get("hot").orElse(""));
+                          long began = System.nanoTime();
+                          CompletableFuture.runAsync(() -> other.put("cold", "v").join(), ownThread)
+                              .thenRunAsync(() -> hasty.increment("hot", 1).join(), ownThread)
+                              .join();
+                          longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
+                        }))
+        .hasMessageContaining("only half of that writer's timeout");
+    assertThat(Duration.ofNanos(longestNanos.get()))
+        .isBetween(Duration.ofMillis(100), Duration.ofMillis(900));
   }
 
   @Test

@@ -144,13 +144,22 @@ public final class OptimisticTransaction<T> {
   }
 
   private String whyLost(int conflicts) {
-    int millis = TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX;
-    return (conflicts > 1 && isTooSlow()
-            ? "each run took over " + millis + " ms, which is too long to keep priority: "
-            : "")
+    return whyPriorityFailed(conflicts)
         + "other writers changed the keys that the transaction read, "
         + (conflicts == 1 ? "in its only run" : "in all " + conflicts + " runs")
         + contended.map(key -> ", at last " + KeyText.quoted(key)).orElse("");
+  }
+
+  private String whyPriorityFailed(int conflicts) {
+    if (conflicts > 1 && isTooSlow()) {
+      int millis = TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX;
+      return "each run took over " + millis + " ms, which is too long to keep priority: ";
+    }
+    return conflicts > CONFLICTS_BEFORE_PRIORITIES
+        ? "each run took at least "
+            + TimeUnit.NANOSECONDS.toMillis(shortestFunctionNanos)
+            + " ms, and priority holds a writer for only half of that writer's timeout: "
+        : "";
   }
 
   private boolean isTooSlow() {
