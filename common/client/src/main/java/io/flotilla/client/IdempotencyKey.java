@@ -29,7 +29,9 @@ public final class IdempotencyKey {
   /** Stores nothing, and tells each retry that it has not done the work itself. */
   static final Codec<Boolean> DID_THE_WORK = Codec.of(any -> new byte[0], any -> false);
 
-  private static final String PREFIX_DEFAULT = "idempotency/";
+  /** Where receipts lie, unless {@link #under} says otherwise. */
+  @Internal public static final String PREFIX_DEFAULT = "idempotency/";
+
   private static final Duration TTL_DEFAULT = Duration.ofHours(24);
 
   /** Begins a receipt's value. Without it, any key of the application would pass for a receipt. */

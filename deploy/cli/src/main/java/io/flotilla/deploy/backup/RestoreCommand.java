@@ -3,6 +3,7 @@ package io.flotilla.deploy.backup;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.BackupSeries;
@@ -15,6 +16,7 @@ import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.JournalNotice;
+import io.flotilla.deploy.command.Receipts;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.JournalPart.Action;
 import java.io.IOException;
@@ -82,6 +84,10 @@ public final class RestoreCommand extends ClientCommand {
       JournalNotice notice = notice(client, Action.RESTORE);
       restore.observe(keys -> notice.send(options.into(), detail(place, restore), keys));
     }
+    boolean splitsReceipts =
+        selection.leavesNewerKeys()
+            && (options.prefix().isEmpty() || !Receipts.areIn(options.prefix()));
+    boolean hasLiveReceipts = splitsReceipts && Receipts.exist(client);
     try {
       if (moment.isPresent() && isDryRun) {
         shell().say("that is for the cut at %s", restore.to(moment.get(), place).time());
@@ -100,6 +106,15 @@ public final class RestoreCommand extends ClientCommand {
           .warn(
               "restored keys lack their later changes, while other keys keep theirs; if your"
                   + " transactions write both, check that they agree");
+    }
+    if (hasLiveReceipts || (splitsReceipts && restore.hasLeftOutReceipts())) {
+      shell()
+          .warn(
+              "the receipts under "
+                  + IdempotencyKey.PREFIX_DEFAULT
+                  + " do not go back with these keys, so a retry may skip work that is undone, or"
+                  + " repeat work that is restored; "
+                  + Receipts.ADVICE);
     }
     return Exit.DONE;
   }

@@ -6,6 +6,7 @@ import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.Range;
 import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.collections.PageWalk;
@@ -17,6 +18,7 @@ import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Progress;
+import io.flotilla.deploy.command.Receipts;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.v1.KeyValue;
@@ -91,6 +93,14 @@ public final class ExportCommand extends DataCommand {
     progress.end("exported", records);
     if (records == 0) {
       Arguments.warnOfPattern(prefix, shell());
+    }
+    if (records > 0 && !Receipts.areIn(Arguments.key(prefix)) && Receipts.exist(client)) {
+      shell()
+          .warn(
+              "the export leaves out the receipts under "
+                  + IdempotencyKey.PREFIX_DEFAULT
+                  + ", so a retry after an import does its work again; "
+                  + Receipts.ADVICE);
     }
     if (file.equals("-") && shell().destination() == Destination.PUBLIC_FILE) {
       shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");

@@ -230,6 +230,24 @@ final class RestoreTest {
   }
 
   @Test
+  void aRestoreAndAnExportOfAPrefixWarnOfTheReceiptsThatTheyLeaveBehind() {
+    String warning = "receipts under idempotency/";
+    assertThat(old.run("ctl", "restore", backup, "--prefix=a/").err()).doesNotContain(warning);
+    assertThat(old.run("export", "--prefix=a/").err()).doesNotContain(warning);
+
+    old.run("put", "idempotency/1", "receipt:").succeeded();
+    String later = temp.resolve("later").toString();
+    old.run("ctl", "backup", later).succeeded();
+    assertThat(old.run("ctl", "restore", backup, "--prefix=a/").err()).contains(warning, ".under");
+    assertThat(old.run("export", "--prefix=a/").succeeded().err()).contains(warning, ".under");
+    assertThat(old.run("export").err()).doesNotContain(warning);
+    assertThat(old.run("ctl", "restore", backup, "--replace-all").err()).doesNotContain(warning);
+
+    // Now only the later backup has the receipt.
+    assertThat(old.run("ctl", "restore", later, "--prefix=a/").succeeded().err()).contains(warning);
+  }
+
+  @Test
   void onlyMissingAddsWhatIsGoneAndTouchesNothingElse() {
     old.run("delete-many", "a/1", "b/1").succeeded();
     old.run("put-many", "a/2", "new", "a/3", "new").succeeded();

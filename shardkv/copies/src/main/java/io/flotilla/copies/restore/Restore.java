@@ -9,6 +9,7 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.ClusterRole;
@@ -55,6 +56,8 @@ public final class Restore {
   /** Without an answer in this time, a restore goes on, and a standby refuses its writes. */
   private static final Duration ROLE_TIME = Duration.ofSeconds(5);
 
+  private static final ByteString RECEIPTS = ByteString.copyFromUtf8(IdempotencyKey.PREFIX_DEFAULT);
+
   private final FlotillaClient client;
   private final CopySeams seams;
   private final Options options;
@@ -66,6 +69,8 @@ public final class Restore {
 
   /** Whether a key with the prefix lives at the restored moment, even if it was left out. */
   private volatile boolean hasKey;
+
+  private volatile boolean hasLeftOutReceipts;
 
   private final LiveDeadlines live;
   private Optional<BiConsumer<RestorePreview.Effect, ByteString>> preview = Optional.empty();
@@ -188,6 +193,11 @@ public final class Restore {
   /** The cut that {@link #to} has chosen. It is known before the first write. */
   public Optional<Cut> reached() {
     return reached;
+  }
+
+  /** Whether the backup has receipts of idempotent transactions outside the chosen keys. */
+  public boolean hasLeftOutReceipts() {
+    return hasLeftOutReceipts;
   }
 
   /** Restores {@code backup}, followed by {@code sequel}. */
@@ -433,6 +443,9 @@ public final class Restore {
     source.write(
         saved -> {
           writer.renewal().ifPresent(seams::await);
+          if (saved.key().startsWith(RECEIPTS) && !options.chooses(saved.key())) {
+            hasLeftOutReceipts = true;
+          }
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
           if (options.chooses(saved.key())
               && (destination.isReserved() || !LockKeys.is(saved.key()))
