@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -56,7 +55,8 @@ final class ClientCore {
   private final Tasks coordination;
   private final ShardRouter router = new ShardRouter();
   private final Calls calls;
-  private final Optional<ClusterChooser> chooser;
+  private final boolean follows;
+  final ClusterChooser chooser;
   private final Sessions sessions;
   private final Sessions callerSessions;
   private final Inbox<PendingCall> inbox;
@@ -154,24 +154,16 @@ final class ClientCore {
     watch.onUndone(router::forget);
     watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
-    this.chooser =
-        config.onSuccessor() == OnSuccessor.FOLLOW
-            ? Optional.of(follow(config, endpoints, controllers, cutters))
-            : Optional.empty();
+    this.follows = config.onSuccessor() == OnSuccessor.FOLLOW;
+    this.chooser = guide(config, endpoints, controllers, cutters);
     rotations.forEach(rotation -> rotation.onFailed(names::refresh));
     seams.loop().execute(this::start);
   }
 
   private void start() {
     // SAFETY restarts-keep-the-cluster: another cluster may answer at the endpoints by now
-    parts.whereabouts.ifPresent(this::goOnFrom);
-    names.start(configured, watch::start);
-  }
-
-  private void goOnFrom(Whereabouts last) {
-    useEndpoints(last.endpoints());
-    chooser.ifPresent(guide -> guide.goOnAt(last.lineage().orElseThrow(), last.endpoints()));
-    watch.goOnFrom(last.cluster(), last.map());
+    parts.whereabouts.ifPresent(chooser::goOnFrom);
+    names.start(configured, chooser::start);
   }
 
   LastingParts parts() {
@@ -183,20 +175,18 @@ final class ClientCore {
     return router.map().isPresent();
   }
 
-  private ClusterChooser follow(
+  private ClusterChooser guide(
       ClientConfig config, Endpoints maps, Endpoints controllers, Endpoints cutters) {
-    ClusterChooser guide = new ClusterChooser(this, calls, config);
+    ClusterChooser guide = new ClusterChooser(this, calls, config, configured);
     watch.guideBy(guide);
     watch.onMap(guide::take);
-    calls.onSuccessor(guide::refused);
-    maps.barWhile(guide::objection);
-    // These calls need no map, so nothing else keeps them from the wrong cluster.
-    Supplier<Optional<String>> unsettled =
-        () -> guide.isSettled() ? Optional.empty() : Optional.of(watch.cause());
-    cutters.barWhile(unsettled);
-    if (!config.cluster().isEmpty()) {
-      controllers.barWhile(unsettled);
+    if (follows) {
+      calls.onSuccessor(guide::refused);
     }
+    maps.barWhile(address -> guide.objection());
+    // These calls need no map, so nothing else keeps them from the wrong cluster.
+    cutters.barWhile(address -> guide.objectionUntilSettled().or(() -> guide.objectionTo(address)));
+    controllers.barWhile(guide::objectionTo);
     return guide;
   }
 
@@ -204,8 +194,7 @@ final class ClientCore {
   void take(ShardMap map) {
     parts.whereabouts =
         Optional.of(
-            new Whereabouts(
-                watch.cluster(), map, List.copyOf(entrances), chooser.map(ClusterChooser::home)));
+            new Whereabouts(chooser.home(), map, List.copyOf(entrances)));
     maintenance.controllers().learn(map);
     calls.take(map);
     watchers.mapChanged(map);
@@ -215,8 +204,8 @@ final class ClientCore {
 
   /** A client that has chosen its cluster first asks the new addresses which one they belong to. */
   private void replaceEndpoints(List<String> before, List<String> now) {
-    chooser.ifPresent(guide -> guide.replaceEndpoints(before, now));
-    if (chooser.filter(ClusterChooser::isSettled).isEmpty()) {
+    chooser.replaceEndpoints(before, now);
+    if (!chooser.isSettled()) {
       useEndpoints(names.addressesOf(configured));
     }
   }
@@ -228,6 +217,13 @@ final class ClientCore {
       entrances.addAll(own);
       rotations.forEach(rotation -> rotation.use(own));
     }
+  }
+
+  /** Keeps the first requests from an endpoint that has not answered. On the loop. */
+  void startAt(List<String> alive) {
+    rotations.stream()
+        .filter(rotation -> !alive.isEmpty() && !alive.contains(rotation.current()))
+        .forEach(rotation -> rotation.prefer(alive.get(seams.random().nextInt(alive.size()))));
   }
 
   /** Ends what belongs to the old cluster, and has all else wait for the next map. On the loop. */
@@ -254,7 +250,7 @@ final class ClientCore {
         listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
   }
 
-  private void warn(String message) {
+  void warn(String message) {
     log(Level.WARNING, message);
     parts.warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
   }
@@ -265,7 +261,7 @@ final class ClientCore {
 
   CompletableFuture<Views.Opened> openView(PinRequest pins, CallOptions options) {
     // SAFETY views-are-of-the-primary: the view would lack what the successor has acknowledged
-    if (chooser.isPresent()) {
+    if (follows) {
       return PrimaryProbes.openView(this, pins, options);
     }
     return views.open(pins, options.deadlineNanos(), opened -> opened);
@@ -290,7 +286,7 @@ final class ClientCore {
     runs.interrupt(new FlotillaException(FlotillaException.Code.UNAVAILABLE, reason));
   }
 
-  private void deny(FlotillaException denial) {
+  void deny(FlotillaException denial) {
     calls.denyWaiting(denial);
     watchers.failAll(denial);
     runs.interrupt(denial);
@@ -319,7 +315,7 @@ final class ClientCore {
   }
 
   private void disconnect() {
-    chooser.ifPresent(ClusterChooser::close);
+    chooser.close();
     watch.close();
     sessions.close();
     callerSessions.close();

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.NodeAddress;
@@ -9,17 +10,24 @@ import io.flotilla.client.call.Calls;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.ReservationResponse;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
  *
- * <p>A client whose endpoints are all of one cluster asks nothing, until a refusal names a
- * successor. Its calls then wait, while a {@link ClusterDiscovery} looks for the cluster that takes
+ * <p>An address may have passed to an unrelated cluster, so the first answer proves nothing. A new
+ * client asks all endpoints, and refuses to choose between clusters that share no past. It cannot
+ * wait for every answer, because a dead node gives none. A running client leaves its cluster for an
+ * unrelated one only if that has taken its place, as after it was created anew.
+ *
+ * <p>A client whose endpoints are all of one cluster then asks nothing, until a refusal names a
+ * successor. Its calls wait, while a {@link ClusterDiscovery} looks for the cluster that takes
  * writes again. A client that knows two sites keeps looking, because a dead primary sends no
  * refusal.
  */
@@ -33,16 +41,35 @@ final class ClusterChooser implements MapWatch.Guide {
   /** How long the old cluster may take to answer the open writes, once a successor is ready. */
   private static final long DRAIN_NANOS = 3_000_000_000L;
 
+  /** How long after the first answer a new client waits for a node of that cluster's map. */
+  private static final long NODE_WAIT_NANOS = 250_000_000;
+
+  /** The same for any other endpoint, which may be at a distant site. */
+  private static final long SITE_WAIT_NANOS = 750_000_000;
+
+  /** How long {@link #survey} waits for any answer. */
+  private static final long SURVEY_NANOS = 3_000_000_000L;
+
   private final ClientCore core;
   private final Calls calls;
   private final Scope scope;
   private final ClusterDiscovery discovery;
   private final Alarm alarm;
   private final boolean isNamed;
+  private final boolean follows;
   private final CallOptions options;
+  private final Replacement replacement = new Replacement();
+
+  /** The clusters that a warning has named. */
+  private final Set<String> reported = new TreeSet<>();
+
+  private final List<CompletableFuture<EndpointClusters>> surveys = new ArrayList<>();
   private ClusterLineage home;
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
-  private State state = new Choosing(Optional.empty());
+  private State state = new Choosing(Optional.empty(), 0);
+  private boolean isStarted;
+  private boolean isClash;
+  private boolean hasCheckedRole;
 
   /**
    * What the calls do. A client begins to choose anew whenever another cluster replaces its nodes.
@@ -62,8 +89,9 @@ final class ClusterChooser implements MapWatch.Guide {
    * The rest of the client gets no map yet.
    *
    * @param former the cluster that the calls went to last
+   * @param sinceNanos when the first answer came
    */
-  private record Choosing(Optional<ClusterLineage> former) implements State {}
+  private record Choosing(Optional<ClusterLineage> former, long sinceNanos) implements State {}
 
   /** The calls go to the home cluster. */
   private record Serving() implements State {}
@@ -74,16 +102,54 @@ final class ClusterChooser implements MapWatch.Guide {
   /** The calls are paused, while the home cluster answers the open writes. */
   private record Draining(long sinceNanos) implements State {}
 
-  ClusterChooser(ClientCore core, Calls calls, ClientConfig config) {
+  ClusterChooser(ClientCore core, Calls calls, ClientConfig config, List<String> endpoints) {
     this.core = core;
     this.calls = calls;
     this.scope = new Scope(core.seams.loop());
-    this.discovery = new ClusterDiscovery(core.seams, scope, this::decide);
+    this.discovery = new ClusterDiscovery(core.seams, scope, core.watch::offer, this::decide);
     this.alarm = new Alarm(scope, this::look);
     this.options = CallOptions.of(config);
     this.isNamed = !config.cluster().isEmpty();
+    this.follows = config.onSuccessor() == ClientConfig.OnSuccessor.FOLLOW;
     this.home = new ClusterLineage(config.cluster());
-    discovery.add(config.endpoints());
+    discovery.add(endpoints);
+  }
+
+  /** Begins to look, once the names among the endpoints have their addresses. */
+  void start() {
+    isStarted = true;
+    core.watch.start();
+    if (discovery.endpoints().size() > 1 || !surveys.isEmpty()) {
+      discovery.identify();
+    }
+  }
+
+  /** Completes {@code survey} when the client has chosen or refused, or finds nothing to choose. */
+  void survey(CompletableFuture<EndpointClusters> survey) {
+    surveys.add(survey);
+    if (isStarted && !isSettled()) {
+      discovery.identify();
+    }
+    endSurveys(false);
+    scope.schedule(SURVEY_NANOS, () -> endSurveys(true));
+  }
+
+  private void endSurveys(boolean isLate) {
+    boolean isInVain = core.watch.cluster().isEmpty() && (isLate || discovery.unheard().isEmpty());
+    if (isSettled() || isClash || isInVain) {
+      List<CompletableFuture<EndpointClusters>> due = List.copyOf(surveys);
+      surveys.clear();
+      due.forEach(survey -> survey.complete(clusters()));
+    }
+  }
+
+  private EndpointClusters clusters() {
+    return new EndpointClusters(discovery.byCluster(), isSettled() ? home.cluster : "", isClash);
+  }
+
+  /** Whether no other cluster is of interest, as for the clients inside a node. */
+  private boolean isBound() {
+    return isNamed && !follows;
   }
 
   /** The cluster that it has chosen. */
@@ -92,11 +158,11 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   /** Takes over the choice of the core that this one replaces. */
-  void goOnAt(ClusterLineage chosen, List<String> endpoints) {
-    home = chosen;
-    state = new Serving();
-    discovery.add(endpoints);
-    endpoints.forEach(address -> discovery.found(address, chosen.cluster));
+  void goOnFrom(Whereabouts last) {
+    home = last.home();
+    discovery.add(last.endpoints());
+    last.endpoints().forEach(address -> discovery.found(address, home.cluster));
+    settle(last.map(), Optional.empty());
     alarm.ringWithin(0);
   }
 
@@ -115,19 +181,58 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   /** Why the client uses none of the clusters that it has found. */
-  Optional<String> objection() {
+  Optional<RpcFailure> objection() {
     if (isSettled() || discovery.clusters().isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(
-        Printable.of(
-            discovery.clusters().contains(home.cluster)
-                ? "some endpoints have not yet said which cluster they belong to"
-                : "the endpoints belong to "
-                    + String.join(" and ", discovery.clusters())
-                    + ", not to the cluster "
-                    + home.cluster
-                    + " or a promoted successor"));
+    if (isClash) {
+      String reason = FlotillaException.reasonOf(clusters().refusal());
+      return Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, Printable.of(reason)));
+    }
+    String found = "the endpoints belong to " + String.join(" and ", discovery.clusters());
+    if (!discovery.clusters().contains(home.cluster)) {
+      return unsent(
+          found
+              + ", not to the cluster "
+              + home.cluster
+              + (follows ? " or a promoted successor" : ""));
+    }
+    return unsent(
+        discovery.clusters().size() > 1
+            ? found + ", which have not yet said whether they are related"
+            : "some endpoints have not yet said which cluster they belong to");
+  }
+
+  /** Why a request that names no cluster, such as an admin's, must not go to {@code address}. */
+  Optional<RpcFailure> objectionTo(String address) {
+    if (!isSettled()) {
+      // A node that refuses to say its cluster will refuse the request too, and explain why.
+      boolean isHarmless =
+          discovery.clusters().isEmpty()
+              && !isNamed
+              && ((isStarted && discovery.endpoints().size() == 1)
+                  || discovery.isRefusing(address));
+      return isHarmless ? Optional.empty() : objectionUntilSettled();
+    }
+    if (discovery.unknown().contains(address)) {
+      discovery.identify();
+      return discovery.isRefusing(address) && !isNamed
+          ? Optional.empty()
+          : unsent("no response from " + address);
+    }
+    return discovery
+        .clusterAt(address)
+        .filter(cluster -> !cluster.equals(home.cluster))
+        .flatMap(cluster -> unsent(address + " belongs to the cluster " + cluster));
+  }
+
+  /** The same for a request that has no use before the choice. */
+  Optional<RpcFailure> objectionUntilSettled() {
+    return isSettled() ? Optional.empty() : objection().or(() -> unsent(core.watch.cause()));
+  }
+
+  private static Optional<RpcFailure> unsent(String reason) {
+    return Optional.of(new RpcFailure(RpcFailure.Code.UNSENT, Printable.of(reason)));
   }
 
   void close() {
@@ -138,17 +243,21 @@ final class ClusterChooser implements MapWatch.Guide {
   public boolean admits(String address, String cluster) {
     discovery.found(address, cluster);
     if (cluster.equals(core.watch.cluster())) {
+      replacement.homeAnswered(discovery.clusters());
       return true;
     }
-    if (!nodes().isEmpty() && !nodes().contains(address)) {
+    if (isBound() && !cluster.equals(home.cluster)) {
+      return false;
+    }
+    if (!replacement.hasAllNodes(address, nodes())) {
       alarm.ringWithin(WAITING_LOOK_NANOS);
       return false;
     }
     // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
-    state = new Choosing(used());
+    state = new Choosing(used(), scope.nanoTime());
     discovery.dismissReaders();
     // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
-    if (!isNamed && !home.isRelated(cluster, Lineage.getDefaultInstance())) {
+    if (!isNamed && !(follows && home.isRelated(cluster, Lineage.getDefaultInstance()))) {
       home = new ClusterLineage(cluster);
     }
     return true;
@@ -156,12 +265,12 @@ final class ClusterChooser implements MapWatch.Guide {
 
   @Override
   public List<String> predecessors() {
-    return home.predecessors();
+    return follows ? home.predecessors() : List.of();
   }
 
   @Override
   public void suspectSuccessor() {
-    if (lastProbe.isDone()) {
+    if (follows && lastProbe.isDone()) {
       lastProbe = PrimaryProbes.send(core, options);
     }
   }
@@ -171,7 +280,6 @@ final class ClusterChooser implements MapWatch.Guide {
     if (isSettled()) {
       core.take(map);
     } else {
-      nodes().forEach(address -> discovery.found(address, core.watch.cluster()));
       look();
     }
   }
@@ -190,7 +298,6 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private void pauseFor(String successor) {
-
     calls.pause(
         Printable.of(
             "the cluster "
@@ -217,26 +324,122 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private void decide() {
-    if (scope.isClosed()) {
-      return;
+    if (!scope.isClosed() && !core.watch.cluster().isEmpty()) {
+      choose();
     }
-    calls.addToCauses(discovery.rejection());
+    endSurveys(false);
+  }
+
+  private void choose() {
+    calls.addToCauses(follows ? discovery.rejection(nodes()) : "");
     sendReaders();
     discovery
         .readers()
         .forEach(reader -> reader.role().ifPresent(role -> learn(reader.cluster, role)));
     // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary
-    boolean mayChoose = isSettled() || discovery.isComplete();
-    if (mayChoose) {
+    boolean mayChoose = isSettled() || hasHeardAll();
+    isClash = mayChoose && !isSettled() && !isNamed && hasUnrelatedClusters();
+    if (isClash) {
+      core.deny(clusters().refusal());
+    } else if (mayChoose) {
       successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
     }
     if (isSettled()) {
-      core.useEndpoints(discovery.endpointsOf(home.cluster));
+      replacement.homeIsAt(discovery.endpointsOf(home.cluster));
+      core.useEndpoints(usableEndpoints());
+      warnOfOthers();
     }
     if (!mayChoose || isInHurry()) {
       alarm.ringWithin(WAITING_LOOK_NANOS);
-    } else if (!(state instanceof Serving) || !discovery.hasOnly(home.cluster)) {
+    } else if (!isBound() && (!(state instanceof Serving) || !discovery.hasOnly(home.cluster))) {
       alarm.ringWithin(USUAL_LOOK_NANOS);
+    }
+  }
+
+  /** Whether each endpoint and each reader has answered, or has had its time. */
+  private boolean hasHeardAll() {
+    if (isBound()) {
+      return true;
+    }
+    boolean awaitsEndpoint =
+        discovery.unheard().stream()
+            .anyMatch(
+                address ->
+                    nodes().contains(address)
+                        ? !isNamed && !hasWaited(NODE_WAIT_NANOS)
+                        : !hasWaited(SITE_WAIT_NANOS));
+    if (awaitsEndpoint) {
+      return false;
+    }
+    if (isNamed) {
+      return discovery.readers().allMatch(RoleReader::hasReported);
+    }
+    if (discovery.readers().count() <= 1) {
+      return hasWaited(SITE_WAIT_NANOS) || discovery.readers().allMatch(RoleReader::hasReported);
+    }
+    return discovery.readers().allMatch(RoleReader::hasHadItsTime)
+        && !(follows && discovery.readers().allMatch(RoleReader::isSilent));
+  }
+
+  private boolean hasWaited(long nanos) {
+    return !(state instanceof Choosing choosing)
+        || scope.nanoTime() - choosing.sinceNanos() >= nanos;
+  }
+
+  /**
+   * A cluster that does not say its role may be a broken standby, which must not keep applications
+   * from the primary. But it may also be the very cluster that an operator wants to repair.
+   */
+  private boolean hasUnrelatedClusters() {
+    return !areRelated(
+        discovery
+            .readers()
+            .filter(reader -> discovery.clusters().contains(reader.cluster))
+            .filter(reader -> !follows || !reader.isSilent())
+            .toList());
+  }
+
+  private static boolean areRelated(List<RoleReader> readers) {
+    return readers.stream().allMatch(one -> readers.stream().allMatch(one::isRelatedTo));
+  }
+
+  /** A silent endpoint stays in use if it is likely to be of the home cluster. */
+  private List<String> usableEndpoints() {
+    return discovery.endpoints().stream()
+        .filter(
+            address ->
+                discovery
+                    .clusterAt(address)
+                    .map(home.cluster::equals)
+                    .orElseGet(() -> isBound() || nodes().contains(address)))
+        .toList();
+  }
+
+  private void warnOfOthers() {
+    Optional<RoleReader> own = discovery.reader(home.cluster).filter(RoleReader::hasReported);
+    if (isNamed || own.isEmpty()) {
+      return;
+    }
+    if (!hasCheckedRole && follows && own.get().isCopy() && !discovery.hasOnly(home.cluster)) {
+      ClientCore.log(
+          Level.WARNING,
+          "no primary responds at the endpoints, so the client reads the standby "
+              + home.cluster
+              + ", whose data may be old; ClientConfig.withCluster prevents that");
+    }
+    hasCheckedRole = true;
+    for (RoleReader other : discovery.readers().filter(RoleReader::hasHadItsTime).toList()) {
+      List<String> addresses = discovery.endpointsOf(other.cluster);
+      if (!addresses.isEmpty() && !other.isRelatedTo(own.get()) && reported.add(other.cluster)) {
+        core.warn(
+            "the client uses the cluster "
+                + home.cluster
+                + ", but the cluster "
+                + other.cluster
+                + " answers at "
+                + String.join(",", addresses)
+                + "; unless that is its standby, correct the endpoints");
+      }
     }
   }
 
@@ -249,8 +452,8 @@ final class ClusterChooser implements MapWatch.Guide {
   private void sendReaders() {
     Set<String> clusters = discovery.clusters();
     clusters.add(core.watch.cluster());
-    boolean mayBeAtStandby = !isSettled() && !isNamed && discovery.hasSilentEndpoint();
-    if (isPaused() || mayBeAtStandby || !clusters.stream().allMatch(home.cluster::equals)) {
+    boolean hasOthers = !isBound() && !clusters.stream().allMatch(home.cluster::equals);
+    if (isPaused() || mayBeAtStandby() || hasOthers) {
       clusters.forEach(
           cluster ->
               discovery.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
@@ -259,19 +462,32 @@ final class ClusterChooser implements MapWatch.Guide {
     }
   }
 
+  /** Whether an endpoint that may be the primary's is silent, and the home's role is not known. */
+  private boolean mayBeAtStandby() {
+    return follows
+        && !isNamed
+        && !hasCheckedRole
+        && discovery.unknown().stream()
+            .filter(address -> !nodes().contains(address))
+            .anyMatch(
+                address -> !discovery.unheard().contains(address) || hasWaited(NODE_WAIT_NANOS));
+  }
+
   /** A successor may have a successor by now. */
   private void learn(String cluster, ReservationResponse role) {
     if (cluster.equals(home.cluster)) {
       home.learn(role.getLineage());
     }
-    if (home.isRelated(cluster, role.getLineage())) {
+    if (follows && home.isRelated(cluster, role.getLineage())) {
       discovery.add(core.names.addressesOf(role.getLineage().getSuccessorEndpointsList()));
     }
   }
 
+  /** A client that does not follow still starts at the primary among its endpoints. */
   private Optional<RoleReader> successor() {
     return discovery
         .readers()
+        .filter(reader -> follows || !isSettled())
         .filter(
             reader ->
                 reader.role().filter(role -> home.isSucceededBy(reader.cluster, role)).isPresent())
@@ -284,19 +500,23 @@ final class ClusterChooser implements MapWatch.Guide {
   private Optional<RoleReader> stranger() {
     boolean isGone =
         isHomeSilent() && (!isSettled() || discovery.endpointsOf(home.cluster).isEmpty());
-    if (isNamed || !(isGone || homeRole().filter(ClusterLineage::isCopy).isPresent())) {
+    boolean isAtCopy =
+        (follows || !isSettled()) && homeRole().filter(ClusterLineage::isCopy).isPresent();
+    if (isNamed || !(isGone || isAtCopy)) {
       return Optional.empty();
     }
-    return discovery
-        .readers()
-        .filter(
-            reader ->
-                reader.role().isPresent() && !home.isRelated(reader.cluster, lineageOf(reader)))
-        .filter(
-            reader ->
-                !ClusterLineage.isCopy(reader.role().orElseThrow())
-                    || discovery.hasOnly(reader.cluster))
-        .findFirst();
+    List<RoleReader> others =
+        discovery
+            .readers()
+            .filter(
+                reader ->
+                    reader.role().isPresent() && !home.isRelated(reader.cluster, lineageOf(reader)))
+            .filter(reader -> !reader.isCopy() || discovery.hasOnly(reader.cluster))
+            .filter(
+                reader ->
+                    isAtCopy || !isSettled() || replacement.hasEndpoints(reader.cluster, discovery))
+            .toList();
+    return areRelated(others) ? others.stream().findFirst() : Optional.empty();
   }
 
   private void stay() {
@@ -332,16 +552,10 @@ final class ClusterChooser implements MapWatch.Guide {
 
   private void settle(ShardMap map, Optional<ClusterLineage> left) {
     state = new Serving();
-    if (!isNamed
-        && !discovery.hasOnly(home.cluster)
-        && homeRole().filter(ClusterLineage::isCopy).isPresent()) {
-      ClientCore.log(
-          Level.WARNING,
-          "no primary responds at the endpoints, so the client reads the standby "
-              + home.cluster
-              + ", whose data may be old; ClientConfig.withCluster prevents that");
-    }
-    core.useEndpoints(discovery.endpointsOf(home.cluster));
+    hasCheckedRole = false;
+    replacement.reset();
+    core.useEndpoints(usableEndpoints());
+    core.startAt(discovery.endpointsOf(home.cluster));
     left.filter(former -> !former.cluster.equals(home.cluster))
         .ifPresent(
             former ->

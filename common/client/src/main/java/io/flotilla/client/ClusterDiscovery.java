@@ -6,6 +6,7 @@ import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
+import io.flotilla.v1.QueryResponse;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Finds out which cluster answers at each endpoint, and what its role is. Owned by the loop. */
 final class ClusterDiscovery {
   private static final long QUERY_NANOS = 1_000_000_000L;
+
+  /** An endpoint that fails later than this may only be slow, as all are for a starting JVM. */
+  private static final long PROMPT_NANOS = QUERY_NANOS / 2;
 
   /** A login that was refused is not tried again sooner. */
   private static final long DENIED_NANOS = 1_000_000_000L;
@@ -27,19 +32,23 @@ final class ClusterDiscovery {
 
   private final ClientSeams seams;
   private final Scope scope;
+  private final BiConsumer<String, QueryResponse> onMap;
   private final Runnable onNews;
 
   /** The configured endpoints and those of successors, with the cluster that last answered. */
   private final Map<String, String> clusterAt = new LinkedHashMap<>();
 
   private final Map<String, RpcFailure> rejections = new TreeMap<>();
+  private final Set<String> refusing = new TreeSet<>();
   private final Set<String> asking = new TreeSet<>();
   private final Set<String> unheard = new TreeSet<>();
   private final Map<String, RoleReader> readers = new TreeMap<>();
 
-  ClusterDiscovery(ClientSeams seams, Scope scope, Runnable onNews) {
+  ClusterDiscovery(
+      ClientSeams seams, Scope scope, BiConsumer<String, QueryResponse> onMap, Runnable onNews) {
     this.seams = seams;
     this.scope = scope;
+    this.onMap = onMap;
     this.onNews = onNews;
     scope.onClose(this::dismissReaders);
   }
@@ -61,9 +70,7 @@ final class ClusterDiscovery {
   /** Notes that {@code address} belongs to {@code cluster}, if it is one of the endpoints. */
   void found(String address, String cluster) {
     clusterAt.replace(address, cluster);
-    if (!cluster.equals(UNKNOWN)) {
-      rejections.remove(address);
-    }
+    rejections.remove(address);
     unheard.remove(address);
   }
 
@@ -77,8 +84,36 @@ final class ClusterDiscovery {
     return clusterAt.values().stream().allMatch(cluster::equals);
   }
 
-  boolean hasSilentEndpoint() {
-    return !unheard.containsAll(endpointsOf(UNKNOWN));
+  List<String> endpoints() {
+    return List.copyOf(clusterAt.keySet());
+  }
+
+  /** The cluster that last answered at an endpoint. */
+  Optional<String> clusterAt(String address) {
+    return Optional.ofNullable(clusterAt.get(address)).filter(id -> !id.equals(UNKNOWN));
+  }
+
+  /** The endpoints whose cluster is not known. */
+  List<String> unknown() {
+    return endpointsOf(UNKNOWN);
+  }
+
+  /** The endpoints that have neither answered nor failed promptly. */
+  Set<String> unheard() {
+    return unheard;
+  }
+
+  /** Whether a node at this endpoint has refused the last question. */
+  boolean isRefusing(String address) {
+    return refusing.contains(address) && unknown().contains(address);
+  }
+
+  /** The endpoints that have answered, by their cluster. */
+  Map<String, List<String>> byCluster() {
+    Map<String, List<String>> found = new LinkedHashMap<>();
+    clusterAt.values().forEach(cluster -> found.computeIfAbsent(cluster, this::endpointsOf));
+    found.remove(UNKNOWN);
+    return found;
   }
 
   /** The clusters that answer at the endpoints. */
@@ -86,11 +121,6 @@ final class ClusterDiscovery {
     Set<String> clusters = new TreeSet<>(clusterAt.values());
     clusters.remove(UNKNOWN);
     return clusters;
-  }
-
-  /** Whether each endpoint and each reader has answered, or has had its time. */
-  boolean isComplete() {
-    return unheard.isEmpty() && readers().allMatch(RoleReader::hasReported);
   }
 
   Optional<RoleReader> reader(String cluster) {
@@ -115,28 +145,40 @@ final class ClusterDiscovery {
 
   private void ask(String address) {
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).setCached(true).build();
+    long askedNanos = scope.nanoTime();
     Caller.on(scope, seams.rpc())
         .ask(
             address,
             Controller.QUERY,
             query,
             QUERY_NANOS,
-            response -> answered(address, response.getCluster(), 0),
-            failure -> failed(address, failure));
+            response -> answered(address, response),
+            failure -> failed(address, failure, askedNanos));
   }
 
-  private void failed(String address, RpcFailure failure) {
+  private void failed(String address, RpcFailure failure, long askedNanos) {
     if (failure.isOfTls() || failure.isDenial()) {
       rejections.put(address, failure);
     } else if (failure.isDefinite()) {
       rejections.remove(address);
     }
-    answered(address, UNKNOWN, failure.isDenial() ? DENIED_NANOS : 0);
+    if (failure.isRefusal()) {
+      refusing.add(address);
+    } else {
+      refusing.remove(address);
+    }
+    if (failure.isRefusal() || scope.nanoTime() - askedNanos < PROMPT_NANOS) {
+      unheard.remove(address);
+    }
+    clusterAt.replace(address, UNKNOWN);
+    scope.schedule(failure.isDenial() ? DENIED_NANOS : 0, () -> asking.remove(address));
+    onNews.run();
   }
 
-  /** Why an endpoint that runs cannot be used, as the end of a message; empty if there is none. */
-  String rejection() {
+  /** Why a running endpoint outside {@code own} cannot be used, as a message's end; or empty. */
+  String rejection(List<String> own) {
     return rejections.entrySet().stream()
+        .filter(each -> !own.contains(each.getKey()))
         .map(
             each ->
                 each.getValue().isOfTls()
@@ -150,9 +192,10 @@ final class ClusterDiscovery {
         .orElse("");
   }
 
-  private void answered(String address, String cluster, long pauseNanos) {
-    scope.schedule(pauseNanos, () -> asking.remove(address));
-    found(address, cluster);
+  private void answered(String address, QueryResponse response) {
+    scope.schedule(0, () -> asking.remove(address));
+    found(address, response.getCluster());
+    onMap.accept(address, response);
     onNews.run();
   }
 

@@ -132,13 +132,22 @@ public final class FlotillaClient implements KeyValueStore {
     parts.listeners.add(Objects.requireNonNull(listener));
   }
 
+  /** Completes when the client has chosen its cluster, has refused to, or has found none. */
+  @Internal
+  public CompletableFuture<EndpointClusters> clusters() {
+    ClientCore core = core();
+    CompletableFuture<EndpointClusters> survey = core.seams.loop().newFuture();
+    core.seams.loop().execute(() -> core.chooser.survey(survey));
+    return survey;
+  }
+
   /** Whether it was given a zone. */
   @Internal
   public boolean hasZone() {
     return core().zone.isNamed();
   }
 
-  /** Also gives {@code listener} the logged warning about a zone without nodes, on the loop. */
+  /** Also gives {@code listener} the warnings about zones and endpoints, on the loop. */
   @Internal
   public void onWarning(Consumer<String> listener) {
     parts.warningListeners.add(listener);

@@ -53,7 +53,7 @@ public final class MapWatch {
   /** The longest of these pauses. */
   @Internal public static final long REST_NANOS_MAX = REST_NANOS / 2 + REST_NANOS;
 
-  /** Chooses the cluster for a client that follows. */
+  /** Chooses the cluster of a client. */
   interface Guide {
     /** Whether the watch takes an answer of {@code cluster} from {@code address}. */
     boolean admits(String address, String cluster);
@@ -133,6 +133,14 @@ public final class MapWatch {
     cluster = chosen;
     adopt(KnownMap.of(map));
     wake();
+  }
+
+  /** Takes another endpoint's answer, if the one that it has asked first has given no map yet. */
+  void offer(String address, QueryResponse response) {
+    if (cluster.isEmpty()) {
+      endpoints.prefer(address);
+      take(address, response);
+    }
   }
 
   /** Follows every change of the map while {@code condition} holds, from the next {@link #wake}. */

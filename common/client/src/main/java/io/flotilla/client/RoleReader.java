@@ -3,16 +3,19 @@ package io.flotilla.client;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ReservationRequest;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.RoleRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
 final class RoleReader {
@@ -25,13 +28,14 @@ final class RoleReader {
   private final CallOptions options;
   private Optional<ReservationResponse> role = Optional.empty();
   private boolean isAsking;
-  private boolean hasReported;
+  private int reports;
 
   RoleReader(ClientSeams seams, String cluster, List<String> addresses) {
     ClientConfig config =
         ClientConfig.of(addresses.stream().map(EndpointNames::endpointOf).toList())
             .withDeadline(DEADLINE)
-            .withoutFollowing();
+            .withoutFollowing()
+            .withCluster(cluster);
     this.cluster = cluster;
     this.addresses = addresses;
     this.core = new ClientCore(seams, config, addresses);
@@ -47,7 +51,7 @@ final class RoleReader {
     Consumer<Optional<ReservationResponse>> report =
         found -> {
           isAsking = false;
-          hasReported = true;
+          reports++;
           role = found;
           then.run();
         };
@@ -98,11 +102,36 @@ final class RoleReader {
   }
 
   boolean hasReported() {
-    return hasReported;
+    return reports > 0;
+  }
+
+  /** Whether it knows the role, or has tried twice. A starting JVM may be too slow for one read. */
+  boolean hasHadItsTime() {
+    return role().isPresent() || reports > 1;
+  }
+
+  /**
+   * Whether the two clusters are known to be sites of the same data. A standby shows only admins
+   * whose copy it is, so it passes for that of any cluster.
+   */
+  boolean isRelatedTo(RoleReader other) {
+    return isCopy() || other.isCopy() || !Collections.disjoint(family(), other.family());
+  }
+
+  boolean isCopy() {
+    return role().filter(ClusterLineage::isCopy).isPresent();
+  }
+
+  private List<String> family() {
+    Lineage lineage = role().orElse(ReservationResponse.getDefaultInstance()).getLineage();
+    return Stream.concat(
+            Stream.of(cluster, lineage.getSuccessor()), lineage.getPredecessorsList().stream())
+        .filter(id -> !id.isEmpty())
+        .toList();
   }
 
   boolean isSilent() {
-    return hasReported && role().isEmpty();
+    return hasReported() && role().isEmpty();
   }
 
   void close() {

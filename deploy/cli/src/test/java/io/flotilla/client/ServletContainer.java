@@ -17,9 +17,9 @@ import java.util.List;
 final class ServletContainer {
   private static final int DEPLOYMENTS = 2;
 
-  private record Other(int small, long large, boolean flag, Object any) {
+  private record Other(int small, long large, boolean flag, String text) {
     void useAllMethods() {
-      var unused = List.of(toString(), hashCode(), equals(new Other(small, large, flag, any)));
+      var unused = List.of(toString(), hashCode(), equals(new Other(small, large, flag, text)));
     }
   }
 
@@ -31,7 +31,7 @@ final class ServletContainer {
     for (int deployment = 0; deployment < DEPLOYMENTS; deployment++) {
       loaders.add(deploy(arguments));
     }
-    // Before JDK 18, the methods of records keep the class that has used them last (JDK-8078641).
+    // On JDK 17, the methods of records keep the class that has used them last.
     new Other(0, 0, false, "").useAllMethods();
     for (int tries = 0; tries < 10 && staying(loaders) > 0; tries++) {
       Thread.sleep(1_000);

@@ -172,7 +172,10 @@ public final class DataNode {
 
   /** The node's own clients read in its zone, for plain gRPC and for the Redis port. */
   private static ClientConfig clientConfig(NodeAccess node, List<String> controllers) {
-    return ClientConfig.of(controllers).withoutFollowing().withZone(node.config().zone());
+    return ClientConfig.of(controllers)
+        .withoutFollowing()
+        .withCluster(node.identity().cluster())
+        .withZone(node.config().zone());
   }
 
   /** A plain gRPC read promises the newest data, which a cluster with a successor does not have. */

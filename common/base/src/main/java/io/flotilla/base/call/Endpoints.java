@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -26,7 +26,7 @@ public final class Endpoints {
   private Consumer<RpcFailure> onDenied = denial -> {};
   private Runnable onFailed = () -> {};
   private Map<Integer, GroupMembers> groups = Collections.emptyMap();
-  private Supplier<Optional<String>> objection = Optional::empty;
+  private Function<String, Optional<RpcFailure>> objection = address -> Optional.empty();
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
@@ -90,13 +90,13 @@ public final class Endpoints {
     onFailed = listener;
   }
 
-  /** Makes a {@link Retry} ask no node while {@code reason} is present. */
-  public void barWhile(Supplier<Optional<String>> reason) {
+  /** Makes a {@link Retry} take this failure for an address, if present, instead of asking it. */
+  public void barWhile(Function<String, Optional<RpcFailure>> reason) {
     objection = reason;
   }
 
-  Optional<String> objection() {
-    return objection.get();
+  Optional<RpcFailure> objection() {
+    return objection.apply(current());
   }
 
   /** Notes why a request failed. */
@@ -131,6 +131,7 @@ public final class Endpoints {
   /** Why there is no response yet, for error messages. */
   public String cause() {
     return objection()
+        .map(RpcFailure::message)
         .or(
             () ->
                 failure

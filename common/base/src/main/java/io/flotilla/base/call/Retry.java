@@ -170,9 +170,9 @@ public final class Retry {
       isAsking = true;
       address = nodes.current();
       askedNanos = loop.nanoTime();
-      Optional<String> objection = nodes.objection();
+      Optional<RpcFailure> objection = nodes.objection();
       if (objection.isPresent()) {
-        failed(new RpcFailure(RpcFailure.Code.UNSENT, objection.get()));
+        failed(objection.get());
         return;
       }
       long timeoutNanos = time.mayOverrun ? wanted : Math.min(wanted, left);

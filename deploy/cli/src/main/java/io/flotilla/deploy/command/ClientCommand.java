@@ -1,7 +1,13 @@
 package io.flotilla.deploy.command;
 
+import io.flotilla.base.text.Printable;
+import io.flotilla.client.EndpointClusters;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +17,7 @@ public abstract class ClientCommand extends EndpointsCommand {
   private static final long GRACE_SECONDS = 5;
 
   private Optional<FlotillaClient> shared = Optional.empty();
+  private Optional<FlotillaClient> own = Optional.empty();
 
   protected ClientCommand(Shell shell) {
     super(shell);
@@ -28,7 +35,47 @@ public abstract class ClientCommand extends EndpointsCommand {
 
   /** Opens a client that stays at its cluster. */
   protected FlotillaClient connect() {
+    FlotillaClient client = FlotillaClient.connect(config());
+    Optional<EndpointClusters> clash = clashToPass(client);
+    if (clash.isEmpty()) {
+      client.onWarning(this::warnOfClient);
+      return client;
+    }
+    client.close();
+    String shown = clash.get().largest();
+    shell()
+        .warn(
+            Printable.of(
+                "the endpoints belong to different clusters, "
+                    + clash.get().text()
+                    + "; this is about "
+                    + shown
+                    + ", and --cluster selects another"));
+    pin(shown);
     return FlotillaClient.connect(config());
+  }
+
+  private Optional<EndpointClusters> clashToPass(FlotillaClient client) {
+    return isDiagnostic() ? clustersOf(client).filter(EndpointClusters::isClash) : Optional.empty();
+  }
+
+  /** Whether it only looks, and so must also run if the endpoints belong to several clusters. */
+  protected boolean isDiagnostic() {
+    return false;
+  }
+
+  /** The nodes to ask directly. */
+  protected final List<String> endpoints() {
+    return endpointsOf(own.or(() -> shared).orElseThrow());
+  }
+
+  /** The reports of the nodes that answer, if any. A login that they refuse ends the command. */
+  protected final NodeReports askReports(MonitorClient monitor) {
+    NodeReports reports = Await.end(monitor.reports(endpoints()));
+    if (reports.byAddress().isEmpty() && monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
+    return reports;
   }
 
   /** Does the work; the exit code is one of {@link Exit}. */
@@ -36,10 +83,11 @@ public abstract class ClientCommand extends EndpointsCommand {
 
   @Override
   public final Integer call() throws IOException {
-    if (shared.isPresent()) {
+    if (shared.isPresent() && clashToPass(shared.get()).isEmpty()) {
       return run(shared.get());
     }
     try (FlotillaClient client = connect()) {
+      own = Optional.of(client);
       return run(client);
     }
   }

@@ -23,6 +23,11 @@ public abstract class ListingCommand extends ClientCommand {
     super(shell);
   }
 
+  @Override
+  protected boolean isDiagnostic() {
+    return true;
+  }
+
   protected final boolean isJson() {
     return format == Table.Format.JSON;
   }

@@ -6,6 +6,7 @@ import java.util.Map;
 /** The FLOTILLA_* variables that the commands read. A server ignores them without a warning. */
 public final class ClientVariables {
   public static final String ENDPOINTS = "FLOTILLA_ENDPOINTS";
+  public static final String CLUSTER_ID = "FLOTILLA_CLUSTER_ID";
   public static final String CA = "FLOTILLA_CA";
   public static final String CERT = "FLOTILLA_CERT";
   public static final String KEY = "FLOTILLA_KEY";
@@ -16,7 +17,7 @@ public final class ClientVariables {
   public static final String ZONE = "FLOTILLA_ZONE";
 
   public static final List<String> ALL =
-      List.of(ENDPOINTS, CA, CERT, KEY, USER, PASSWORD, TOKEN, ZONE);
+      List.of(ENDPOINTS, CLUSTER_ID, CA, CERT, KEY, USER, PASSWORD, TOKEN, ZONE);
 
   private ClientVariables() {}
 

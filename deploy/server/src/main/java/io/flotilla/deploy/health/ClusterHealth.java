@@ -108,16 +108,7 @@ public final class ClusterHealth implements JsonText {
     }
     // A drain cannot replace the replicas of a group without a majority.
     boolean canDrain = groups.stream().allMatch(GroupHealth::hasMajority);
-    down.forEach(
-        (node, address) ->
-            add(
-                Urgency.WARNING,
-                "node " + node + " (" + address + ") does not respond",
-                reports.tlsFailures().containsKey(address)
-                    ? "if it runs, check its tls settings; a new CA needs the runbook's steps ("
-                        + reports.tlsFailures().get(address)
-                        + ")"
-                    : "start it" + (canDrain ? adviseLoss(node) : "")));
+    down.forEach((node, address) -> addDown(node, address, reports, canDrain));
     addStoreProblems();
     addClashes();
     unstable.forEach(this::addCrashes);
@@ -230,6 +221,29 @@ public final class ClusterHealth implements JsonText {
   private void add(Urgency urgency, String text, String remedy) {
     problems.add(text);
     remedies.add(new Problem(urgency, text, remedy));
+  }
+
+  private void addDown(int node, String address, NodeReports reports, boolean canDrain) {
+    String silence = "node " + node + " (" + address + ") does not respond";
+    String ifLost = canDrain ? adviseLoss(node) : "";
+    if (reports.strangers().containsKey(address)) {
+      add(
+          Urgency.WARNING,
+          silence
+              + ", and the cluster "
+              + reports.strangers().get(address)
+              + " answers at its address",
+          "give that node another address, and start this one" + ifLost);
+    } else if (reports.tlsFailures().containsKey(address)) {
+      add(
+          Urgency.WARNING,
+          silence,
+          "if it runs, check its tls settings; a new CA needs the runbook's steps ("
+              + reports.tlsFailures().get(address)
+              + ")");
+    } else {
+      add(Urgency.WARNING, silence, "start it" + ifLost);
+    }
   }
 
   private void note(String text, String remedy) {

@@ -166,6 +166,7 @@ public final class MonitorClient {
     private final Map<String, NodeHealth> reports = new TreeMap<>();
 
     private final Map<String, String> tlsFailures = new TreeMap<>();
+    private final Map<String, String> strangers = new TreeMap<>();
     private String cluster = "";
     private long mapVersion;
 
@@ -178,13 +179,14 @@ public final class MonitorClient {
      * without a leader. Silent nodes are not asked again, because that would cost another timeout.
      */
     private synchronized CompletableFuture<NodeReports> confirm(List<String> seeds, int searches) {
-      NodeReports found = new NodeReports(reports, tlsFailures);
+      NodeReports found = new NodeReports(reports, tlsFailures, strangers);
       if (searches == 0 || new ClusterHealth(found).groupsUnavailable() == 0) {
         return CompletableFuture.completedFuture(found);
       }
       Search next = new Search();
       next.asked.addAll(Sets.difference(asked, reports.keySet()));
       next.tlsFailures.putAll(tlsFailures);
+      next.strangers.putAll(strangers);
       return next.run(seeds, searches);
     }
 
@@ -217,6 +219,7 @@ public final class MonitorClient {
       cluster = cluster.isEmpty() ? report.getCluster() : cluster;
       // The address of a lost node may belong to another cluster by now.
       if (!report.getCluster().isEmpty() && !report.getCluster().equals(cluster)) {
+        strangers.put(address, report.getCluster());
         return List.of();
       }
       reports.put(address, report);

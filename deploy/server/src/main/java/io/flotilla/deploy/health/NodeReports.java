@@ -17,14 +17,22 @@ import java.util.TreeMap;
  *
  * @param byAddress the reports of the nodes, by the client address that was asked
  * @param tlsFailures why no TLS connection came about, by the addresses that did accept one by TCP
+ * @param strangers the other clusters that have answered, by address
  */
-public record NodeReports(Map<String, NodeHealth> byAddress, Map<String, String> tlsFailures) {
+public record NodeReports(
+    Map<String, NodeHealth> byAddress,
+    Map<String, String> tlsFailures,
+    Map<String, String> strangers) {
   private static final Comparator<Topology> AGE =
       Comparator.comparingLong(Topology::getMapVersion)
           .thenComparingLong(Topology::getControllerIndex);
 
   public NodeReports(Map<String, NodeHealth> byAddress) {
     this(byAddress, Map.of());
+  }
+
+  public NodeReports(Map<String, NodeHealth> byAddress, Map<String, String> tlsFailures) {
+    this(byAddress, tlsFailures, Map.of());
   }
 
   /** The newest topology that any node knows. Only controller replicas know every node. */

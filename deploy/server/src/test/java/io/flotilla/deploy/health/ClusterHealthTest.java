@@ -93,6 +93,19 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void anotherClusterAtTheAddressOfANodeIsNamed() {
+    ScriptedNodes nodes =
+        new ScriptedNodes(
+            Map.of(
+                "n1", List.of(node(1, 1).setCluster("prod")),
+                "n2", List.of(node(2, 1).setCluster("prod")),
+                "n3", List.of(node(1, 1).setCluster("staging"))));
+
+    assertThat(nodes.survey().problems())
+        .contains("node 3 (n3) does not respond, and the cluster staging answers at its address");
+  }
+
+  @Test
   void aStoppingNodeReportsTheClusterAsTheOthersSeeIt() {
     ScriptedNodes nodes =
         new ScriptedNodes(Map.of("n2", List.of(node(2, 2)), "n3", List.of(node(3, 2))));

@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Clusters of one node each, whose roles a test changes step by step. */
+/** Clusters, usually of one node each, whose roles a test changes step by step. */
 final class Sites {
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000 * MILLI;
@@ -60,9 +60,13 @@ final class Sites {
   private long floor;
 
   SimCluster born(String site, int shards) {
+    return born(site, shards, 1);
+  }
+
+  SimCluster born(String site, int shards, int nodes) {
     SimCluster cluster =
         new SimCluster(
-            simulation, ClusterConfig.smallest().with(1, 2).withShards(shards), site + "-");
+            simulation, ClusterConfig.smallest().with(nodes, 2).withShards(shards), site + "-");
     cluster.bootstrap();
     cluster.awaitLatestLevel();
     return cluster;

@@ -49,6 +49,11 @@ public final class BundleCommand extends ClientCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return true;
+  }
+
+  @Override
   protected int run(FlotillaClient client) throws IOException {
     Path file = named.orElseGet(() -> Path.of(DEFAULT_NAME.format(Instant.now())));
     OutputStream out = create(file);

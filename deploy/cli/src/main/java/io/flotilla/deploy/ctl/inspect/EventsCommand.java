@@ -94,7 +94,7 @@ public final class EventsCommand extends ListingCommand {
   /** The reports of each cluster that the endpoints lead to. One search keeps to one cluster. */
   private List<NodeReports> sites(MonitorClient monitor) {
     List<CompletableFuture<NodeReports>> searches =
-        endpoints().stream().map(endpoint -> monitor.reports(List.of(endpoint))).toList();
+        listedEndpoints().stream().map(endpoint -> monitor.reports(List.of(endpoint))).toList();
     Map<String, NodeReports> byCluster = new TreeMap<>();
     NodeReports first = reports(monitor);
     byCluster.put(first.cluster(), first);
@@ -138,7 +138,7 @@ public final class EventsCommand extends ListingCommand {
       shell()
           .say(
               "  see: flotilla ctl events --endpoints %s,%s",
-              site.endpoints(), String.join(",", endpoints()));
+              site.endpoints(), String.join(",", listedEndpoints()));
     }
   }
 

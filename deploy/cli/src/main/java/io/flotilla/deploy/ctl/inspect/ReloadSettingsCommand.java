@@ -41,6 +41,11 @@ final class ReloadSettingsCommand extends ListingCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return false;
+  }
+
+  @Override
   protected int run(FlotillaClient client) throws IOException {
     NestedCommand.refuseMisplacedOptions(spec);
     try (GrpcRpc rpc = openRpc()) {

@@ -35,6 +35,11 @@ public final class CompactCommand extends ListingCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return false;
+  }
+
+  @Override
   protected int run(FlotillaClient client) throws IOException {
     try (GrpcRpc rpc = openRpc()) {
       List<NodeCompaction> nodes =

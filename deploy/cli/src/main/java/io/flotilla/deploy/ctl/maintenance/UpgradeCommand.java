@@ -38,6 +38,11 @@ public final class UpgradeCommand extends ClientCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return true;
+  }
+
+  @Override
   protected int run(FlotillaClient client) {
     UpgradeCheck check = new UpgradeCheck(await(client.admin().nodes()));
     StatusResponse status = await(client.admin().status());

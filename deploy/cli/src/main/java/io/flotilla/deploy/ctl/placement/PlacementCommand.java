@@ -71,6 +71,11 @@ public final class PlacementCommand extends ListingCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return !wait && followLoad.isEmpty() && copyRate.isEmpty() && leaderZones.names().isEmpty();
+  }
+
+  @Override
   protected int run(FlotillaClient client) throws IOException {
     if (!wait && !expected.isEmpty()) {
       throw CommandFailure.usage("--node needs --wait");

@@ -88,10 +88,15 @@ public final class RecoverCommand extends ListingCommand {
   }
 
   @Override
+  protected boolean isDiagnostic() {
+    return false;
+  }
+
+  @Override
   protected int run(FlotillaClient client) throws IOException {
     RecoveryOrder order = order();
     // This comes first, because it needs no controller, and before anything is changed.
-    standbys.ask(config()).forEach(line -> shell().say("%s", line));
+    standbys.ask(configOf(client)).forEach(line -> shell().say("%s", line));
     Thread command = Thread.currentThread();
     try (NetworkLoop loop =
             new NetworkLoop("flotilla-recovery", failure -> abort(command, failure));

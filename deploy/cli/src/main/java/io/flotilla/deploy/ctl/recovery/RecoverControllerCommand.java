@@ -74,8 +74,12 @@ public final class RecoverControllerCommand extends EndpointsCommand {
 
   @Override
   public Integer call() throws IOException {
-    standbys.ask(config()).forEach(line -> shell().say("%s", line));
-    Optional<RebuildPlan> found = execute();
+    ClientConfig config;
+    try (FlotillaClient client = FlotillaClient.connect(config())) {
+      config = configOf(client);
+    }
+    standbys.ask(config).forEach(line -> shell().say("%s", line));
+    Optional<RebuildPlan> found = execute(config);
     PrintStream out = shell().out();
     if (found.isEmpty()) {
       out.println("the controller has a majority; nothing was changed");
@@ -113,8 +117,7 @@ public final class RecoverControllerCommand extends EndpointsCommand {
     return Exit.DONE;
   }
 
-  private Optional<RebuildPlan> execute() {
-    ClientConfig config = config();
+  private Optional<RebuildPlan> execute(ClientConfig config) {
     CompletableFuture<Optional<RebuildPlan>> defect = new CompletableFuture<>();
     try (ThreadEventLoop loop =
             new ThreadEventLoop("flotilla-rebuild", defect::completeExceptionally);
