@@ -231,14 +231,17 @@ public final class MapWatch {
     if (isClosed) {
       return;
     }
+    boolean hadMap = version() > 0;
+    BiConsumer<String, Optional<QueryResponse>> then =
+        (address, answer) -> polled(address, answer, hadMap);
     if (newest.isPresent()) {
-      ask(Controller.WATCH_AFTER, after(version()), POLL_NANOS, this::polled);
+      ask(Controller.WATCH_AFTER, after(version()), POLL_NANOS, then);
     } else if (failures == 0 || isBound) {
-      ask(Controller.QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
+      ask(Controller.QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), then);
     } else {
       // Only the controller's leader knows the latest map. Without a leader any node's map will do:
       // groups still serve data, and their refusals correct stale entries.
-      ask(Controller.WATCH_AFTER, after(0), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
+      ask(Controller.WATCH_AFTER, after(0), endpoints.timeoutNanos(QUERY_NANOS), then);
     }
   }
 
@@ -268,9 +271,8 @@ public final class MapWatch {
         .build();
   }
 
-  private void polled(String address, Optional<QueryResponse> answer) {
+  private void polled(String address, Optional<QueryResponse> answer, boolean hadMap) {
     if (answer.isPresent()) {
-      boolean hadMap = version() > 0;
       boolean hasNews = take(address, answer.get());
       if (!answer.get().getCluster().equals(cluster)) {
         pollElsewhere(address);
