@@ -367,6 +367,7 @@
                    because Javadoc 17 crashes on an excluded record with a type inside. -->
               <sourceFileExcludes>
                 <sourceFileExclude>io/flotilla/client/BackupView.java</sourceFileExclude>
+                <sourceFileExclude>io/flotilla/client/ClientHost.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ClientSeams.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ExpiryRequests.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/FunctionRunner.java</sourceFileExclude>

@@ -59,6 +59,10 @@ package io.flotilla.client;
 // make one call out of many calls of a KeyValueStore. These classes stay here, because they and
 // FlotillaClient use each other, and a subpackage would have to make them public.
 //
+// After an error, Supervisor replaces the ClientCore. A Life is one core with its transport, which
+// a ClientHost such as JvmHost provides. LastingParts is what stays, with the Whereabouts from
+// which the next core goes on.
+//
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   coordination  builds locks, elections and caches from those calls
 //   atomically    runs an application's function until it commits

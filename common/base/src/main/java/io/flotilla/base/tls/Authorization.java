@@ -171,8 +171,10 @@ public final class Authorization {
           "; no new one could be read: "
               + Optional.ofNullable(ofTheApplication.getMessage())
                   .orElseGet(ofTheApplication::toString);
+    } finally {
+      // Otherwise an exhausted heap would leave the read under way for ever.
+      ended(found, failed).forEach(Runnable::run);
     }
-    ended(found, failed).forEach(Runnable::run);
   }
 
   private synchronized List<Runnable> ended(String found, String failed) {
