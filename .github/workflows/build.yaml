@@ -12,12 +12,16 @@ permissions:
 
 jobs:
   verify:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
+        os: [ubuntu-24.04]
+        java: [17, 21, 25]
+        include:
+          - os: macos-15
+            java: 25
     steps:
       - uses: actions/checkout@v6
         with:
@@ -34,7 +38,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: logs-${{ matrix.java }}
+          name: logs-${{ matrix.os }}-${{ matrix.java }}
           path: |
             deploy/target/build.log
             **/target/surefire-reports/
