@@ -15,6 +15,7 @@ import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.config.Sizes;
 import io.flotilla.deploy.config.YamlDocument;
 import io.flotilla.deploy.config.YamlSection;
+import io.flotilla.deploy.setup.ClusterSpec.EmptyKey;
 import io.flotilla.deploy.setup.ClusterSpec.Host;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +60,7 @@ final class ClusterFile {
 
   private final Path file;
   private final YamlDocument document;
+  private final List<EmptyKey> emptyKeys = new ArrayList<>();
 
   private ClusterFile(Path file, YamlDocument document) {
     this.file = file;
@@ -85,7 +87,7 @@ final class ClusterFile {
     if (!(root instanceof MappingNode all)) {
       throw document.wrong(root, "the file has no keys; %s", NEEDED);
     }
-    YamlSection top = new YamlSection(document, all, KEYS);
+    YamlSection top = section(all, KEYS);
     String name = top.text("cluster", top.need("cluster"));
     if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw top.wrong("cluster", "takes at most 64 letters, digits, dots and dashes");
@@ -117,7 +119,16 @@ final class ClusterFile {
         software,
         backup(top),
         secrets(top),
-        otherSite(top));
+        otherSite(top),
+        List.copyOf(emptyKeys));
+  }
+
+  private YamlSection section(MappingNode node, List<String> known) throws TextException {
+    YamlSection section = new YamlSection(document, node, known);
+    for (ScalarNode key : section.emptyKeys()) {
+      emptyKeys.add(new EmptyKey(key.getValue(), YamlDocument.lineOf(key)));
+    }
+    return section;
   }
 
   private LeaderZones leaderZones(YamlSection top) throws TextException {
@@ -179,7 +190,7 @@ final class ClusterFile {
     if (!(node instanceof MappingNode keys)) {
       throw document.wrong(node, "a host is a name or {name: db1, zone: a}, not %s", form(node));
     }
-    YamlSection section = new YamlSection(document, keys, HOST_KEYS);
+    YamlSection section = section(keys, HOST_KEYS);
     String zone = section.text("zone").orElse("").strip();
     if (zone.length() > ZONE_CHARS_MAX) {
       throw section.wrong("zone", "takes at most " + ZONE_CHARS_MAX + " characters");

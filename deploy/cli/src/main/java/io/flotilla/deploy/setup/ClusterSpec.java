@@ -36,7 +36,8 @@ record ClusterSpec(
     Optional<Path> software,
     Optional<String> backup,
     Optional<String> backupSecrets,
-    Optional<Path> otherSite) {
+    Optional<Path> otherSite,
+    List<EmptyKey> emptyKeys) {
   static final int CLIENT_PORT = 7101;
   private static final int ZONES_MIN = 3;
 
@@ -60,6 +61,14 @@ record ClusterSpec(
 
     HostPort at(int port) {
       return new HostPort(isIpv6() ? "[" + name + "]" : name, port);
+    }
+  }
+
+  /** A key without a value, as an unset variable in a template leaves it. It counts as absent. */
+  record EmptyKey(String name, int line) {
+    /** Whether its default fixes the shards, the first controllers or the CA of a new cluster. */
+    boolean isHardToCorrect() {
+      return List.of("cores", "data-size", "shards", "replicas", "ca-of").contains(name);
     }
   }
 

@@ -13,6 +13,7 @@ import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.setup.ClusterSpec.EmptyKey;
 import io.flotilla.deploy.setup.ClusterSpec.Member;
 import io.flotilla.v1.UserChange;
 import java.io.IOException;
@@ -89,6 +90,7 @@ public final class SetupCommand extends FlotillaCommand {
       ClusterSpec cluster = ClusterFile.read(file);
       ClusterFolder folder = new ClusterFolder(dir.orElse(file.resolveSibling(cluster.name())));
       List<Member> members = folder.members(cluster.hosts());
+      reportEmptyKeys(cluster, isNew(folder, members));
       if (isRenewal) {
         return renew(folder, members);
       }
@@ -98,10 +100,31 @@ public final class SetupCommand extends FlotillaCommand {
     }
   }
 
+  private static boolean isNew(ClusterFolder folder, List<Member> members) {
+    return members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
+  }
+
+  /** The inventory of an existing cluster must keep working, so it gets only warnings. */
+  private void reportEmptyKeys(ClusterSpec cluster, boolean isNew) {
+    for (EmptyKey key : cluster.emptyKeys()) {
+      String text =
+          String.format(
+              Locale.ROOT,
+              "%s:%d: '%s' has no value; give it one, or remove the key",
+              file,
+              key.line(),
+              key.name());
+      if (isNew && key.isHardToCorrect()) {
+        throw CommandFailure.usage("%s", text);
+      }
+      shell().warn(text);
+    }
+  }
+
   private int write(ClusterSpec cluster, ClusterFolder folder, List<Member> members)
       throws IOException {
     List<Member> controllers = cluster.controllers(members);
-    boolean isNew = members.stream().noneMatch(each -> Files.exists(folder.of(each.host())));
+    boolean isNew = isNew(folder, members);
     cluster.doubts(controllers).forEach(doubt -> shell().warn(file + ": " + doubt));
     if (cluster.otherSite().isPresent()) {
       folder.shareAuthority(new ClusterFolder(cluster.otherSite().get()));

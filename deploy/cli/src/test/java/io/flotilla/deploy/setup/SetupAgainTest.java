@@ -60,6 +60,26 @@ final class SetupAgainTest {
     assertThat(setup(THREE + size).succeeded().err()).contains(" " + shards + " shards");
   }
 
+  @ParameterizedTest
+  @CsvSource({"cores", "data-size", "shards", "replicas", "ca-of"})
+  void anEmptyValueThatIsHardToCorrectIsRefusedAtFirstAndWarnedOfLater(String key)
+      throws IOException {
+    String complaint = ":4: '" + key + "' has no value";
+    setup(THREE + key + ":").refused(complaint);
+    assertThat(at("")).doesNotExist();
+
+    setup(THREE).succeeded();
+    assertThat(setup(THREE + key + ":").succeeded().err()).contains("warning", complaint);
+  }
+
+  @Test
+  void theEmptyValuesOfAHostCountTooAndOthersAreWarnedOf() throws IOException {
+    setup(THREE.replace("db2", "{name: db2, cores: }")).refused(":3: 'cores' has no value");
+
+    assertThat(setup(THREE.replace("db2", "{name: db2, zone: }") + "package:").succeeded().err())
+        .contains(":3: 'zone' has no value", ":4: 'package' has no value");
+  }
+
   @Test
   void theShardsStayWhenTheSizesChange() throws IOException {
     setup(THREE + "data-size: 500GiB").succeeded();

@@ -50,6 +50,14 @@ public final class YamlSection {
     return Optional.ofNullable(values.get(key)).filter(value -> !isNull(value));
   }
 
+  /** The keys that are written without a value, in the order of the file. */
+  public List<ScalarNode> emptyKeys() {
+    return node.getValue().stream()
+        .filter(entry -> isNull(entry.getValueNode()))
+        .map(entry -> (ScalarNode) entry.getKeyNode())
+        .toList();
+  }
+
   public Node need(String key) throws TextException {
     return find(key).orElseThrow(() -> document.wrong(node, "the key '%s' is missing", key));
   }
