@@ -3,7 +3,9 @@ package io.flotilla.deploy.http;
 import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.port.Rejection;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
@@ -20,12 +22,16 @@ import java.util.function.Consumer;
 /**
  * Serves the requests of one connection, one at a time. A client that pipelines gets the first
  * response and the end of the connection, and then repeats the rest. On the port's loop.
+ *
+ * <p>Netty's handlers keep something for each request that they have decoded, until its response is
+ * sent. So nothing more is read from a client that pipelines, or that does not take its responses.
  */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
   private final InboundConnection connection;
   private final Consumer<Exchange> handler;
   private boolean isBusy;
   private boolean isLast;
+  private boolean hasPipelined;
 
   HttpConnection(InboundConnection connection, Consumer<Exchange> handler) {
     this.connection = connection;
@@ -41,10 +47,33 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     unused = context.close();
   }
 
+  /** Decoders ask for the rest of a message even when automatic reading is off. */
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    context
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void read(ChannelHandlerContext first) {
+                if (mayRead(first.channel())) {
+                  first.read();
+                }
+              }
+            });
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    pace(context.channel());
+  }
+
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     isLast |= isBusy || !HttpUtil.isKeepAlive(request);
     if (isBusy) {
+      hasPipelined = true;
+      pace(context.channel());
       return;
     }
     isBusy = true;
@@ -76,6 +105,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var unused = context.close();
+  }
+
+  private boolean mayRead(Channel channel) {
+    return !hasPipelined && channel.isWritable();
+  }
+
+  /**
+   * It also asks for input itself, because a login may have turned automatic reading on already.
+   */
+  private void pace(Channel channel) {
+    channel.config().setAutoRead(mayRead(channel));
+    channel.read();
   }
 
   private void send(ChannelHandlerContext context, FullHttpResponse response) {
