@@ -2,9 +2,11 @@ package io.flotilla.deploy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.deploy.docs.GeneratedParts;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.Refusal;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -87,6 +89,19 @@ final class MetricsTest {
             .contains("flotilla_shard_errors_total{code=\"" + code.getName() + "\"}");
       }
     }
+  }
+
+  /** Grafana shows a missing value in the colour of the first step, which is green by default. */
+  @Test
+  void noPanelShowsAMissingValueInGreen() throws IOException {
+    assertThat(new ObjectMapper().readTree(new File("../monitoring/dashboard.json")).get("panels"))
+        .filteredOn(panel -> panel.get("type").asText().equals("stat"))
+        .isNotEmpty()
+        .allSatisfy(
+            panel ->
+                assertThat(panel.at("/fieldConfig/defaults/thresholds/steps/0/color").asText())
+                    .as(panel.get("title").asText())
+                    .isIn("text", "red"));
   }
 
   @Test
