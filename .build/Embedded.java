@@ -28,6 +28,17 @@ final class Embedded {
 
   private static final String PROTOBUF = "4.36.2";
 
+  /** Its class PackageVersion has the version of its Jackson. */
+  private static final String AWS =
+      "pkg:maven/software.amazon.awssdk/third-party-jackson-core@2.59.7";
+
+  private static final String JACKSON = "2.21.8";
+
+  /** Its jar has the pom of its Commons Logging. bench/ycsb replaces its Jackson. */
+  private static final String HTRACE = "pkg:maven/org.apache.htrace/htrace-core4@4.1.0-incubating";
+
+  private static final String LOGGING = "1.1.1";
+
   private static final String APACHE = "Apache-2.0";
   private static final String NETTY_MODULES =
       "buffer codec-base codec-compression codec-http codec-http2 codec-socks common handler"
@@ -50,7 +61,12 @@ final class Embedded {
     String protobuf =
         component("maven", "com.google.protobuf", "protobuf-java", PROTOBUF, "BSD-3-Clause");
     String text = nest(Files.readString(list), GRPC, inGrpc);
-    Files.writeString(list, nest(text, PROMETHEUS, List.of(protobuf)));
+    String jackson =
+        component("maven", "com.fasterxml.jackson.core", "jackson-core", JACKSON, APACHE);
+    String logging = component("maven", "commons-logging", "commons-logging", LOGGING, APACHE);
+    text = nest(text, PROMETHEUS, List.of(protobuf));
+    text = nest(text, AWS, List.of(jackson));
+    Files.writeString(list, nest(text, HTRACE, List.of(logging)));
   }
 
   private static String nest(String list, String carrier, List<String> components) {

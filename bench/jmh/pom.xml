@@ -85,6 +85,10 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.flotilla.bench.jmh.Benchmarks</mainClass>
+                  <!-- JDK 24 and later would warn of Netty's native library. -->
+                  <manifestEntries>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                  </manifestEntries>
                 </transformer>
                 <!-- gRPC finds its resolvers, balancers and transports by these files. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -39,6 +39,12 @@
       <artifactId>slf4j-jdk14</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- In the jar, it takes the place of the copy of Jackson 2.4 inside YCSB's HTrace. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -72,6 +78,10 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>site.ycsb.Client</mainClass>
+                  <!-- JDK 24 and later would warn of Netty's native library. -->
+                  <manifestEntries>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                  </manifestEntries>
                 </transformer>
                 <!-- gRPC finds its resolvers, balancers and transports by these files. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
@@ -100,7 +110,26 @@
                   <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY.md</file>
                 </transformer>
               </transformers>
+              <relocations>
+                <relocation>
+                  <pattern>com.fasterxml.jackson</pattern>
+                  <shadedPattern>org.apache.htrace.shaded.fasterxml.jackson</shadedPattern>
+                </relocation>
+              </relocations>
               <filters>
+                <filter>
+                  <artifact>org.apache.htrace:*</artifact>
+                  <excludes>
+                    <exclude>org/apache/htrace/shaded/fasterxml/**</exclude>
+                    <exclude>META-INF/*/com.fasterxml.*/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>com.fasterxml.jackson.core:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>

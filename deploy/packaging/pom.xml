@@ -157,6 +157,23 @@
             </configuration>
           </execution>
           <execution>
+            <id>repository</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${maven.multiModuleProjectDirectory}/.build/Repository.java</argument>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.directory}/maven</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <id>changelog</id>
             <phase>prepare-package</phase>
             <goals>

@@ -70,52 +70,10 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- maven/ has the layout of a Maven repository. -->
+    <!-- .build/Repository.java fills this folder. -->
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/common/client/target</directory>
-      <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
-      <includes>
-        <include>flotilla-client-${project.version}*.jar</include>
-      </includes>
-      <excludes>
-        <exclude>*-${project.version}-SNAPSHOT*</exclude>
-      </excludes>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/deploy/testkit/target</directory>
-      <outputDirectory>maven/io/flotilla/flotilla-testkit/${project.version}</outputDirectory>
-      <includes>
-        <include>flotilla-testkit-${project.version}*.jar</include>
-      </includes>
-      <excludes>
-        <exclude>*-${project.version}-SNAPSHOT*</exclude>
-      </excludes>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/deploy/telemetry/target</directory>
-      <outputDirectory>maven/io/flotilla/flotilla-telemetry/${project.version}</outputDirectory>
-      <includes>
-        <include>flotilla-telemetry-${project.version}*.jar</include>
-      </includes>
-      <excludes>
-        <exclude>*-${project.version}-SNAPSHOT*</exclude>
-      </excludes>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/deploy/spring-boot-starter/target</directory>
-      <outputDirectory>maven/io/flotilla/flotilla-spring-boot-starter/${project.version}</outputDirectory>
-      <includes>
-        <include>flotilla-spring-boot-starter-${project.version}*.jar</include>
-      </includes>
-      <excludes>
-        <exclude>*-${project.version}-SNAPSHOT*</exclude>
-      </excludes>
+      <directory>${project.build.directory}/maven</directory>
+      <outputDirectory>maven</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -130,36 +88,6 @@
       <source>${project.basedir}/../k8s/rollout</source>
       <outputDirectory>deploy/k8s</outputDirectory>
       <fileMode>0755</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/pom.xml</source>
-      <outputDirectory>maven/io/flotilla/flotilla/${project.version}</outputDirectory>
-      <destName>flotilla-${project.version}.pom</destName>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/common/client/pom.xml</source>
-      <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
-      <destName>flotilla-client-${project.version}.pom</destName>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/deploy/testkit/pom.xml</source>
-      <outputDirectory>maven/io/flotilla/flotilla-testkit/${project.version}</outputDirectory>
-      <destName>flotilla-testkit-${project.version}.pom</destName>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/deploy/telemetry/pom.xml</source>
-      <outputDirectory>maven/io/flotilla/flotilla-telemetry/${project.version}</outputDirectory>
-      <destName>flotilla-telemetry-${project.version}.pom</destName>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/deploy/spring-boot-starter/pom.xml</source>
-      <outputDirectory>maven/io/flotilla/flotilla-spring-boot-starter/${project.version}</outputDirectory>
-      <destName>flotilla-spring-boot-starter-${project.version}.pom</destName>
-      <fileMode>0644</fileMode>
     </file>
   </files>
 </assembly>
