@@ -30,6 +30,20 @@ final class BlocksTest {
     }
   }
 
+  /** In a terminal, zsh takes a comment for a command or for arguments. */
+  @Test
+  void commandsHaveNoComments() {
+    assertThat(Block.all().filter(BlocksTest::hasCommentInCommands)).isEmpty();
+  }
+
+  @Test
+  void commentsInCommandsAreDetected() {
+    assertThat(List.of("sh\nmvn verify  # tests", "\n# builds\nmvn", "console\n$ a \\\n b # c\nd"))
+        .allMatch(BlocksTest::hasCommentInCommands);
+    assertThat(List.of("sh\nput 'a #b' c#d", "console\n$ ls\n# output", "yaml\na: 1 # one"))
+        .noneMatch(BlocksTest::hasCommentInCommands);
+  }
+
   @Test
   void excerptsStandInTheirSources() {
     assertThat(Block.all())
@@ -81,6 +95,20 @@ final class BlocksTest {
             .code()
             .lines()
             .anyMatch(line -> line.startsWith("$ ") || !ShownCommands.in(line).isEmpty());
+  }
+
+  private static boolean hasCommentInCommands(String block) {
+    return hasCommentInCommands(Block.in(new Page("README.md", "```" + block + "\n```")).get(0));
+  }
+
+  private static boolean hasCommentInCommands(Block block) {
+    return block.language().matches("|sh|bash|shell|console")
+        && block
+            .code()
+            .replace("\\\n", " ")
+            .lines()
+            .filter(line -> !block.language().equals("console") || line.startsWith("$ "))
+            .anyMatch(line -> line.replaceAll("'[^']*'|\"[^\"]*\"", "_").matches("(.*\\s)?#.*"));
   }
 
   private static boolean isExcerpt(String excerpt, String source) {
