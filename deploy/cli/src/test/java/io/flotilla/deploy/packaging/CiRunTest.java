@@ -16,11 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 @EnabledOnOs(OS.LINUX)
 final class CiRunTest {
-  /** Records the classes that pass. The class that target/fails names does not. */
+  /**
+   * Records the classes that pass. The one in target/fails passes only with its first parameter.
+   */
   private static final String MAVEN =
       """
       for name in $(grep -oP -- '-Dtest=\\K\\S+' <<<"$*" | tr , ' '); do
         if grep -qsx "$name" target/fails; then
+          echo "[INFO] Tests run: 1, Time elapsed: 1 s -- in io.flotilla.a.$name"
           echo "[ERROR] Tests run: 1, Time elapsed: 1 s <<< FAILURE! -- in io.flotilla.a.$name"
           exit 1
         fi
