@@ -54,12 +54,13 @@ final class GuestJvmTest {
             List.of(java, heap, "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, main.getName()));
     command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(command)
+        new ProcessBuilder(command).directory(temp.toFile())
             .redirectOutput(temp.resolve("out").toFile())
             .redirectError(temp.resolve("log").toFile())
             .start();
     try {
       assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(this::log).isTrue();
+      assertThat(process.exitValue()).as(this::log).isZero();
     } finally {
       process.destroyForcibly();
     }

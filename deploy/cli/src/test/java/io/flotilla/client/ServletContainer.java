@@ -97,7 +97,10 @@ final class ServletContainer {
         var store = client.blocking();
         store.runAtomically(tx -> tx.put("key", tx.get("key").orElse("value")));
         store.cache("key");
+        store.lock("job").close();
         store.lock("job");
+        store.view().close();
+        client.admin().status().join();
       }
     }
   }

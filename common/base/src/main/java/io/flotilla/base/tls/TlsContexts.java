@@ -1,5 +1,10 @@
 package io.flotilla.base.tls;
 
+import java.util.concurrent.ExecutionException;
+import java.util.Objects;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.common.base.Throwables;
+import java.io.UncheckedIOException;
 import io.flotilla.base.runtime.Daemons;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -94,13 +99,18 @@ final class TlsContexts {
    * is in {@link #use}.
    */
   static TlsContexts watch(Credentials first, OptionalInt node) {
+    // Not on the application's thread. Netty's thread-locals would keep this library from being
+    // unloaded, and BoringSSL's would crash the JVM if that thread ended afterwards.
+    Future<TlsContexts> made = THREADS.submit(() -> new TlsContexts(first, node));
     try {
-      TlsContexts contexts = new TlsContexts(first, node);
+      TlsContexts contexts = Uninterruptibles.getUninterruptibly(made);
       if (node.isPresent()) {
         var unusedStop = contexts.use();
       }
       return contexts;
-    } catch (GeneralSecurityException | IOException refused) {
+    } catch (ExecutionException failed) {
+      Throwable refused = Objects.requireNonNull(failed.getCause());
+      Throwables.throwIfUnchecked(refused);
       throw new TlsFileException(
           first.own().map(TlsFiles::cert).orElse(first.ca()),
           "cannot be used: " + refused.getMessage());
@@ -186,6 +196,7 @@ final class TlsContexts {
   private synchronized void leave(Object user) {
     if (users.remove(user) && users.isEmpty()) {
       polls.cancel(false);
+      newestClient = Optional.empty();
     }
   }
 
@@ -238,7 +249,7 @@ final class TlsContexts {
 
   private void renew(Credentials loaded) throws SSLException {
     installedNanos = System.nanoTime();
-    newestClient = Optional.of(newClient(loaded));
+    keepClient(newClient(loaded));
     if (isOfNode()) {
       httpServer =
           Optional.of(
@@ -250,6 +261,21 @@ final class TlsContexts {
       server = Optional.of(newServer(ClientAuth.REQUIRE));
       loginServer = Optional.of(newServer(ClientAuth.OPTIONAL));
     }
+  }
+
+  private SslContext newestClient() {
+    Optional<SslContext> kept = newestClient;
+    try {
+      return kept.isPresent() ? kept.get() : keepClient(newClient(current));
+    } catch (SSLException builtBefore) {
+      throw new UncheckedIOException(builtBefore);
+    }
+  }
+
+  /** The native code behind a context keeps its class loader, so one that is unused must go. */
+  private synchronized SslContext keepClient(SslContext context) {
+    newestClient = Optional.of(context).filter(any -> !users.isEmpty());
+    return context;
   }
 
   private SslContext newClient(Credentials loaded) throws SSLException {
@@ -282,28 +308,28 @@ final class TlsContexts {
 
     @Override
     public List<String> cipherSuites() {
-      return newestClient.orElseThrow().cipherSuites();
+      return newestClient().cipherSuites();
     }
 
     @Override
     @SuppressWarnings("deprecation")
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-      return newestClient.orElseThrow().applicationProtocolNegotiator();
+      return newestClient().applicationProtocolNegotiator();
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator buffers) {
-      return newestClient.orElseThrow().newEngine(buffers);
+      return newestClient().newEngine(buffers);
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator buffers, String host, int port) {
-      return newestClient.orElseThrow().newEngine(buffers, host, port);
+      return newestClient().newEngine(buffers, host, port);
     }
 
     @Override
     public SSLSessionContext sessionContext() {
-      return newestClient.orElseThrow().sessionContext();
+      return newestClient().sessionContext();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.mix.library;
 
+import io.flotilla.bench.simulation.mix.Feature;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
@@ -211,7 +212,8 @@ public final class TroubledClient implements Activity {
   private static void setFlag(
       Run run, FlotillaClient client, String value, PrefixCache cache, List<KeyChange> seen) {
     int before = seen.size();
-    run.await(client.put(FLAG, value));
+    // That feature's sessions end sooner than the few seconds that a dropped connection costs.
+    run.await((run.has(Feature.SESSION_EXPIRY) ? run.cluster.operator() : client).put(FLAG, value));
     run.await(
         "a watch and a cache go on",
         () -> seen.size() > before && cache.get(FLAG).equals(Optional.of(value)));
