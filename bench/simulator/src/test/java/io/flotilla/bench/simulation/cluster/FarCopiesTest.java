@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.FarCluster;
 import io.flotilla.client.Range;
+import io.flotilla.v1.JoinGroup;
+import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.SetPlacementRequest;
+import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,8 +56,21 @@ final class FarCopiesTest {
     far.fill("key", 8);
     far.stretch(TRIP, FAST);
     far.keepWriting("other");
+    // The first election of the new group takes a random time, which is not that of the moves.
+    JoinGroup third = JoinGroup.newBuilder().setGid(3).addAllNodes(List.of(1, 2, 3)).build();
+    far.await(far.admin.join(JoinRequest.newBuilder().addGroups(third).setHold(true).build()));
+    far.simulation.runFor(7 * SECOND);
 
-    assertThat(far.time(() -> far.join(1)) / TRIP).isLessThan(44);
+    long nanos =
+        far.time(
+            () -> {
+              far.await(far.admin.rebalance(false));
+              far.until(
+                  () ->
+                      far.map().shards().stream().filter(each -> each.owner() == 3).count() == 21);
+            });
+
+    assertThat(nanos / TRIP).isLessThan(44);
   }
 
   /** Their 5 MiB cross a link of 10 Mbit/s three times: to the leader, and to its followers. */

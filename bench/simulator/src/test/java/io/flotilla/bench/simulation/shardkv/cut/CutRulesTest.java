@@ -68,7 +68,7 @@ final class CutRulesTest {
     scene.pass(250 * MILLI);
     assertThat(scene.leader(RIGHT)).hasValue(leader);
     stopped.resume().run();
-    assertThat(cuts.failureOf(stopped.call())).hasMessageContaining("group ");
+    assertThat(cuts.failureOf(stopped.call())).hasMessageFindingMatch("groups? \\d");
   }
 
   @Test
