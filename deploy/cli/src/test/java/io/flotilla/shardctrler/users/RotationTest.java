@@ -159,6 +159,21 @@ final class RotationTest {
         .doesNotContain("warning");
   }
 
+  @Test
+  void aCommandThatWaitsEndsWithItsToken() throws Exception {
+    String token = newUser("fay");
+    admin("ctl placement enable --replicas 1");
+    String line = "ctl placement --wait --node 9 --timeout 1m --token-file " + secret(token);
+    CompletableFuture<CommandResult> waiting =
+        CompletableFuture.supplyAsync(() -> run(line), task -> new Thread(task).start());
+    Await.pause(3_000);
+    assertThat(waiting).isNotDone();
+
+    revoke("fay", token);
+
+    assertThat(waiting.get(1, TimeUnit.MINUTES).exit()).isEqualTo(2);
+  }
+
   private static boolean has(Path series, String text) throws Exception {
     return new ProcessBuilder("grep", "-rqs", text, series.toString()).start().waitFor() == 0;
   }

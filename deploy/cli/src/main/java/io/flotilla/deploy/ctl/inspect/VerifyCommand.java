@@ -102,6 +102,9 @@ public final class VerifyCommand extends ListingCommand {
         requireNone(collections.broken(ByteString.EMPTY));
         return true;
       } catch (FlotillaException failure) {
+        if (retries && failure.isDenial()) {
+          throw failure;
+        }
         shell().warn("the collections were not checked: " + Reasons.of(failure));
         if (isReserved(client)) {
           return true;

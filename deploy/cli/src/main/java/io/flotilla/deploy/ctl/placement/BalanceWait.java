@@ -95,6 +95,9 @@ record BalanceWait(Shell shell, AdminClient admin, List<Integer> expected) {
     try {
       return Optional.of(Await.end(admin.placement()));
     } catch (FlotillaException failure) {
+      if (failure.isDenial()) {
+        throw failure;
+      }
       shell.say("still waiting: %s", Reasons.of(failure));
       return Optional.empty();
     }

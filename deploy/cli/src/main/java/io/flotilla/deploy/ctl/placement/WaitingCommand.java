@@ -5,6 +5,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
@@ -133,6 +134,12 @@ abstract class WaitingCommand extends ClientCommand {
       } catch (FlotillaException failure) {
         if (failure.code() == FlotillaException.Code.INVALID_ARGUMENT) {
           throw failure;
+        }
+        if (failure.isDenial()) {
+          throw CommandFailure.of(
+              Exit.UNKNOWN,
+              "cannot wait any longer; what has begun continues: %s",
+              Reasons.of(failure));
         }
         shell().say("still waiting for map version %d: %s", version, Reasons.of(failure));
         return false;
