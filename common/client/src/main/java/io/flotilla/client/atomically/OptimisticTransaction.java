@@ -46,6 +46,9 @@ public final class OptimisticTransaction<T> {
   private static final long PRIORITY_TOTAL_NANOS =
       TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX);
 
+  /** A quicker run that loses despite its priorities is hardly outwaited by a writer. */
+  private static final long SLOW_NANOS = 50_000_000;
+
   /** The refusals of a commit that a run with other writes, or with none, might not have met. */
   private static final Set<Code> REFUSALS_OF_WRITES =
       EnumSet.of(
@@ -106,6 +109,8 @@ public final class OptimisticTransaction<T> {
   /** The same without the commit, which may have waited for the priorities of others. */
   private volatile long shortestFunctionNanos = Long.MAX_VALUE;
 
+  private volatile long lastFunctionNanos;
+
   /** The key or prefix of the last conflict whose answer has named one. */
   private volatile Optional<ByteString> contended = Optional.empty();
 
@@ -155,9 +160,9 @@ public final class OptimisticTransaction<T> {
       int millis = TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX;
       return "each run took over " + millis + " ms, which is too long to keep priority: ";
     }
-    return conflicts > CONFLICTS_BEFORE_PRIORITIES
-        ? "each run took at least "
-            + TimeUnit.NANOSECONDS.toMillis(shortestFunctionNanos)
+    return conflicts > CONFLICTS_BEFORE_PRIORITIES && lastFunctionNanos >= SLOW_NANOS
+        ? "the last run took "
+            + TimeUnit.NANOSECONDS.toMillis(lastFunctionNanos)
             + " ms, and priority holds a writer for only half of that writer's timeout: "
         : "";
   }
@@ -338,7 +343,8 @@ public final class OptimisticTransaction<T> {
         return;
       }
       long now = setting.loop().nanoTime();
-      shortestFunctionNanos = Math.min(shortestFunctionNanos, now - startNanos);
+      lastFunctionNanos = now - startNanos;
+      shortestFunctionNanos = Math.min(shortestFunctionNanos, lastFunctionNanos);
       Transaction transaction = Transaction.when(reads.compares()).then(writes);
       // A small commit is only slow if it waits for another run, which may be waiting for this one.
       if (priorities.needsExtensions() && isSmall(transaction)) {
