@@ -68,6 +68,7 @@ final class ClusterChooser implements MapWatch.Guide {
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
   private State state = new Choosing(Optional.empty(), 0);
   private boolean isStarted;
+  private boolean isWatching;
   private boolean isClash;
   private boolean hasCheckedRole;
 
@@ -118,9 +119,18 @@ final class ClusterChooser implements MapWatch.Guide {
   /** Begins to look, once the names among the endpoints have their addresses. */
   void start() {
     isStarted = true;
-    core.watch.start();
     if (discovery.endpoints().size() > 1 || !surveys.isEmpty()) {
       discovery.identify();
+    } else {
+      startWatch();
+    }
+  }
+
+  /** With several endpoints it waits for the first reply, which may bring the map. */
+  private void startWatch() {
+    if (!isWatching) {
+      isWatching = true;
+      core.watch.start();
     }
   }
 
@@ -326,6 +336,9 @@ final class ClusterChooser implements MapWatch.Guide {
   private void decide() {
     if (!scope.isClosed() && !core.watch.cluster().isEmpty()) {
       choose();
+    }
+    if (isStarted) {
+      startWatch();
     }
     endSurveys(false);
   }

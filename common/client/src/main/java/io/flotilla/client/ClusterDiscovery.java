@@ -7,7 +7,9 @@ import io.flotilla.base.text.Printable;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,14 +135,20 @@ final class ClusterDiscovery {
 
   /** Asks the endpoints whose cluster is unknown, or has fallen silent and may be replaced. */
   void identify() {
+    List<String> due = new ArrayList<>();
     clusterAt.forEach(
         (address, cluster) -> {
           boolean isInDoubt =
               cluster.equals(UNKNOWN) || reader(cluster).filter(RoleReader::isSilent).isPresent();
           if (isInDoubt && asking.add(address)) {
-            ask(address);
+            due.add(address);
           }
         });
+    if (due.size() > 1) {
+      // A new client stays with the first node that answers, which must not be the same for all.
+      Collections.rotate(due, seams.random().nextInt(due.size()));
+    }
+    due.forEach(this::ask);
   }
 
   private void ask(String address) {

@@ -135,7 +135,7 @@ public final class MapWatch {
     wake();
   }
 
-  /** Takes another endpoint's answer, if the one that it has asked first has given no map yet. */
+  /** Takes the answer to somebody else's query, if there is no map yet. */
   void offer(String address, QueryResponse response) {
     if (cluster.isEmpty()) {
       endpoints.prefer(address);

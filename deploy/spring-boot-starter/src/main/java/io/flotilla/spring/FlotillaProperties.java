@@ -1,7 +1,5 @@
 package io.flotilla.spring;
 
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -12,8 +10,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
 
 /**
  * The properties below {@code flotilla}. Empty text means that a property is not set. The names are

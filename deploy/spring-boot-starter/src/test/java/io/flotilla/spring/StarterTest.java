@@ -4,23 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.Secrets;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
-import org.springframework.boot.test.util.TestPropertyValues;
 import io.flotilla.base.tls.Authorization;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Base64;
-import java.security.cert.X509Certificate;
-import java.security.KeyStore;
-import javax.net.ssl.X509TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.springframework.context.ApplicationContext;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Secrets;
 import io.flotilla.testkit.FakeFlotilla;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Tracer;
@@ -29,19 +19,29 @@ import io.opentelemetry.context.propagation.ContextPropagators;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
 
 /** The beans on the fake. deploy/matrix tries real clusters, and Boot 4. */
 final class StarterTest {
@@ -177,19 +177,13 @@ final class StarterTest {
   @Test
   void theIdOfTheClusterReachesTheClient() {
     fake.withPropertyValues("flotilla.cluster-id=east")
-        .run(
-            context ->
-                assertThat(config(context).cluster())
-                    .isEqualTo("east"));
+        .run(context -> assertThat(config(context).cluster()).isEqualTo("east"));
   }
 
   @Test
   void theZoneReachesTheClient() {
     fake.withPropertyValues("flotilla.zone=eu-a")
-        .run(
-            context ->
-                assertThat(config(context).zone())
-                    .isEqualTo("eu-a"));
+        .run(context -> assertThat(config(context).zone()).isEqualTo("eu-a"));
   }
 
   private static void assertRefused(ApplicationContextRunner runner, String cause) {
@@ -206,7 +200,8 @@ final class StarterTest {
     trust.init((KeyStore) null);
     X509Certificate any = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0];
     String text = Base64.getMimeEncoder().encodeToString(any.getEncoded());
-    Files.writeString(file, "-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n");
+    Files.writeString(
+        file, "-----BEGIN CERTIFICATE-----\n" + text + "\n-----END CERTIFICATE-----\n");
     return "flotilla.ca=" + file;
   }
 }
