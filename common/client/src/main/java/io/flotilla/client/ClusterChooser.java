@@ -527,7 +527,9 @@ final class ClusterChooser implements MapWatch.Guide {
             .filter(reader -> !reader.isCopy() || discovery.hasOnly(reader.cluster))
             .filter(
                 reader ->
-                    isAtCopy || !isSettled() || replacement.hasEndpoints(reader.cluster, discovery))
+                    isAtCopy
+                        || !isSettled()
+                        || replacement.hasMostAddresses(reader.cluster, discovery, nodes()))
             .toList();
     return areRelated(others) ? others.stream().findFirst() : Optional.empty();
   }

@@ -1,8 +1,8 @@
 package io.flotilla.client;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -45,13 +45,19 @@ final class Replacement {
     return taken.containsAll(nodes);
   }
 
-  /** Whether {@code cluster} is new, and has most endpoints of the silent own one that are left. */
-  boolean hasEndpoints(String cluster, ClusterDiscovery discovery) {
+  /**
+   * Whether {@code cluster} is new, and has most addresses of the silent own one. The nodes of the
+   * map count only if they are endpoints too, because they may be out of reach behind a proxy.
+   */
+  boolean hasMostAddresses(String cluster, ClusterDiscovery discovery, List<String> nodes) {
     List<String> left = discovery.endpoints().stream().filter(seats::contains).toList();
+    List<String> places = Collections.disjoint(left, nodes) ? left : nodes;
     long held =
-        left.stream()
-            .filter(seat -> discovery.clusterAt(seat).equals(Optional.of(cluster)))
+        places.stream()
+            .filter(
+                place ->
+                    discovery.clusterAt(place).map(cluster::equals).orElse(taken.contains(place)))
             .count();
-    return !neighbours.contains(cluster) && (left.isEmpty() || 2 * held > left.size());
+    return !neighbours.contains(cluster) && (places.isEmpty() || 2 * held > places.size());
   }
 }
