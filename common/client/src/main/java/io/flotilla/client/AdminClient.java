@@ -371,7 +371,7 @@ public final class AdminClient {
     T decode(R response) throws InvalidProtocolBufferException;
   }
 
-  private final class AdminCall<R, T> extends RetriedCall<R, T> {
+  private static final class AdminCall<R, T> extends RetriedCall<R, T> {
     private final Endpoints endpoints;
     private final Decoder<R, T> decoder;
     private final boolean isRepeatable;

@@ -192,9 +192,7 @@ final class ClientCore {
 
   /** Passes a newer map to all parts. On the loop. */
   void take(ShardMap map) {
-    parts.whereabouts =
-        Optional.of(
-            new Whereabouts(chooser.home(), map, List.copyOf(entrances)));
+    parts.whereabouts = Optional.of(new Whereabouts(chooser.home(), map, List.copyOf(entrances)));
     maintenance.controllers().learn(map);
     calls.take(map);
     watchers.mapChanged(map);

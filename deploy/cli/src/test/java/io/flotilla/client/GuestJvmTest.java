@@ -54,7 +54,8 @@ final class GuestJvmTest {
             List.of(java, heap, "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, main.getName()));
     command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(command).directory(temp.toFile())
+        new ProcessBuilder(command)
+            .directory(temp.toFile())
             .redirectOutput(temp.resolve("out").toFile())
             .redirectError(temp.resolve("log").toFile())
             .start();

@@ -1,10 +1,7 @@
 package io.flotilla.base.tls;
 
-import java.util.concurrent.ExecutionException;
-import java.util.Objects;
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.common.base.Throwables;
-import java.io.UncheckedIOException;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.flotilla.base.runtime.Daemons;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
@@ -16,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -25,11 +23,13 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +103,7 @@ final class TlsContexts {
     // unloaded, and BoringSSL's would crash the JVM if that thread ended afterwards.
     Future<TlsContexts> made = THREADS.submit(() -> new TlsContexts(first, node));
     try {
-      TlsContexts contexts = Uninterruptibles.getUninterruptibly(made);
+      TlsContexts contexts = Objects.requireNonNull(Uninterruptibles.getUninterruptibly(made));
       if (node.isPresent()) {
         var unusedStop = contexts.use();
       }

@@ -26,9 +26,11 @@ import org.junit.jupiter.api.Test;
 /** Connections that take longer to open than calls wait for them. */
 final class ConnectionsTest {
   private static final String METHOD = "flotilla.test.Echo/Ask";
+  private static final String HELD = "flotilla.test.Echo/Hold";
   private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
+  private final CompletableFuture<RpcReply> held = new CompletableFuture<>();
   private GrpcRpc rpc = rpc(Integer.MAX_VALUE);
 
   /** Accepts connections but stays silent until the test relays them to the server. */
@@ -37,6 +39,7 @@ final class ConnectionsTest {
   @BeforeEach
   void open() throws IOException {
     host.bind(METHOD, (call, reply) -> reply.answer(call.request()));
+    host.bind(HELD, (call, reply) -> held.complete(reply));
     host.open();
     slow = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     slow.setSoTimeout(20_000);
@@ -98,6 +101,35 @@ final class ConnectionsTest {
       carry(first, server);
       carry(server, first);
       assertThat(outcome.get()).isEqualTo("answer");
+    }
+  }
+
+  @Test
+  void aReconnectOpensANewConnectionAndTheOldOneKeepsItsCall() throws Exception {
+    String address = "127.0.0.1:" + slow.getLocalPort();
+    CompletableFuture<String> warm = askWhenConnected(address);
+    try (Socket first = slow.accept();
+        Socket firstServer = new Socket(InetAddress.getLoopbackAddress(), port())) {
+      carry(first, firstServer);
+      carry(firstServer, first);
+      assertThat(warm.get()).isEqualTo("answer");
+      TextReply old = new TextReply();
+      rpc.ask(address, HELD, ByteString.EMPTY, TimeUnit.MINUTES.toNanos(1), old);
+      RpcReply server = held.get();
+
+      rpc.reconnect();
+      CompletableFuture<String> later = askWhenConnected(address);
+
+      try (Socket second = slow.accept();
+          Socket secondServer = new Socket(InetAddress.getLoopbackAddress(), port())) {
+        // This one is still connecting, so it stays.
+        rpc.reconnect();
+        carry(second, secondServer);
+        carry(secondServer, second);
+        assertThat(later.get()).isEqualTo("answer");
+      }
+      server.answer(ByteString.copyFromUtf8("late"));
+      assertThat(old.text.get()).isEqualTo("late");
     }
   }
 

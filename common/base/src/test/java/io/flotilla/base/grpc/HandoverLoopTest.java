@@ -51,6 +51,25 @@ final class HandoverLoopTest {
   }
 
   @Test
+  void anErrorOfAContinuationReachesTheOwnerAndTheLoopCanStillBeClosed() throws Exception {
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    Error error = new OutOfMemoryError();
+    try (NetworkLoop failing = NetworkLoop.forApplication("failing", reported::complete)) {
+      failing.execute(
+          () ->
+              failing.runContinuation(
+                  () -> {
+                    thread.complete(Thread.currentThread());
+                    throw error;
+                  }));
+
+      assertThat(reported.get()).isSameAs(error);
+    }
+    assertThat(thread.get().isAlive()).isFalse();
+  }
+
+  @Test
   void aDecidedResultCannotBeCancelled() throws Exception {
     CompletableFuture<List<Object>> seen =
         first.thenApply(any -> List.of(second.cancel(false), second.getNow("incomplete")));

@@ -60,7 +60,11 @@ class PlainScanTest {
   void serve() {
     SimRpcServer server = simulation.network().server(node, ADDRESS);
     ByteString answer =
-        QueryResponse.newBuilder().setMap(ShardMaps.encode(map)).build().toByteString();
+        QueryResponse.newBuilder()
+            .setCluster("c")
+            .setMap(ShardMaps.encode(map))
+            .build()
+            .toByteString();
     server.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(answer));
     FlotillaClient scans =
         FlotillaClient.over(

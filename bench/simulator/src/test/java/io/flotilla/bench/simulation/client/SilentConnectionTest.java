@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.ForwardingRpc;
+import io.flotilla.base.rpc.ReconnectingRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -21,6 +23,7 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +117,25 @@ final class SilentConnectionTest {
     assertThat(simulation.meter().counted(RECONNECTS)).isZero();
   }
 
+  @Test
+  void aCallThatItsTransportHasLostStillEndsAndCostsItsConnection() {
+    List<String> events = new ArrayList<>();
+    Rpc losing =
+        new Proxy(simulation.network().rpc(machine)) {
+          @Override
+          public void ask(
+              String address, String method, ByteString request, long nanos, RpcReply reply) {}
+        };
+    Rpc rpc = new ReconnectingRpc(losing, machine.loop("client"), () -> events.add("reconnect"));
+
+    RpcReply reply =
+        RpcReply.of(answer -> events.add("answer"), failure -> events.add(failure.code().name()));
+    rpc.ask("node:1", "Any/Method", ByteString.EMPTY, SECOND, reply);
+    simulation.runFor(10 * SECOND);
+
+    assertThat(events).containsExactly("NO_ANSWER", "reconnect");
+  }
+
   private FlotillaClient start(Port port) {
     cluster = new SimCluster(simulation, ClusterConfig.smallest().with(3, 2));
     cluster.frames().turnOn(() -> port);
@@ -126,7 +148,7 @@ final class SilentConnectionTest {
   }
 
   /** Counts the batch streams, and may hold their responses back. */
-  private final class Proxy implements ForwardingRpc {
+  private class Proxy implements ForwardingRpc {
     private final Rpc inner;
 
     Proxy(Rpc inner) {

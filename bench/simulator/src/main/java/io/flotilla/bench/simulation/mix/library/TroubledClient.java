@@ -1,12 +1,12 @@
 package io.flotilla.bench.simulation.mix.library;
 
-import io.flotilla.bench.simulation.mix.Feature;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.SimHost;
 import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.ClientConfig;
