@@ -1,5 +1,7 @@
 package io.flotilla.spring;
 
+import org.junit.jupiter.api.Tag;
+import io.flotilla.base.runtime.LoopFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +45,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ApplicationContext;
 
-/** The beans on the fake. deploy/matrix tries real clusters, and Boot 4. */
+/** The beans, mostly on the fake. deploy/matrix tries more real clusters, and Boot 4. */
 final class StarterTest {
   private final ApplicationContextRunner runner =
       new ApplicationContextRunner()
@@ -68,6 +70,29 @@ final class StarterTest {
           context.getBean(FakeFlotilla.class).close();
           assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
         });
+  }
+
+  @Test
+  @Tag("process")
+  void theBeansOutliveAnErrorOfTheClient() {
+    runner
+        .withPropertyValues("flotilla.test-kit=cluster")
+        .withUserConfiguration(Caching.class)
+        .run(
+            context -> {
+              FlotillaClient client = context.getBean(FlotillaClient.class);
+              Cache cache = context.getBean(CacheManager.class).getCache("a");
+              cache.put("key", "cached");
+              client.coordination().lock("job").join();
+              CompletableFuture<?> waiter = client.coordination().lock("job");
+
+              ((LoopFuture<?>) waiter).loop().reportError(new OutOfMemoryError());
+
+              assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
+              assertThat(cache.get("key").get()).isEqualTo("cached");
+              assertThat(context.getBean(HealthIndicator.class).health().getStatus())
+                  .isEqualTo(Status.UP);
+            });
   }
 
   @Test

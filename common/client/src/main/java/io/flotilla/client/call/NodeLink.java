@@ -122,7 +122,6 @@ final class NodeLink {
       spare.close();
       trial = Optional.empty();
     } else if (spare.isAccepted() || current.isOver()) {
-      // SAFETY silent-streams-keep-their-calls: a large response may still be arriving
       replaced.add(running.doubted());
       current = spare;
       silence = Optional.empty();

@@ -74,6 +74,11 @@ public final class SimHost implements ClientHost {
     machine.occupy(loops.get(loops.size() - 1).inner, nanos);
   }
 
+  /** Delays the tasks that end the calls of a stopped loop, as a stage that blocks does. */
+  public void blockRescue(long nanos) {
+    machine.occupy(rescue, nanos);
+  }
+
   /** The errors for which the client has restarted. */
   public List<Throwable> reported() {
     return reported;

@@ -176,6 +176,18 @@ final class RestartTest {
   }
 
   @Test
+  void aFlushOnTheNewLoopKnowsOfWritesThatHaveNotEndedYet() {
+    sites.await(client.put("k", "1"));
+    host.blockRescue(2 * SECOND);
+    CompletableFuture<?> write = client.put("k", "2");
+    host.exhaustHeap(0, 1);
+    sites.until(() -> host.transports() == 2);
+
+    assertThat(sites.failure(client.flush()).code()).isEqualTo(Code.UNKNOWN_OUTCOME);
+    assertThat(write).isNotDone();
+  }
+
+  @Test
   void aWriteThatIsRefusedBetweenTwoLoopsIsNeverSent() {
     sites.await(client.put("k", "1"));
     host.exhaustHeap(0, 1);
