@@ -116,7 +116,7 @@ public final class RangeDelete {
    * @param level the cluster's; below 5, a leader may refuse a step with a field it does not know
    */
   public RangeDelete onBehalfOf(String user, boolean isFlush, int level) {
-    if (level >= FeatureLevel.FIFTH) {
+    if (level >= FeatureLevel.DELETE_ORIGINS) {
       origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
     }
     return this;

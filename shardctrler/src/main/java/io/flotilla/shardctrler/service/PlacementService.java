@@ -128,7 +128,7 @@ final class PlacementService {
             why -> reply.fail(Failures.invalid(why)),
             () ->
                 levels.require(
-                    FeatureLevel.SIXTH,
+                    FeatureLevel.LEADER_ZONES,
                     "leader zones need",
                     reply,
                     () -> changes.change(command, reply)));
@@ -136,7 +136,7 @@ final class PlacementService {
 
   void steer(SteerPlacementRequest request, Reply<ChangeResponse> reply) {
     CtrlCommand command = new PlacementCommand.Steer(request).entry();
-    levels.require(FeatureLevel.SEVENTH, "this needs", reply, () -> changes.change(command, reply));
+    levels.require(FeatureLevel.PLACEMENT_STEERING, "this needs", reply, () -> changes.change(command, reply));
   }
 
   void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {
@@ -277,7 +277,7 @@ final class PlacementService {
   }
 
   private void raiseEpochs(long epoch, Reply<ChangeResponse> reply) {
-    if (state.get().featureLevel() >= FeatureLevel.FOURTH) {
+    if (state.get().featureLevel() >= FeatureLevel.EPOCH_FLOOR) {
       changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
     } else {
       reply.fail(Failures.unavailable("this needs feature level 4; " + FeatureLevel.ADVICE));

@@ -58,7 +58,7 @@ final class ResizeService {
     if (request.hasShrinkReplicas()) {
       CtrlCommand shrink = new PlacementCommand.Shrink(request.getShrinkReplicas()).entry();
       levels.require(
-          FeatureLevel.SEVENTH, "a shrink needs", reply, () -> shrink(shrink, isDry, reply));
+          FeatureLevel.REPLICA_GOALS, "a shrink needs", reply, () -> shrink(shrink, isDry, reply));
     } else if (request.hasEnableReplicas()) {
       CtrlCommand enable = new PlacementCommand.Enable(request.getEnableReplicas(), false).entry();
       levels.require(
@@ -70,7 +70,7 @@ final class ResizeService {
       reply.fail(Failures.invalid("name the nodes to drain, or a replication factor"));
     } else {
       CtrlCommand.Drain drain = new CtrlCommand.Drain(nodes, !request.getDrain().getUndo());
-      int level = nodes.size() > 1 ? FeatureLevel.SEVENTH : FeatureLevel.FIRST;
+      int level = nodes.size() > 1 ? FeatureLevel.EXTENDED_DRAINS : FeatureLevel.FIRST;
       levels.require(level, "several nodes need", reply, () -> drain(drain, isDry, reply));
     }
   }

@@ -66,7 +66,7 @@ final class SiteService {
   /** What a status shows: the record, or below level 6 the standbys that have reported of late. */
   List<SiteRecord> known() {
     dropSilent();
-    return state.get().featureLevel() >= FeatureLevel.SIXTH
+    return state.get().featureLevel() >= FeatureLevel.SITE_RECORDS
         ? state.get().sites().all()
         : heard.values().stream().map(Heard::note).toList();
   }
@@ -121,7 +121,7 @@ final class SiteService {
 
   private void record(SiteRecord note, Reply<RecordSiteResponse> reply) {
     RecordSiteResponse done = RecordSiteResponse.getDefaultInstance();
-    if (state.get().featureLevel() < FeatureLevel.SIXTH) {
+    if (state.get().featureLevel() < FeatureLevel.SITE_RECORDS) {
       hear(note);
       reply.answer(RecordSiteResponse.newBuilder().setUnsupported(true).build());
     } else if (state.get().sites().find(note.getCluster()).equals(Optional.of(note))) {

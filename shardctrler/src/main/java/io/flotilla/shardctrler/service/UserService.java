@@ -75,16 +75,16 @@ final class UserService {
     long nowNanos = loop.nanoTime();
     Runnable then = () -> change(change, waitOf(change, nowNanos, reply.call()), reply);
     if (change.hasQuota()) {
-      levels.require(FeatureLevel.SIXTH, "quotas need", reply, then);
+      levels.require(FeatureLevel.QUOTAS, "quotas need", reply, then);
     } else if (UserRules.needsFourthLevel(change)) {
       levels.require(
-          FeatureLevel.FOURTH,
+          FeatureLevel.EXTENDED_USERS,
           "the backup permission, more rounds, restoring users and changing one's own"
               + " password need",
           reply,
           then);
     } else {
-      levels.require(FeatureLevel.THIRD, "users need", reply, then);
+      levels.require(FeatureLevel.USERS, "users need", reply, then);
     }
   }
 
@@ -128,7 +128,7 @@ final class UserService {
 
   /** A leader of release 0.4.0 would acknowledge a change that no majority has stored. */
   private boolean hasWitnesses() {
-    return state.get().featureLevel() >= FeatureLevel.FIFTH;
+    return state.get().featureLevel() >= FeatureLevel.USER_WITNESSES;
   }
 
   private Wait waitOf(UserChange change, long nowNanos, Call call) {

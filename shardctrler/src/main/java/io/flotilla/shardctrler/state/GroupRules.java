@@ -86,7 +86,7 @@ final class GroupRules {
   /** Replicas of release 0.3.2 ignore the process, so it counts only when none of them is left. */
   private void registerProcess(int node, int process) {
     state.placement().processes.remove(node);
-    if (state.featureLevel() >= FeatureLevel.FOURTH && process != 0) {
+    if (state.featureLevel() >= FeatureLevel.SHARED_PROCESSES && process != 0) {
       state.placement().processes.put(node, process);
       if (state.replacements.drained.contains(process)) {
         state.replacements.drained.add(node);

@@ -82,7 +82,7 @@ public final class LevelRules {
     if (behind.isPresent()) {
       return new Refused(outdated(behind.get()));
     }
-    if (isNew(state) && raise.level() >= FeatureLevel.SEVENTH) {
+    if (isNew(state) && raise.level() >= FeatureLevel.PLACEMENT_STEERING) {
       state.placement().followLoad = FollowLoad.ALL;
     }
     if (raise.level() > state.featureLevel()) {

@@ -87,7 +87,7 @@ final class MoveRules {
       shards.abort(move, "cancelled");
       // Otherwise the planner would restart the move immediately.
       state.draft().setTarget(move.shard(), move.from());
-      if (state.placement().isEnabled() && state.featureLevel() >= FeatureLevel.SEVENTH) {
+      if (state.placement().isEnabled() && state.featureLevel() >= FeatureLevel.MANUAL_SHARDS) {
         state.placement().manualShards.add(move.shard());
       }
     }

@@ -51,7 +51,7 @@ public record RebuiltState(
 
   /** The level that the cluster uses after the rebuild. */
   public int newFeatureLevel() {
-    return Math.max(featureLevel, users.isEmpty() ? FEATURE_LEVEL : FeatureLevel.THIRD);
+    return Math.max(featureLevel, users.isEmpty() ? FEATURE_LEVEL : FeatureLevel.USERS);
   }
 
   /** The state as a checkpoint holds it. */
@@ -70,7 +70,7 @@ public record RebuiltState(
       state.users = users.atLeast(Seats.firstNumber(incarnation));
     }
     // A restore or a mirror may have raised such versions ahead of their epochs.
-    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN && featureLevel >= FeatureLevel.FOURTH) {
+    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN && featureLevel >= FeatureLevel.EPOCH_FLOOR) {
       // SAFETY rebuild-keeps-the-floor: a later forced recovery would repeat versions
       state.epochFloor = Epochs.covering(highestVersion);
     }

@@ -19,7 +19,7 @@ public record ReplicaGoals(int replicas, boolean isResizable, boolean isShrinkin
   public static ReplicaGoals of(ControllerState state) {
     return new ReplicaGoals(
         PlacementRules.replicasWanted(state),
-        state.placement().isEnabled && state.featureLevel() >= FeatureLevel.SEVENTH,
+        state.placement().isEnabled && state.featureLevel() >= FeatureLevel.REPLICA_GOALS,
         state.placement().isShrinking);
   }
 

@@ -130,7 +130,7 @@ final class ReplicaRules {
       }
     }
     state.replacements.drained.addAll(nodes);
-    if (state.featureLevel() >= FeatureLevel.SEVENTH) {
+    if (state.featureLevel() >= FeatureLevel.EXTENDED_DRAINS) {
       state.replacements.withdraw(live -> nodes.contains(live.to()));
     }
     tend();
@@ -140,7 +140,7 @@ final class ReplicaRules {
   private CtrlResult undrain(List<Integer> nodes) {
     state.replacements.drained.removeAll(nodes);
     Predicate<Replacement> isOfDrain = live -> nodes.contains(live.from());
-    if (state.featureLevel() >= FeatureLevel.SEVENTH) {
+    if (state.featureLevel() >= FeatureLevel.EXTENDED_DRAINS) {
       state.replacements.withdraw(isOfDrain);
     } else if (state.replacements.live.values().stream().anyMatch(isOfDrain)) {
       return shards.changed(

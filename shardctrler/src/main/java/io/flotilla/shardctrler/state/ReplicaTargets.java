@@ -47,7 +47,7 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
   /** Whether no node can take the replica on {@code drained}, now or after a live replacement. */
   boolean isStuck(GroupMembers group, int drained) {
     boolean hasNoTarget = best(group, drained).isEmpty() && !willFreeANode(group, drained);
-    if (state.featureLevel() < FeatureLevel.SEVENTH) {
+    if (state.featureLevel() < FeatureLevel.REPLICA_GOALS) {
       return hasNoTarget;
     }
     // Several replicas may count on the same target, and a surplus one needs none.

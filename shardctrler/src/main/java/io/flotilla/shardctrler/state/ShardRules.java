@@ -38,7 +38,7 @@ final class ShardRules {
     for (Assign assign : all.assigns()) {
       // A recovery must get every shard out of a lost group, whoever has put it there.
       boolean isManual =
-          state.featureLevel() >= FeatureLevel.SEVENTH
+          state.featureLevel() >= FeatureLevel.MANUAL_SHARDS
               && state.placement().isManualShard(assign.shard())
               && state.isStaying(state.entry(assign.shard()).owner());
       if (!isManual && faultOf(assign).isEmpty()) {

@@ -20,14 +20,14 @@ final class UserCommands {
     try {
       // Replicas of release 0.5 know no quotas, and all replicas must hold the same users.
       UserChange change =
-          state.featureLevel() >= FeatureLevel.SIXTH
+          state.featureLevel() >= FeatureLevel.QUOTAS
               ? command.change()
               : UserQuotaRules.withoutQuotas(command.change());
       UserTable changed =
           command.isFourth()
               ? UserRules.apply(users, change)
               : UserRules.applyAtThirdLevel(users, change);
-      boolean keepsNames = state.featureLevel() >= FeatureLevel.FIFTH;
+      boolean keepsNames = state.featureLevel() >= FeatureLevel.REMOVED_USER_NAMES;
       state.users = keepsNames ? RemovedNames.apply(users, change, changed) : changed;
       return new CtrlResult.Changed(
           state.users().version(),

@@ -141,7 +141,7 @@ public final class CutService {
       String reason = "the node has not heard from the controller yet";
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, reason));
     }
-    if (nodeState.level() < FeatureLevel.FOURTH) {
+    if (nodeState.level() < FeatureLevel.CUTS) {
       String reason =
           "cuts need feature level 4, and the cluster is at level "
               + nodeState.level()

@@ -129,12 +129,12 @@ public final class GroupClock {
 
   /** Whether the cluster's feature level has dated commands. */
   public boolean dates() {
-    return level.getAsInt() >= FeatureLevel.FOURTH;
+    return level.getAsInt() >= FeatureLevel.DATED_COMMANDS;
   }
 
   /** Whether the cluster's feature level has written versions in rows. */
   boolean marksRewrites() {
-    return level.getAsInt() >= FeatureLevel.SIXTH;
+    return level.getAsInt() >= FeatureLevel.WRITTEN_VERSIONS;
   }
 
   /** The command as the feature level lets it go into the log. */
@@ -147,7 +147,7 @@ public final class GroupClock {
       return new KvCommand.Dated(now, command);
     }
     // An older replica would store no provisional deadline.
-    boolean isDisputed = level.getAsInt() >= FeatureLevel.FIFTH && time.isDisputed(raft, now);
+    boolean isDisputed = level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES && time.isDisputed(raft, now);
     return new KvCommand.Dated(now, outages(now), isDisputed, command);
   }
 

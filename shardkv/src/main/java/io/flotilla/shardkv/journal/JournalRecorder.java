@@ -112,7 +112,7 @@ public final class JournalRecorder implements StepObserver {
             .setUser(access.name())
             .setSource(step.getOp().getSession())
             // A node of release 0.5 records no id, and its part must still join the others.
-            .setDeleteId(nodeState.level() >= FeatureLevel.SIXTH ? step.getDeleteId() : 0)
+            .setDeleteId(nodeState.level() >= FeatureLevel.DELETE_IDS ? step.getDeleteId() : 0)
             .setPrefix(cut(range.getPrefix()))
             .setFrom(cut(range.getFrom()))
             .setTo(cut(range.getTo()))

@@ -19,7 +19,7 @@ final class PackedPieces {
   /** The request as it is sent: packed if the cluster's level allows it and it gets smaller. */
   static PieceRequest pack(PieceRequest piece, int level) {
     // SAFETY packed-pieces-need-their-level: an older destination could never read the piece
-    if (level < FeatureLevel.FOURTH) {
+    if (level < FeatureLevel.COMPRESSION) {
       return piece;
     }
     byte[] plain = piece.toByteArray();

@@ -59,7 +59,7 @@ public final class Recovery {
     StatusResponse status = calls.controller(AdminClient::status);
     List<Integer> stillLost = giveUp(order, status);
     // SAFETY a-recovery-keeps-the-demotion: some shards would take writes beside the successor
-    if (stillLost.isEmpty() && status.getFeatureLevel() >= FeatureLevel.FIFTH) {
+    if (stillLost.isEmpty() && status.getFeatureLevel() >= FeatureLevel.CLUSTER_ROLES) {
       calls.await(KeptDemotion.renew(seams.client().reservations())).ifPresent(listener::say);
     }
     return stillLost;

@@ -267,7 +267,7 @@ public final class Operations {
   private boolean isForPriority(Operation request) {
     return request.getPriority() != 0
         && request.hasGet()
-        && nodeState.level() >= FeatureLevel.THIRD;
+        && nodeState.level() >= FeatureLevel.TRANSACTIONS;
   }
 
   /**
@@ -276,9 +276,9 @@ public final class Operations {
    */
   private boolean passPriority(OpenGroup group, PendingOperation operation) {
     boolean isList =
-        operation.request().getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.SIXTH;
+        operation.request().getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.PRIORITY_LISTS;
     if (operation.request().getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
-        && nodeState.level() >= FeatureLevel.SEVENTH) {
+        && nodeState.level() >= FeatureLevel.PRIORITY_RENEWALS) {
       locks.renewPriorities(operation.request());
     }
     return locks.passGet(group, operation, isList);

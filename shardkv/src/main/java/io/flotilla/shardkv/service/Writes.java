@@ -80,7 +80,7 @@ final class Writes {
       return ReservedCalls.command(request, level.getAsInt());
     }
     // An older replica would record no checksum, and so differ from the others.
-    int check = level.getAsInt() >= FeatureLevel.SIXTH ? RequestChecks.of(request) : 0;
+    int check = level.getAsInt() >= FeatureLevel.REQUEST_CHECKS ? RequestChecks.of(request) : 0;
     if (request.hasPut() && check == 0) {
       return hinted(group.machine(), Intake.command(request, now));
     }
@@ -91,7 +91,7 @@ final class Writes {
 
   /** A put must know the row that it replaces. One read at the leader serves all replicas. */
   private KvCommand hinted(KvMachine machine, KvCommand command) {
-    if (level.getAsInt() >= FeatureLevel.SIXTH
+    if (level.getAsInt() >= FeatureLevel.HEAD_HINTS
         && command instanceof KvCommand.Mutate write
         && write.change() instanceof Change.Put put) {
       Optional<HeadHint> hint =
@@ -117,7 +117,7 @@ final class Writes {
             proposed(group, operation, result);
           };
       // SAFETY shared-prepares-wait-for-the-level: an older replica would stop at the command
-      if (level.getAsInt() >= FeatureLevel.SEVENTH) {
+      if (level.getAsInt() >= FeatureLevel.SHARED_PREPARES) {
         proposeShared(group.raft(), operation, entry, then);
       } else {
         group.raft().propose(operation, entry, then);

@@ -129,7 +129,7 @@ final class SettleService {
    */
   private void propose(int gid, Batch batch, List<Optional<Verdict>> replies) {
     Optional<OpenGroup> group = nodeState.group(gid);
-    if (group.isEmpty() || nodeState.level() < FeatureLevel.THIRD) {
+    if (group.isEmpty() || nodeState.level() < FeatureLevel.TRANSACTIONS) {
       answer(batch, 0, List.of());
       return;
     }

@@ -73,7 +73,7 @@ final class Guest implements AutoCloseable {
       throw new UnfitCluster("placement is paused, which also pauses a drill's shard moves");
     }
     if (placement.getEnabled()
-        && client.admin().status().join().getFeatureLevel() < FeatureLevel.SEVENTH) {
+        && client.admin().status().join().getFeatureLevel() < FeatureLevel.MANUAL_SHARDS) {
       progress.accept(
           "warning: below feature level 7, shards that you have placed move too, and moved shards"
               + " may count as placed by hand until 'ctl placement enable'");

@@ -73,6 +73,6 @@ public final class LockKeys {
    * and a watch must report its removal.
    */
   public static boolean areLeftOut(ByteString prefix, int level) {
-    return level >= FeatureLevel.FIFTH && !areAskedFor(prefix);
+    return level >= FeatureLevel.HIDDEN_LOCK_KEYS && !areAskedFor(prefix);
   }
 }

@@ -127,7 +127,7 @@ final class InitCommand extends TlsCommand {
   }
 
   private void createAdmin(int featureLevel) {
-    if (featureLevel < FeatureLevel.THIRD) {
+    if (featureLevel < FeatureLevel.USERS) {
       shell().say("warning: users need feature level 3, so every certificate has full access");
       return;
     }

@@ -114,7 +114,7 @@ record SiteCheck(
     if (!site.isStandby() || its >= level) {
       return Optional.empty();
     }
-    boolean canFence = its >= FeatureLevel.FIFTH;
+    boolean canFence = its >= FeatureLevel.CLUSTER_ROLES;
     return Optional.of(
         new Problem(
             canFence ? Urgency.NOTE : Urgency.WARNING,

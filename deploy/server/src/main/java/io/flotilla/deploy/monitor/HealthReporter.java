@@ -79,7 +79,7 @@ record HealthReporter(
                 .forEach(each -> add(topology, each)));
     state.ifPresent(known -> topology.addAllDrained(known.replacements().drained()));
     state
-        .filter(known -> known.featureLevel() >= FeatureLevel.SIXTH)
+        .filter(known -> known.featureLevel() >= FeatureLevel.SITE_RECORDS)
         .ifPresent(known -> topology.setSites(known.sites().encode()));
     node.host()
         .status(controller.group())

@@ -34,7 +34,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   /** Empty if the cluster takes all writes, or does not say. The future never fails. */
   public static CompletableFuture<Optional<ReservedStatus>> ask(
       FlotillaClient client, StatusResponse status) {
-    if (status.getFeatureLevel() < FeatureLevel.FOURTH
+    if (status.getFeatureLevel() < FeatureLevel.RESERVATIONS
         || status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }

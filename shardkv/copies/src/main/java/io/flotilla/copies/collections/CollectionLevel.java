@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Compares the feature level of a cluster with the one that collections and large strings need. */
 public final class CollectionLevel {
   /** From this level on, a cluster takes every row. */
-  public static final int HIGHEST = FeatureLevel.SEVENTH;
+  public static final int HIGHEST = FeatureLevel.LARGE_STRINGS;
 
   private CollectionLevel() {}
 
@@ -27,13 +27,13 @@ public final class CollectionLevel {
   /** The level that a head or a page needs. */
   public static int neededBy(ByteString key, ByteString value) {
     return !PageKey.is(key) && CollectionRows.isString(value)
-        ? FeatureLevel.SEVENTH
-        : FeatureLevel.SIXTH;
+        ? FeatureLevel.LARGE_STRINGS
+        : FeatureLevel.COLLECTIONS;
   }
 
   /** What follows the name of a cluster in the refusal of a row that needs this level. */
   public static String tooLowFor(int needed) {
-    String what = needed == FeatureLevel.SIXTH ? "collections" : "strings of over 1 MiB";
+    String what = needed == FeatureLevel.COLLECTIONS ? "collections" : "strings of over 1 MiB";
     return "needs feature level " + needed + " for " + what + "; " + FeatureLevel.ADVICE;
   }
 

@@ -32,7 +32,7 @@ public record LiveCollections(FlotillaClient client, CopySeams seams) {
         ScanRequest.newBuilder().setPrefix(prefix).setLimit(KeyLimits.SCAN_ROWS_MAX).build();
     ScanRequest keys = rows.toBuilder().setValueBytes(0).build();
     // A view pauses the writers and needs checkpoints, which is too much for strings alone.
-    if (seams.await(CollectionLevel.of(client)) < FeatureLevel.SIXTH
+    if (seams.await(CollectionLevel.of(client)) < FeatureLevel.COLLECTIONS
         || scan(client::scan, keys, found -> found.stream().noneMatch(KeyValue::getCollection))) {
       return broken;
     }

@@ -51,14 +51,14 @@ record Site(ClusterConnection link, String name, ReservationSnapshot standing) {
   /** Whether it can store a lineage, and be demoted. */
   boolean hasRoles() {
     return standing.shards().stream()
-        .anyMatch(shard -> shard.getFeatureLevel() >= FeatureLevel.FIFTH);
+        .anyMatch(shard -> shard.getFeatureLevel() >= FeatureLevel.CLUSTER_ROLES);
   }
 
   void requireRoles() {
     if (!hasRoles()) {
       throw new StandbyRefusal(
           "the cluster %s needs feature level %d for this; finish its upgrade first",
-          name(), FeatureLevel.FIFTH);
+          name(), FeatureLevel.CLUSTER_ROLES);
     }
   }
 

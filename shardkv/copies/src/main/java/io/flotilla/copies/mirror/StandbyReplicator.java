@@ -459,7 +459,7 @@ final class StandbyReplicator {
         .clearEras()
         .addAllEras(
             eras.distinct()
-                .limit(facts.featureLevel() >= FeatureLevel.SIXTH ? ERAS_MAX : 0)
+                .limit(facts.featureLevel() >= FeatureLevel.STANDBY_ERAS ? ERAS_MAX : 0)
                 .toList())
         .setRelayed(
             facts.state().filter(any -> facts.isStandby()).map(StandbyState::getToken).orElse(""))

@@ -150,7 +150,7 @@ final class ClusterDestination implements Destination {
 
   private Optional<String> whyNotReserved() {
     try {
-      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.FOURTH) {
+      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.RESERVATIONS) {
         return Optional.of("the cluster is below feature level 4");
       }
       seams.await(client.reservations().first());

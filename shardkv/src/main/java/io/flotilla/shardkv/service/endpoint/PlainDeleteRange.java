@@ -39,10 +39,10 @@ final class PlainDeleteRange {
   }
 
   private void delete(DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-    if (nodeState.level() < FeatureLevel.FOURTH) {
+    if (nodeState.level() < FeatureLevel.RANGE_DELETES) {
       reply.fail(
           UnaryCalls.failure(
-              Refusals.unsupported(FeatureLevel.FOURTH, nodeState.level()).getRefusal()));
+              Refusals.unsupported(FeatureLevel.RANGE_DELETES, nodeState.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
       reply.fail(RpcFailure.Code.BUSY, "too many range deletes run on this node");
     } else {

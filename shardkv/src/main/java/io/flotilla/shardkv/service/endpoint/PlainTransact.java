@@ -61,8 +61,8 @@ final class PlainTransact {
 
   private void transact(TransactRequest request, Reply<TransactResponse> reply) {
     int level =
-        nodeState.level() < FeatureLevel.SEVENTH && TransactionLimits.isLarge(request)
-            ? FeatureLevel.SEVENTH
+        nodeState.level() < FeatureLevel.LARGE_TRANSACTIONS && TransactionLimits.isLarge(request)
+            ? FeatureLevel.LARGE_TRANSACTIONS
             : TransactionIntake.levelOf(request);
     if (nodeState.level() < level) {
       reply.fail(UnaryCalls.failure(Refusals.unsupported(level, nodeState.level()).getRefusal()));

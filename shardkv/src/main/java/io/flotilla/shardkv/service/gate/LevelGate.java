@@ -16,7 +16,7 @@ public final class LevelGate {
       case GET, SCAN, RESERVATION -> FeatureLevel.FIRST;
       case WRITE -> OperationTable.writeOf(operation).level();
       case PREPARE, LOOK, DECIDE -> TransactionIntake.levelOf(operation);
-      case DELETE_RANGE -> FeatureLevel.FOURTH;
+      case DELETE_RANGE -> FeatureLevel.RANGE_DELETES;
       case RESERVED_STEP -> ReservedCalls.levelOf(operation.getReservedStep());
       case UNKNOWN -> throw new AssertionError("an unknown operation was admitted");
     };

@@ -116,7 +116,7 @@ public final class OperationTable {
 
   private static final KeyWrite DELETE_IF_VERSION =
       new KeyWrite(
-          FeatureLevel.THIRD,
+          FeatureLevel.CONDITIONAL_DELETES,
           call -> call.getDeleteIfVersion().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> false,
@@ -130,7 +130,7 @@ public final class OperationTable {
 
   private static final KeyWrite INCREMENT =
       new KeyWrite(
-          FeatureLevel.THIRD,
+          FeatureLevel.INCREMENTS,
           call -> call.getIncrement().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -143,7 +143,7 @@ public final class OperationTable {
 
   private static final KeyWrite PUT_WITH =
       new KeyWrite(
-          FeatureLevel.THIRD,
+          FeatureLevel.EXPIRY,
           call -> call.getPutWith().getKey(),
           call -> call.getPutWith().getExpiry(),
           /* addsData= */ call -> true,
@@ -156,7 +156,7 @@ public final class OperationTable {
 
   private static final KeyWrite PUT_KEEPING =
       new KeyWrite(
-          FeatureLevel.FIFTH,
+          FeatureLevel.KEPT_LIFETIMES,
           PUT_WITH.key(),
           PUT_WITH.expiry(),
           PUT_WITH.addsData(),
@@ -170,7 +170,7 @@ public final class OperationTable {
   /** A touch can free space by giving a key a deadline. */
   private static final KeyWrite TOUCH =
       new KeyWrite(
-          FeatureLevel.THIRD,
+          FeatureLevel.EXPIRY,
           call -> call.getTouch().getKey(),
           call -> call.getTouch().getExpiry(),
           /* addsData= */ call -> false,
@@ -182,7 +182,7 @@ public final class OperationTable {
 
   private static final KeyWrite LEASE =
       new KeyWrite(
-          FeatureLevel.THIRD,
+          FeatureLevel.EXPIRY,
           call -> call.getLease().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> call.getLease().hasGrantTtlMs(),

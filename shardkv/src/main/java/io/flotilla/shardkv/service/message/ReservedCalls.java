@@ -40,20 +40,20 @@ public final class ReservedCalls {
   public static KvCommand command(Operation operation, int level) {
     Operation.Builder logged = operation.toBuilder();
     // An older replica would store no written version.
-    logged.getReservedStepBuilder().setMarksRewrites(level >= FeatureLevel.SIXTH);
+    logged.getReservedStepBuilder().setMarksRewrites(level >= FeatureLevel.WRITTEN_VERSIONS);
     return ReservedCodec.command(logged.build()).orElseThrow();
   }
 
   /** The lowest feature level at which a step is admitted. */
   public static int levelOf(ReservedStepRequest step) {
     if (step.getWrite().getRowsList().stream().anyMatch(ReservedRow::getCollection)) {
-      return FeatureLevel.SIXTH;
+      return FeatureLevel.COLLECTIONS;
     }
     return step.hasLineage()
             || step.hasEndLeases()
             || step.getReserve().getPurpose() == Purpose.DEMOTED
-        ? FeatureLevel.FIFTH
-        : FeatureLevel.FOURTH;
+        ? FeatureLevel.CLUSTER_ROLES
+        : FeatureLevel.RESERVATIONS;
   }
 
   /** The answer for a shard that {@code machine} serves. */

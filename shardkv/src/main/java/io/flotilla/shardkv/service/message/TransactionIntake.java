@@ -58,25 +58,29 @@ public final class TransactionIntake {
   public static int levelOf(TransactRequest request) {
     // SAFETY large-transactions-wait-for-the-level: an older replica would resolve other locks
     if (request.getIsOfLarge()) {
-      return FeatureLevel.SEVENTH;
+      return FeatureLevel.LARGE_TRANSACTIONS;
     }
-    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)
-        || Iterables.any(request.getThenList(), Write::getCollection)
+    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)) {
+      return FeatureLevel.WRITE_OPTIONS;
+    }
+    if (Iterables.any(request.getThenList(), Write::getCollection)
         || Iterables.any(request.getOtherwiseList(), Write::getCollection)) {
-      return FeatureLevel.SIXTH;
+      return FeatureLevel.COLLECTIONS;
     }
-    if (TransactionLimits.isWide(request)
-        || Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
+    if (TransactionLimits.isWide(request)) {
+      return FeatureLevel.WIDE_TRANSACTIONS;
+    }
+    if (Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
         || Iterables.any(request.getOtherwiseList(), TransactionIntake::keepsLifetime)) {
-      return FeatureLevel.FIFTH;
+      return FeatureLevel.KEPT_LIFETIMES;
     }
-    boolean isNew =
+    boolean isExtended =
         request.hasOp()
             || Iterables.any(request.getComparesList(), Compare::hasRange)
             || Iterables.any(request.getThenList(), Write::hasIncrement)
             || Iterables.any(request.getOtherwiseList(), Write::hasIncrement)
             || TransactionLimits.bytes(request) > TransactionLimits.BYTES_MAX;
-    return isNew ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+    return isExtended ? FeatureLevel.EXTENDED_TRANSACTIONS : FeatureLevel.TRANSACTIONS;
   }
 
   /** The same for a call that this class {@link #covers}. */
@@ -84,10 +88,10 @@ public final class TransactionIntake {
     int level = levelOf(request(operation));
     if (operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_MAX
         || TransactionLimits.isOfNode(request(operation))) {
-      return Math.max(level, FeatureLevel.SIXTH);
+      return Math.max(level, FeatureLevel.NODE_WIDE_CALLS);
     }
     return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
-        ? Math.max(level, FeatureLevel.FIFTH)
+        ? Math.max(level, FeatureLevel.WIDE_TRANSACTIONS)
         : level;
   }
 

@@ -30,7 +30,7 @@ public final class EraOpener {
 
   void propose(RaftGroup<KvResult> raft, ByteString command, ProposeCallback<KvResult> callback) {
     // SAFETY eras-wait-for-the-level: an older replica would stop at the command
-    if (raft.term() != openedTerm && level.getAsInt() >= FeatureLevel.FIFTH) {
+    if (raft.term() != openedTerm && level.getAsInt() >= FeatureLevel.ERAS) {
       KvCommand begin = new KvCommand.BeginEra(random.nextInt(1, Integer.MAX_VALUE));
       List<ProposeResult<KvResult>> results = new ArrayList<>();
       raft.propose(KvCommandCodec.encode(begin), results::add);

@@ -184,7 +184,7 @@ final class CompactionScheduler {
 
   /** A node learns the level only some time after its start, but its tables may prove it. */
   private TableFormat format() {
-    boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.FOURTH;
+    boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.COMPRESSION;
     // SAFETY blocks-need-their-level: an older node could not read a snapshot of these tables
     if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
       return TableFormat.PAIRS;

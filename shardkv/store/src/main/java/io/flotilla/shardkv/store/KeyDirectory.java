@@ -94,7 +94,7 @@ final class KeyDirectory {
 
   /** An older node would drop the namespace, and its scans need the prefix filters. */
   boolean isAllowed() {
-    return seams.level().getAsInt() >= FeatureLevel.SEVENTH;
+    return seams.level().getAsInt() >= FeatureLevel.KEY_DIRECTORY;
   }
 
   /** Tells later, on any loop, whether the present stage has lasted until then. */

@@ -295,7 +295,7 @@ public final class TimeDoubts implements Judge {
 
     private void failed(Wait wait) {
       int level = node.state().map(NodeState::level).orElse(0);
-      allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.FIFTH);
+      allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.PROVISIONAL_DEADLINES);
       waitEnds(wait.holdsUp(localMillis()));
       wait.failed(localMillis());
     }

@@ -49,7 +49,7 @@ public final class LargeStrings {
   }
 
   private boolean areAllowed() {
-    return known.level >= FeatureLevel.SEVENTH;
+    return known.level >= FeatureLevel.LARGE_STRINGS;
   }
 
   long length(ByteString key) {

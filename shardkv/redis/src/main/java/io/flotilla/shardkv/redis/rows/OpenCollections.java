@@ -85,7 +85,7 @@ final class OpenCollections {
   }
 
   private void requireWritable(OpenCollection collection) {
-    if (rows.known().level < FeatureLevel.SIXTH) {
+    if (rows.known().level < FeatureLevel.COLLECTIONS) {
       throw CommandError.of(
           Refusal.OTHER, "collections need feature level 6; " + FeatureLevel.ADVICE);
     }

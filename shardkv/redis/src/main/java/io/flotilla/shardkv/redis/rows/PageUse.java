@@ -74,7 +74,7 @@ final class PageUse {
         Refusal.WORK,
         "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
             + " change about "
-            + (known.level >= FeatureLevel.SEVENTH ? "80,000 one by one" : "25,000")
+            + (known.level >= FeatureLevel.LARGE_COLLECTION_WRITES ? "80,000 one by one" : "25,000")
             + "; work in parts, such as ranges or scans");
   }
 

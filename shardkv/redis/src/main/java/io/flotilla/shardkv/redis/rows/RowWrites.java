@@ -56,7 +56,7 @@ public record RowWrites(Rows rows) {
     }
     // A deadline that is given as a time is fixed, but the stored one may be provisional.
     boolean isKept = rows.isCompared(key) && Deadline.of(rows.read(key)).equals(entry.deadline());
-    return isKept && level >= FeatureLevel.FIFTH
+    return isKept && level >= FeatureLevel.KEPT_LIFETIMES
         ? Transaction.put(key, value, PutOptions.keepLifetime())
         : put.toBuilder().setExpiry(expiry).build();
   }

@@ -36,7 +36,7 @@ public record WorkLimit(long most, long pageBytes, long copiedBytes, long large)
   }
 
   public WorkLimit at(int level) {
-    return level >= FeatureLevel.SEVENTH ? this : new WorkLimit(most);
+    return level >= FeatureLevel.LARGE_COLLECTION_WRITES ? this : new WorkLimit(most);
   }
 
   /** The work after which no further command joins a commit. */

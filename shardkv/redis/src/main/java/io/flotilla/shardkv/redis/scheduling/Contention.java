@@ -176,7 +176,7 @@ final class Contention {
 
   /** Nodes of an earlier level take no forwarded jobs. */
   private boolean mayForward() {
-    return store.level() >= FeatureLevel.SIXTH;
+    return store.level() >= FeatureLevel.FORWARDED_COMMANDS;
   }
 
   private void prune() {

@@ -25,7 +25,7 @@ public final class InboundJobs {
   public static void start(Store store, KeyQueues queues, ForwardedRun run, InboundBatch batch) {
     List<Job> jobs =
         run.getJobsList().stream().flatMap(job -> decode(store, job, batch).stream()).toList();
-    if (jobs.size() < run.getJobsCount() || store.level() < FeatureLevel.SIXTH) {
+    if (jobs.size() < run.getJobsCount() || store.level() < FeatureLevel.FORWARDED_COMMANDS) {
       batch.giveBack();
     } else {
       jobs.forEach(queues::add);

@@ -83,17 +83,17 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
 
   /** The most keys of a transaction. A leader would refuse more only after some were locked. */
   public int keysMax() {
-    if (level() >= FeatureLevel.SEVENTH) {
+    if (level() >= FeatureLevel.LARGE_TRANSACTIONS) {
       return TransactionLimits.TOTAL_KEYS_MAX;
     }
-    return level() >= FeatureLevel.FIFTH
+    return level() >= FeatureLevel.WIDE_TRANSACTIONS
         ? TransactionLimits.KEYS_MAX
         : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
   }
 
   /** The most keys that the scripts of a commit may reach. */
   public int scriptKeysMax() {
-    return level() == FeatureLevel.SIXTH ? SCRIPT_KEYS_MAX : keysMax();
+    return level() == FeatureLevel.NODE_WIDE_CALLS ? SCRIPT_KEYS_MAX : keysMax();
   }
 
   public KnownPages newAttempt() {

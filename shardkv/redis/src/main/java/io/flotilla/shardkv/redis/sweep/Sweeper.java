@@ -106,7 +106,7 @@ public final class Sweeper implements NodeRole {
         OpenGroup group = reaper.group();
         if (group.machine().isOpen()
             && group.isLedHere()
-            && node.state().level() >= FeatureLevel.SIXTH) {
+            && node.state().level() >= FeatureLevel.COLLECTIONS) {
           for (int shard : group.machine().servedShards()) {
             if (new LocalShard(group, shard).mayHavePages()) {
               Findings known = before.getOrDefault(shard, new Findings());

@@ -56,7 +56,7 @@ final class Zones implements Activity {
       CompletableFuture<?> set = change(run);
       run.await("the leader zones are set or refused", set::isDone);
       Check.that(
-          set.isCompletedExceptionally() == (level < FeatureLevel.SIXTH),
+          set.isCompletedExceptionally() == (level < FeatureLevel.LEADER_ZONES),
           "leader zones: they need feature level 6, and nothing else: %s",
           set);
       run.simulation.runFor(random.nextLong(15 * SECOND));

@@ -135,7 +135,7 @@ final class RedisImports {
     TreeMap<ByteString, GetResponse> absent = new TreeMap<>(KeyOrder.UNSIGNED);
     absent.put(KEY, GetResponse.getDefaultInstance());
     KnownPages none =
-        new KnownPages(new PageCache(PAGE_BYTES), WorkLimit.USUAL, FeatureLevel.SIXTH, 0);
+        new KnownPages(new PageCache(PAGE_BYTES), WorkLimit.USUAL, FeatureLevel.COLLECTIONS, 0);
     Rows built = new Rows(absent, new LinkedHashMap<>(), 0, none, Optional.empty());
     String[] push =
         Stream.concat(Stream.of("rpush", NAME), elements.stream()).toArray(String[]::new);

@@ -67,7 +67,7 @@ final class Target {
   /** Older nodes do not tell their level, but refuse the collections that they cannot store. */
   int level() {
     int level = Await.end(client.reservations().role()).getFeatureLevel();
-    return level == 0 ? FeatureLevel.SIXTH : level;
+    return level == 0 ? FeatureLevel.COLLECTIONS : level;
   }
 
   /** Returns how many of the keys were written. */
