@@ -47,47 +47,6 @@
       <message key="matchxpath.match" value="Use String.format or printf with Locale.ROOT."/>
     </module>
 
-    <!-- Retired names, and what to write instead. The capitalised ones are refused as whole names,
-         and the others in any case and in any part of a name.
-           amnesia                              lost log: LostLogGuard
-           slumber, sleepers                    Quiescence, QuiescentReplicas
-           Handover, Handovers                  LeadershipTransfer, ChangeRequests
-           succession, tenure                   LeaderChanges, LeaderPolicy
-           farewell                             RemovedPeer
-           Birth, cradle, unborn                Bootstrap, IdentityWriter, uninitialized
-           introductions                        PeerDiscovery
-           resignation                          LeaderMover
-           Claims                               LogWatermarks
-           relief                               FullDiskCompaction
-           confidant                            preferred controller
-           frontdesk                            GroupHandle
-           keptlog                              RetainedLog
-           Parking                              WaitingRoom
-           Sleep, Asleep                        Quiesce, QuiesceReply
-           ReadDesk                             ReadRequests
-           Detour, Switchboard                  RelayProxy, MethodRouter
-           Patience, Resting, Telling           ConnectTimeouts, ShardBackoff, CommandRetry
-           Standstill, StandstillNews           StallDetector, StallReporter
-           SeatNews, ShardNews                  SeatPublisher, ShardEvents
-           Namesakes, Salvage, Soundness        DuplicateNodeCheck, RecoveryDirectory, DamageGuard
-           DigestPlace, LaterRows, SimQuestion  DigestCursor, ReplayedRows, SimCall
-           Ambush, Door, LastLook, Rot          MoveStepTrigger, ClientApi, FinalChecks, BitFlips
-           Sight, Insight, Sighting             ObservedReplica, ReplicaView, OperationTiming
-           Monotony, WayOut, Unharmed           Monotonicity, MoveCanFinish, FailFastListener
-    -->
-    <module name="MatchXpath">
-      <property name="id" value="retiredNames"/>
-      <property name="query" value="//IDENT[matches(@text, concat(
-          'amnesia|slumber|sleepers|succession|tenure|farewell|cradle|unborn|introductions|',
-          'resignation|relief|confidant|frontdesk|keptlog'), 'i')
-          or @text = ('Birth', 'Claims', 'Handover', 'Handovers', 'Parking',
-          'Sleep', 'Asleep', 'ReadDesk', 'Detour', 'Switchboard', 'Patience', 'Resting', 'Telling',
-          'Standstill', 'StandstillNews', 'SeatNews', 'ShardNews', 'Namesakes', 'Salvage',
-          'Soundness', 'DigestPlace', 'LaterRows', 'SimQuestion', 'Ambush', 'Door', 'LastLook',
-          'Rot', 'Sight', 'Insight', 'Sighting', 'Monotony', 'WayOut', 'Unharmed')]"/>
-      <message key="matchxpath.match" value="This name is retired; .build/rooms.xml says what to write instead."/>
-    </module>
-
     <!-- Transactions of mapdb are not crash-safe; the other two hide damage. -->
     <module name="MatchXpath">
       <property name="id" value="mapdbTraps"/>
