@@ -15,6 +15,18 @@ public final class FeatureLevel {
   /** Release 0.1.0, whose nodes announce nothing. */
   public static final int FIRST = 1;
 
+  /** Release 0.2.0. */
+  public static final int SECOND = 2;
+
+  /** The levels of the cluster and its nodes in the controller's state. */
+  public static final int RECORDED_LEVELS = SECOND;
+
+  /** Probes that detect dead links between nodes. */
+  public static final int LINK_PROBES = SECOND;
+
+  /** Detecting a data directory that was replaced by an older copy. */
+  public static final int ROLLBACK_GUARD = SECOND;
+
   /** Release 0.3.0. */
   public static final int THIRD = 3;
 

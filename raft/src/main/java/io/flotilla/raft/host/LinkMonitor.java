@@ -94,7 +94,7 @@ final class LinkMonitor implements LinkObserver {
     down.retainAll(peers);
     for (int peer : peers) {
       LinkHealth link = watched.computeIfAbsent(peer, any -> new LinkHealth());
-      if (node.level().value() > FeatureLevel.FIRST) {
+      if (node.level().value() >= FeatureLevel.LINK_PROBES) {
         link.expectAnswers();
       }
       if (link.nextRound()) {

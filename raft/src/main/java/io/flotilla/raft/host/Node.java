@@ -301,7 +301,7 @@ public final class Node {
     host = Optional.of(started);
     life.onClose(started::stop);
     life.onClose(() -> roles.forEach(NodeRole::stop));
-    if (config.featureLevel() > FeatureLevel.FIRST) {
+    if (config.featureLevel() >= FeatureLevel.ROLLBACK_GUARD) {
       startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));
     }
     NodeAccess access =
@@ -315,7 +315,7 @@ public final class Node {
             introduction,
             listener);
     CompactService.bind(seams, started.reclaimer(), boot);
-    if (config.featureLevel() > FeatureLevel.FIRST) {
+    if (config.featureLevel() >= FeatureLevel.LINK_PROBES) {
       LinkMonitor.start(access, links);
     }
     new ReleaseCheck(access, links, life).start();

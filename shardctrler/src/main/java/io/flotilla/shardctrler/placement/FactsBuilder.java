@@ -166,7 +166,8 @@ final class FactsBuilder {
     ProfileResponse profile = reports.profile(node.node());
     int process = profile.getProcess() == 0 ? node.node() : profile.getProcess();
     return state.holdsData(node.node()) != profile.getWithoutData()
-        && (state.processOf(node.node()) == process || state.featureLevel() < FeatureLevel.SHARED_PROCESSES)
+        && (state.processOf(node.node()) == process
+            || state.featureLevel() < FeatureLevel.SHARED_PROCESSES)
         && state
             .domainOf(node)
             .equals(FailureDomain.of(profile.getZone(), profile.getHost(), node.peer()));

@@ -136,7 +136,8 @@ final class PlacementService {
 
   void steer(SteerPlacementRequest request, Reply<ChangeResponse> reply) {
     CtrlCommand command = new PlacementCommand.Steer(request).entry();
-    levels.require(FeatureLevel.PLACEMENT_STEERING, "this needs", reply, () -> changes.change(command, reply));
+    levels.require(
+        FeatureLevel.PLACEMENT_STEERING, "this needs", reply, () -> changes.change(command, reply));
   }
 
   void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {

@@ -262,7 +262,7 @@ final class GroupRules {
       return fault("node %d: ids end at %d", node.node(), ReplicaNumber.NODE_MAX);
     }
     // At the first level, replicas of release 0.1.0 apply this too, without this check.
-    if (state.featureLevel() > FeatureLevel.FIRST
+    if (state.featureLevel() >= FeatureLevel.RECORDED_LEVELS
         && register.featureLevel() < state.featureLevel()) {
       return Optional.of(LevelRules.outdated(node.node()));
     }

@@ -70,7 +70,8 @@ public record RebuiltState(
       state.users = users.atLeast(Seats.firstNumber(incarnation));
     }
     // A restore or a mirror may have raised such versions ahead of their epochs.
-    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN && featureLevel >= FeatureLevel.EPOCH_FLOOR) {
+    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN
+        && featureLevel >= FeatureLevel.EPOCH_FLOOR) {
       // SAFETY rebuild-keeps-the-floor: a later forced recovery would repeat versions
       state.epochFloor = Epochs.covering(highestVersion);
     }

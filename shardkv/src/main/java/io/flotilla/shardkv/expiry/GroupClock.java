@@ -147,7 +147,8 @@ public final class GroupClock {
       return new KvCommand.Dated(now, command);
     }
     // An older replica would store no provisional deadline.
-    boolean isDisputed = level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES && time.isDisputed(raft, now);
+    boolean isDisputed =
+        level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES && time.isDisputed(raft, now);
     return new KvCommand.Dated(now, outages(now), isDisputed, command);
   }
 

@@ -19,7 +19,9 @@ public final class SavedUsers {
   static UserList read(FlotillaClient client, CopySeams seams, DataOrigin origin) {
     int level = seams.await(client.admin().status()).getFeatureLevel();
     Optional<UserList> users =
-        level < FeatureLevel.EXTENDED_USERS ? Optional.empty() : export(client, seams).map(origin::users);
+        level < FeatureLevel.EXTENDED_USERS
+            ? Optional.empty()
+            : export(client, seams).map(origin::users);
     if (users.isEmpty() && level >= FeatureLevel.USERS && mayHaveUsers(client, seams)) {
       seams.warn("the users are not saved, because that needs TLS and feature level 4");
     }

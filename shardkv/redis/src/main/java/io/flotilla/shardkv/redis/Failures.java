@@ -58,7 +58,10 @@ public final class Failures {
   }
 
   public static Reply tooManyKeys(int keysMax) {
-    int level = keysMax < TransactionLimits.KEYS_MAX ? FeatureLevel.WIDE_TRANSACTIONS : FeatureLevel.LARGE_TRANSACTIONS;
+    int level =
+        keysMax < TransactionLimits.KEYS_MAX
+            ? FeatureLevel.WIDE_TRANSACTIONS
+            : FeatureLevel.LARGE_TRANSACTIONS;
     String until =
         keysMax < TransactionLimits.TOTAL_KEYS_MAX
             ? " below feature level " + level + "; " + FeatureLevel.ADVICE

@@ -80,7 +80,9 @@ public final class HealthCommand extends ListingCommand {
     Optional<Checkup.Controller> controller =
         health.hasController() ? askController(client) : Optional.empty();
     boolean hasNoRoles =
-        controller.filter(got -> got.status().getFeatureLevel() < FeatureLevel.RESERVATIONS).isPresent();
+        controller
+            .filter(got -> got.status().getFeatureLevel() < FeatureLevel.RESERVATIONS)
+            .isPresent();
     Optional<ReservationResponse> own =
         hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
     List<SiteRecord> records = Checkup.notes(reports, controller);

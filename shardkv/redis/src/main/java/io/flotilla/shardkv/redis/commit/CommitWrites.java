@@ -209,7 +209,8 @@ record CommitWrites(
   }
 
   private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {
-    if (store.level() < FeatureLevel.LARGE_TRANSACTIONS && TransactionLimits.isLarge(transaction.request())) {
+    if (store.level() < FeatureLevel.LARGE_TRANSACTIONS
+        && TransactionLimits.isLarge(transaction.request())) {
       // The client would wait for the level until the command's time is over.
       return CompletableFuture.failedFuture(Requests.invalid(TransactionLimits.NEEDS_LEVEL));
     }
