@@ -3,7 +3,6 @@ package io.flotilla.client.call;
 import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
@@ -21,13 +20,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tracks every call from submission to completion: sends attempts and retries them until the
- * deadline. {@link Refusals} interprets the refusals. Owned by the loop.
+ * Carries each call from its submission to its completion. Owned by the loop.
  *
- * <p>A call waits for at most one attempt. An attempt that times out is given up but not cancelled.
- * The next one carries the same operation id, so they take effect once, and the first response
- * completes the call. Attempts on a node that is merely busy are not retried: retries would
- * multiply the load just when it is too high.
+ * <p>A client cannot tell a lost request from a lost response, or a dead leader from a slow one. So
+ * it sends <i>attempts</i> until one is answered or the call's deadline has passed.
+ *
+ * <p><b>Invariant:</b> all attempts of a write that may have taken effect carry the same operation
+ * id, so the write is applied at most once. The first result completes the call.
+ *
+ * <p>For example, a leader commits a put and dies before it responds. The attempt times out, and
+ * the next one goes to another replica. The new leader finds the id in the session, and returns the
+ * recorded result. With a new id, it would apply the put again, over any later write.
+ *
+ * <p>A call waits for at most one attempt. One that times out is given up but not cancelled, so its
+ * response still counts. An attempt on a node that is merely busy is not repeated, because that
+ * would multiply the load just when it is too high.
+ *
+ * <p>{@link Refusals} decides what a refusal means, {@link Failover} what happens to the calls when
+ * the client changes clusters, and {@link TimeoutCauses} what a call reports at its deadline.
  */
 public final class Calls {
   /** The shortest time between two sweeps, and how often a call that cannot be sent is tried. */
@@ -46,17 +56,15 @@ public final class Calls {
   private final NodeStreams streams;
   private final Refusals refusals;
   private final NearReads near;
+  private final Failover failover;
+  private final TimeoutCauses causes;
   private final DueHeap<PendingCall> pending = new DueHeap<>();
   private final DueHeap<Attempt> awaited = new DueHeap<>();
 
-  /** It moves only to an earlier time, so a client whose calls succeed rarely sets it. */
+  /** One timer for all timeouts. It is only ever brought forward, so most calls do not touch it. */
   private final Alarm sweep;
 
   private List<PendingCall> waiting = new ArrayList<>();
-  private Optional<Consumer<Lineage>> onSuccessor = Optional.empty();
-  private String causeOfPause = "";
-  private String endOfCauses = "";
-  private boolean readsCopies;
   private long lastAttempt;
   private boolean isClosed;
 
@@ -75,8 +83,37 @@ public final class Calls {
     this.streams = new NodeStreams(seams, endpoints, watch::cluster, new StreamEvents());
     this.refusals = new Refusals(this, router, sessions, watch);
     this.near = new NearReads(loop, zone, router, this::submit, this::resume);
+    this.failover = new Failover(this);
+    this.causes = new TimeoutCauses(router, sessions, watch, streams, failover);
     this.sweep = new Alarm(loop, this::sweep);
     sessions.onOpened(this::resume);
+  }
+
+  public void submit(PendingCall call) {
+    if (isClosed) {
+      call.refuse();
+    } else {
+      submitEvenIfClosing(call);
+    }
+  }
+
+  /** For the client's own last calls, between {@link #refuse} and {@link #close}. */
+  public void submitEvenIfClosing(PendingCall call) {
+    failover.markIfReadOfCopy(call);
+    pending.add(call);
+    dispatch(call);
+    sweep.ringBy(call.dueNanos());
+  }
+
+  public List<PendingCall> pending() {
+    return pending.entries();
+  }
+
+  /** Drops {@code call} without completing it. */
+  public void cancel(PendingCall call) {
+    if (!call.isDone()) {
+      finish(call);
+    }
   }
 
   /** Switches to a newer map. */
@@ -91,122 +128,15 @@ public final class Calls {
     resume();
   }
 
-  /** Discards all cached state, because the next map belongs to another cluster. */
-  public void forgetCluster(String reason) {
-    router.forget();
-    sessions.forget();
-    near.forget();
-    for (PendingCall call : pending.entries()) {
-      if (call.isDone()) {
-        continue;
-      }
-      // SAFETY open-writes-stay-behind: the next cluster may have their effect, but not their ids
-      if (call.mayHaveHappened()) {
-        fail(call, call.failure(reason));
-      }
-    }
-    pending.entries().forEach(this::startAnew);
-    streams.close();
-  }
-
-  /** Sets whether the reads accept the old data of a cluster that has a successor. */
-  public void readCopies(boolean areAccepted) {
-    readsCopies = areAccepted;
-  }
-
-  /**
-   * A call whose refusal names a successor then starts anew, and {@code listener} must pause it.
-   */
-  public void onSuccessor(Consumer<Lineage> listener) {
-    onSuccessor = Optional.of(listener);
-  }
-
-  /** Takes such a refusal; false if this client does not follow. */
-  boolean follows(PendingCall call, Lineage lineage) {
-    onSuccessor.ifPresent(
-        listener -> {
-          listener.accept(lineage);
-          startAnew(call);
-        });
-    return onSuccessor.isPresent();
-  }
-
-  /** Makes new calls wait. They report {@code cause} at their deadline. */
-  public void pause(String cause) {
-    causeOfPause = cause;
-  }
-
-  public void unpause() {
-    causeOfPause = "";
-    resume();
-  }
-
-  public boolean isPaused() {
-    return !causeOfPause.isEmpty();
-  }
-
-  public String causeOfPause() {
-    return causeOfPause + endOfCauses;
-  }
-
-  /** Sets the text that ends the cause of each timeout. */
-  public void addToCauses(String end) {
-    endOfCauses = end;
-  }
-
-  /** Whether a write may have taken effect, and has no answer yet. */
-  public boolean hasOpenWrites() {
-    return pending.entries().stream().anyMatch(PendingCall::mayHaveHappened);
-  }
-
-  /** Repeats a call that had no effect, so that no earlier attempt or timer reaches it. */
-  private void startAnew(PendingCall call) {
-    if (!call.isDone()) {
-      finish(call);
-      if (!call.completion.restartsWhole()) {
-        submit(call.anew());
-      }
-    }
-  }
-
   /** Fails the calls that wait for a map or a session, because a node refused the credentials. */
   public void denyWaiting(FlotillaException denial) {
     List.copyOf(waiting).forEach(call -> deny(call, denial));
   }
 
-  /** An earlier attempt may have been admitted before the rights changed. */
+  /** The outcome is unknown if an earlier attempt may have been admitted before the denial. */
   void deny(PendingCall call, FlotillaException denial) {
     if (!call.isDone()) {
       fail(call, call.mayHaveHappened() ? call.failure("the user lost its permissions") : denial);
-    }
-  }
-
-  public void submit(PendingCall call) {
-    if (isClosed) {
-      call.refuse();
-    } else {
-      submitEvenIfClosing(call);
-    }
-  }
-
-  /** For the client's own last calls, between {@link #refuse} and {@link #close}. */
-  public void submitEvenIfClosing(PendingCall call) {
-    if (readsCopies && !call.isMutation) {
-      call.request.setOfCopy(true);
-    }
-    pending.add(call);
-    dispatch(call);
-    sweep.ringBy(call.dueNanos());
-  }
-
-  public List<PendingCall> pending() {
-    return pending.entries();
-  }
-
-  /** Drops {@code call} without completing it. */
-  public void cancel(PendingCall call) {
-    if (!call.isDone()) {
-      finish(call);
     }
   }
 
@@ -241,7 +171,7 @@ public final class Calls {
     if (call.isTooLateAfterBusy(now)) {
       return; // The sweep ends it.
     }
-    if (router.map().isEmpty() || (isPaused() && call.waitsForSuccessor())) {
+    if (router.map().isEmpty() || failover.holds(call)) {
       park(call, now);
       return;
     }
@@ -315,7 +245,8 @@ public final class Calls {
   }
 
   /**
-   * The first retries after a useful hint go at once; later ones wait, or hints could ping-pong.
+   * Follows a hint at once in the first attempts. Later ones back off, because two nodes with
+   * outdated hints may point at each other.
    */
   void retry(PendingCall call, boolean isHinted) {
     if (isHinted && call.attempts() < 3) {
@@ -355,28 +286,7 @@ public final class Calls {
   }
 
   private FlotillaException timedOut(PendingCall call) {
-    return call.timedOut(loop.nanoTime(), causeOfTimeout(call) + endOfCauses);
-  }
-
-  private String causeOfTimeout(PendingCall call) {
-    if (router.map().isEmpty()) {
-      return watch.cause();
-    }
-    if (isPaused()) {
-      return causeOfPause;
-    }
-    call.place(router.map().get().shardCount());
-    Optional<GroupMembers> group = router.members(router.ownerOf(call.shard()));
-    if (group.isEmpty()) {
-      return "no group serves shard " + call.shard();
-    }
-    if (call.isMutation && call.id().isEmpty()) {
-      return sessions.cause();
-    }
-    return "no response from a leader of group "
-        + group.get().gid()
-        + streams.failuresOf(group.get())
-        + call.whyUnavailable();
+    return call.timedOut(loop.nanoTime(), causes.of(call));
   }
 
   private void park(PendingCall call, long now) {
@@ -446,6 +356,58 @@ public final class Calls {
     near.unanswered(attempt);
     router.unreachable(attempt.route.gid(), attempt.node());
     retry(attempt.call, attempt.call.attempts() == 1);
+  }
+
+  /** Discards all cached state, because the next map belongs to another cluster. */
+  public void forgetCluster(String reason) {
+    router.forget();
+    sessions.forget();
+    near.forget();
+    failover.leaveCluster(reason);
+    streams.close();
+  }
+
+  /** Sets whether the reads accept the old data of a cluster that has a successor. */
+  public void readCopies(boolean areAccepted) {
+    failover.readCopies(areAccepted);
+  }
+
+  /** Makes the calls follow a successor. {@code listener} hears of it, and must {@link #pause}. */
+  public void onSuccessor(Consumer<Lineage> listener) {
+    failover.onSuccessor(listener);
+  }
+
+  /** See {@link Failover#follows}. */
+  boolean follows(PendingCall call, Lineage lineage) {
+    return failover.follows(call, lineage);
+  }
+
+  /** Makes new calls wait. They report {@code cause} at their deadline. */
+  public void pause(String cause) {
+    failover.pause(cause);
+  }
+
+  public void unpause() {
+    failover.unpause();
+    resume();
+  }
+
+  public boolean isPaused() {
+    return failover.isPaused();
+  }
+
+  public String causeOfPause() {
+    return causes.ofPause();
+  }
+
+  /** Sets a text that is appended to the cause of each timeout. */
+  public void addToCauses(String end) {
+    causes.endWith(end);
+  }
+
+  /** Whether a write may have taken effect, and has no answer yet. */
+  public boolean hasOpenWrites() {
+    return pending.entries().stream().anyMatch(PendingCall::mayHaveHappened);
   }
 
   /** Handles stream events. Streams hold no attempts of completed calls. */

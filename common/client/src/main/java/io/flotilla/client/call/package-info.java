@@ -5,6 +5,8 @@
  * <pre>
  * Calls                     sends attempts, gives them up, and ends calls
  * ├ Refusals                decides what a node's refusal means
+ * ├ Failover                holds and restarts calls while the client changes clusters
+ * ├ TimeoutCauses           says why a call has timed out
  * ├ NearReads, Zone         send reads to a replica in the client's zone
  * ├ PendingCall, Attempt    a call, and one try of it
  * ├ DueHeap                 their timeouts
