@@ -37,11 +37,18 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Admits client calls to this node's groups. A valid call that passes the gates goes to {@link
- * Reads}, {@link FollowerReads} or {@link Writes}. Owned by the loop.
+ * Admits client calls to this node's groups. Owned by the loop.
  *
- * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
- * and in the same step in which a read is evaluated.
+ * <p>A leader cannot serve every call at once: the shard may be moving, a disk may be full, or a
+ * key may be locked. Each such reason has a <i>gate</i>, which lets a call pass, refuses it, or
+ * holds it in the {@link WaitingRoom}. A call that has waited starts again at the first gate,
+ * because anything may have changed meanwhile. {@link #admitRead} and {@link #admitWrite} list the
+ * gates in their order. A call that passes them all goes to {@link Reads} or {@link Writes}.
+ *
+ * <p><b>Invariant:</b> no call relies on having passed the {@link ShardGate}. For example, a put
+ * passes while its shard is served, but enters the log behind the command that freezes the shard.
+ * So ownership is checked again when a command is applied, and in the same step in which a read is
+ * evaluated.
  */
 public final class Operations {
   private final EventLoop loop;
@@ -119,12 +126,12 @@ public final class Operations {
     parked.review();
   }
 
-  /** Has a group's leader set back the time of shards that are far ahead of its voters' clocks. */
+  /** If a shard's time is far ahead of the voters' clocks, the group's leader sets it back. */
   public void checkShardTimes(int gid) {
     expiry.checkShardTimes(gid);
   }
 
-  /** The outages that a frozen shard takes to its next group. */
+  /** The recent outages of a frozen shard. They move with it, because they extend its leases. */
   public List<Outage> outagesOfLeaving(OpenGroup group, int shard) {
     return expiry.clock(group).outagesOfLeaving(shard);
   }
@@ -135,7 +142,7 @@ public final class Operations {
     parked.review();
   }
 
-  /** Names the disk that keeps a group that is led here from taking more data, if there is one. */
+  /** If this node leads the group and a full disk makes it refuse data, names that disk. */
   public Optional<String> shortage(GroupId id) {
     return nodeState
         .group(id)
@@ -143,7 +150,7 @@ public final class Operations {
         .flatMap(group -> shortages.of(group.raft()));
   }
 
-  /** The groups and the map on which it works. */
+  /** This node's groups, and its copy of the shard map. */
   public NodeState nodeState() {
     return nodeState;
   }
@@ -169,7 +176,7 @@ public final class Operations {
         new PendingOperation(request, loop.nanoTime(), deadlineNanos, caller, nodeState.stats()));
   }
 
-  /** Executes one call that has already been timed. */
+  /** Executes a call whose arrival and deadline the caller has already recorded. */
   public void execute(PendingOperation operation) {
     Operation request = operation.request();
     Optional<ShardMap> map = nodeState.map();
@@ -226,60 +233,88 @@ public final class Operations {
     }
   }
 
-  /**
-   * Lists the gates in their order. A gate that does not let the call pass has refused it, or holds
-   * it in the {@link WaitingRoom} and admits it again from the start. After these gates, a proposal
-   * may still wait in its {@code PausableGroup}, and a read in {@link LockedReads}.
-   */
   private void admitOnLeader(OpenGroup group, PendingOperation operation, boolean mayDelay) {
+    Operation request = operation.request();
     long now = loop.nanoTime();
     if (operation.deadlineNanos() <= now) {
       operation.complete(
-          operation.request().getRemainingNanos() > 0
+          request.getRemainingNanos() > 0
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
-      // SAFETY new-calls-wait-for-level: an older replica would stop at the command
-    } else if (LevelGate.levelOf(operation.request()) > nodeState.level()) {
-      operation.complete(
-          Refusals.unsupported(LevelGate.levelOf(operation.request()), nodeState.level()));
-    } else if (Intake.isRead(operation.request())) {
-      if (shards.pass(group, operation)
-          && (!isForPriority(operation.request()) || passPriority(group, operation))) {
-        operation.admitted(now);
-        reads.readOnLeader(group, operation);
-      }
-    } else if (shards.pass(group, operation)
-        && (!mayDelay
-            || (group.log().pass(operation, admission) && throttle.pass(group, operation)))
-        && space.pass(group, operation)
-        && group.passCut(operation, admission)) {
-      Optional<TimeBounds> time = expiry.timeOfWrite(group, operation);
-      if (time.isPresent()) {
-        KvCommand command = writes.command(group, operation, time.get());
-        if (locks.pass(group, operation, command.bare())) {
-          writes.propose(group, operation, command);
-        }
-      }
+      return;
+    }
+    // SAFETY new-calls-wait-for-level: an older replica would stop at the command
+    if (LevelGate.levelOf(request) > nodeState.level()) {
+      operation.complete(Refusals.unsupported(LevelGate.levelOf(request), nodeState.level()));
+    } else if (Intake.isRead(request)) {
+      admitRead(group, operation, now);
+    } else {
+      admitWrite(group, operation, mayDelay);
     }
   }
 
-  /** A priority proposes a command of transactions, so it needs their level. */
-  private boolean isForPriority(Operation request) {
+  /** After these gates, a read may still wait for a lock in {@link LockedReads}. */
+  private void admitRead(OpenGroup group, PendingOperation operation, long now) {
+    if (!shards.pass(group, operation)) {
+      return; // The shard is moving, or belongs to another group.
+    }
+    if (asksForPriority(operation.request()) && !passPriority(group, operation)) {
+      return; // The call waits for its priority, or wanted nothing else.
+    }
+    operation.admitted(now);
+    reads.readOnLeader(group, operation);
+  }
+
+  /** After these gates, a proposal may still wait for a cut in its {@code PausableGroup}. */
+  private void admitWrite(OpenGroup group, PendingOperation operation, boolean mayDelay) {
+    if (!shards.pass(group, operation)) {
+      return; // The shard is moving, or belongs to another group.
+    }
+    if (mayDelay && !group.log().pass(operation, admission)) {
+      return; // The group's log is filling up, so writes take turns.
+    }
+    if (mayDelay && !throttle.pass(group, operation)) {
+      return; // Writes outpace the shard's copy, or the node's checkpoints.
+    }
+    if (!space.pass(group, operation)) {
+      return; // A disk is short of space.
+    }
+    if (!group.passCut(operation, admission)) {
+      return; // The write would spoil a consistent cut.
+    }
+    Optional<TimeBounds> time = expiry.timeOfWrite(group, operation);
+    if (time.isEmpty()) {
+      return; // The write needs the group's time, which is not known yet.
+    }
+    KvCommand command = writes.command(group, operation, time.get());
+    if (!locks.pass(group, operation, command.bare())) {
+      return; // A transaction has a lock or priority on one of the keys.
+    }
+    writes.propose(group, operation, command);
+  }
+
+  /**
+   * A transaction that keeps losing conflicts asks for priority when it reads its keys. Granting it
+   * can propose a command of transactions, so the request is ignored below their feature level.
+   */
+  private boolean asksForPriority(Operation request) {
     return request.getPriority() != 0
         && request.hasGet()
         && nodeState.level() >= FeatureLevel.TRANSACTIONS;
   }
 
   /**
-   * The list and a renewal need their levels, because an older node forwards them without checking
-   * their rights.
+   * A get may also ask for priority on a list of keys, or renew the priority that it has. A node of
+   * an older release forwards both requests without checking the user's permissions for them. So
+   * each is ignored until the feature level shows that no such node is left.
    */
   private boolean passPriority(OpenGroup group, PendingOperation operation) {
+    Operation request = operation.request();
     boolean isList =
-        operation.request().getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.PRIORITY_LISTS;
-    if (operation.request().getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
+        request.getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.PRIORITY_LISTS;
+    if (request.getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
         && nodeState.level() >= FeatureLevel.PRIORITY_RENEWALS) {
-      locks.renewPriorities(operation.request());
+      locks.renewPriorities(request);
     }
     return locks.passGet(group, operation, isList);
   }
