@@ -41,7 +41,10 @@ public final class TransactionLimits {
   /** The keys in one shard, and in one call to a node, from feature level 6 on. */
   @Internal public static final int NODE_KEYS_MAX = 8_192;
 
-  /** So many keys fit into a transaction wherever they are, from feature level 5 on. */
+  /**
+   * Not the limit of a transaction, which is {@link #TOTAL_KEYS_MAX} (16,384). This was the limit
+   * in releases 0.5 and 0.6, so this many keys fit at any feature level from 5 on.
+   */
   public static final int KEYS_MAX = 1_024;
 
   /** The limit of keys in release 0.4.0, and so below feature level 5. */

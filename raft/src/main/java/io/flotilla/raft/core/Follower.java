@@ -162,10 +162,14 @@ final class Follower implements Role {
     if (append.lastIndex() <= log.commitIndex()) {
       // A stale message. The leader has all entries committed here, so acknowledge them all.
       accept(log.commitIndex());
-    } else if (previousIndex > log.lastIndex()) {
+      return;
+    }
+    if (previousIndex > log.lastIndex()) {
       refuse(previousIndex, new LogPosition(0, log.lastIndex() + 1));
-      // SAFETY logs-match-before-appending: the previous entry must match the leader's (5.3)
-    } else if (previousIndex > log.commitIndex() && !log.has(append.previous())) {
+      return;
+    }
+    // SAFETY logs-match-before-appending: the previous entry must match the leader's (5.3)
+    if (previousIndex > log.commitIndex() && !log.has(append.previous())) {
       // The leader skips all of the conflicting term at once (end of 5.3).
       long term = log.termAt(previousIndex);
       long first = Math.max(log.firstIndexOfTerm(term), log.commitIndex() + 1);

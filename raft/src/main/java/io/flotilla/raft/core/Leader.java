@@ -97,7 +97,7 @@ final class Leader implements Role {
   @Override
   public void tick() {
     long now = replica.nowNanos();
-    // As a distance, so that a clock that starts anywhere cannot overflow the comparison.
+    // Times are compared relative to now, because the clock may start anywhere and overflow.
     long silence = -peers.reached(peer -> peer.contactNanos() - now, 0);
     // SAFETY check-quorum: a leader without a quorum steps down (6.2)
     if (silence >= replica.config().electionMaxNanos()) {
@@ -113,7 +113,8 @@ final class Leader implements Role {
     if (changes.target() != 0) {
       return new ProposeOutcome.NotLeader(ReplicaNumber.node(changes.target()));
     }
-    // It resigns when its removal commits, and would never learn the outcome of a later entry.
+    // A leader that is being removed resigns when that commits, and would never learn the outcome
+    // of a later entry.
     if (!replica.membership().isVoter(replica.self())) {
       return new ProposeOutcome.NotLeader(0);
     }
@@ -263,7 +264,7 @@ final class Leader implements Role {
   long leaseBasis() {
     long since = replica.log().memberships().inForceSince();
     long basis = Math.max(commitment.startIndex(), Math.max(since, changes.settledAt()));
-    // SAFETY leases-stand-on-commits: until then another quorum may elect a leader
+    // SAFETY leases-stand-on-commits: until the basis commits, another quorum may elect a leader
     boolean isCommitted = log.commitIndex() >= basis;
     return isCommitted ? basis : 0;
   }
@@ -296,9 +297,10 @@ final class Leader implements Role {
   }
 
   /**
-   * The follower was in this term after its read began, and so is this leader. If the two are a
-   * quorum, no later term had a leader by then, and the read needs no round. That says nothing of
-   * any other read, so it confirms no round and no lease.
+   * Gives a follower the index for its read. The request shows that the follower was still in this
+   * term after the read began, and so is this leader. If the two form a quorum, no later term had a
+   * leader by then, and the read needs no round of heartbeats. This proves nothing for reads that
+   * began later, so it confirms no round and extends no lease.
    */
   private void readRequested(Progress peer, long readId) {
     // SAFETY two-confirm-a-read: any other quorum may have elected a leader and committed more

@@ -39,10 +39,14 @@ final class TermCheck {
     }
     if (message instanceof PreVote preVote) {
       answerPreVote(from, preVote);
-    } else if (message instanceof PreVoteReply reply) {
+      return;
+    }
+    if (message instanceof PreVoteReply reply) {
       preVoteAnswered(from, reply);
-      // SAFETY old-terms-are-refused: a stale sender is sent the current term (5.1)
-    } else if (message.term() < replica.term()) {
+      return;
+    }
+    // SAFETY old-terms-are-refused: a stale sender is sent the current term (5.1)
+    if (message.term() < replica.term()) {
       correct(from, message);
     } else if (message.term() == replica.term()) {
       replica.role().step(from, message);

@@ -57,9 +57,11 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
     // SAFETY condemned-logs-stay: with its checkpoint, the log may be the last copy
     if (isCut || (tail.isEmpty() && log.lost().isPresent())) {
       replacing.add(new WalRecord.Reset(log.group(), applied));
+    } else {
       // SAFETY log-begins-at-checkpoint: a log that a snapshot has superseded is reset
-    } else if (tail.isEmpty() && !endsAt(applied, log)) {
-      repairs.add(new WalRecord.Reset(log.group(), applied));
+      if (tail.isEmpty() && !endsAt(applied, log)) {
+        repairs.add(new WalRecord.Reset(log.group(), applied));
+      }
     }
     long last = applied.index() + tail.size();
     HardState hard = hardState(log.hardState(), applied, last);

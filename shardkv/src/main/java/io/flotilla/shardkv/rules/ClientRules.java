@@ -55,7 +55,7 @@ final class ClientRules {
     this.reaping = reaping;
   }
 
-  /** Precedes each command. */
+  /** Called before each command, with the checksum of its request. */
   void begin(int check) {
     requestCheck = check;
   }
@@ -100,7 +100,7 @@ final class ClientRules {
     if (transactions.isLocked(operation.key())) {
       return new KvResult.Locked();
     }
-    // SAFETY changes-find-no-due-key: a lock or an earlier entry may have left one
+    // SAFETY changes-find-no-due-key: an expired key that is still stored must be removed first
     if (!reaping.clear(operation.shard(), operation.key())) {
       return new KvResult.NeedsTime();
     }
@@ -118,7 +118,7 @@ final class ClientRules {
     ByteString key = SessionRows.key(id.session());
     Optional<SessionRow> found = sessions.get(namespace, key);
     SessionRow row = found.orElse(SessionRow.NEW);
-    // SAFETY first-incomplete-grows: a late attempt must not lower it
+    // SAFETY first-incomplete-grows: a late attempt must not make pruned ids look new
     long firstIncomplete = Math.max(row.firstIncomplete(), id.firstIncomplete());
     // SAFETY stale-is-never-executed: its record may be pruned
     if (id.seq() < firstIncomplete) {

@@ -50,7 +50,7 @@ final class DecisionRules {
   private static final List<Answer.Kind> TAKEN =
       List.of(Answer.Kind.TOOK_THEN, Answer.Kind.REPORTED, Answer.Kind.TOOK_OTHERWISE);
 
-  /** What else a transaction can end with. */
+  /** The answers of a transaction that was refused, and wrote nothing. */
   private static final List<Answer.Kind> REFUSALS =
       List.of(
           Answer.Kind.VALUE_LIMIT,
@@ -100,7 +100,10 @@ final class DecisionRules {
     }
   }
 
-  /** Executes a new try, unless the id that its caller gave has an outcome from another one. */
+  /**
+   * Executes a new try. The caller may have given the whole transaction an id of its own. If an
+   * earlier try has recorded an outcome under that id, that outcome is returned instead.
+   */
   private KvResult executeOnce(KvCommand.Decide decide) throws StoreDamage {
     if (decide.request().isEmpty()) {
       return execute(decide);
@@ -151,7 +154,7 @@ final class DecisionRules {
     if (table.index().blocks(part)) {
       return decide.mayWait() ? new KvResult.Locked() : ABORTED;
     }
-    // SAFETY decisions-find-no-due-key: a lock or an earlier entry may have left one
+    // SAFETY decisions-find-no-due-key: an expired key that is still stored must be removed first
     if (!parts.clear(part)) {
       return new KvResult.NeedsTime();
     }
@@ -195,7 +198,7 @@ final class DecisionRules {
     List<Decision.Participant> elsewhere = new ArrayList<>();
     for (Decision.Participant participant : decide.participants()) {
       if (decide.isLarge() && branch != Branch.NONE) {
-        // The writes of all its locks would hold the loop for too long.
+        // Applying all writes of a large transaction in one step would block the loop for too long.
         elsewhere.add(participant);
         continue;
       }

@@ -82,7 +82,10 @@ final class MoveRules {
     return ShardStatus.of(states.group(), stamp.shard(), state, verdict);
   }
 
-  /** ABSENT, or STAGING or READY of a lower epoch, becomes STAGING; READY at once if it is new. */
+  /**
+   * ABSENT becomes STAGING, and so does an unfinished import of a lower epoch. A shard that never
+   * had an owner has nothing to copy, and becomes READY at once.
+   */
   ShardStatus beginImport(Stamp stamp, int from) throws StoreDamage {
     return take(
         stamp,
@@ -130,7 +133,7 @@ final class MoveRules {
         });
   }
 
-  /** The destination holds all changes up to a counter. */
+  /** Drops the changes up to {@code upTo} from the change log, because the destination has them. */
   ShardStatus trim(Stamp stamp, long upTo) throws StoreDamage {
     return take(
         stamp,

@@ -231,8 +231,10 @@ final class Reads {
     }
     if (!group.isLedHere()) {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
-      // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
-    } else if (gate.pass(group, operation)) {
+      return;
+    }
+    // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
+    if (gate.pass(group, operation)) {
       // SAFETY superseded-shards-refuse-reads: the successor may have acknowledged a newer value
       if (refuseIfSuperseded(group, operation)) {
         return;

@@ -63,10 +63,14 @@ public final class SpaceGate {
         return true;
       }
       operation.complete(Refusals.busy(fullLog.get()));
-    } else if (request.getOp().getSession() == 0) {
+      return false;
+    }
+    if (request.getOp().getSession() == 0) {
       refuse(operation, shortage.get());
-      // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
-    } else if (proposed.contains(WriteId.of(request))) {
+      return false;
+    }
+    // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
+    if (proposed.contains(WriteId.of(request))) {
       operation.complete(Refusals.busy(shortage.get()));
     } else {
       // An earlier attempt may have been committed by another leader.
@@ -128,12 +132,18 @@ public final class SpaceGate {
   private void confirmed(ReadResult read, OpenGroup group, PendingOperation operation, String why) {
     if (read instanceof ReadResult.NotLeader refused) {
       operation.complete(Refusals.notLeader(refused.leader()));
-    } else if (read instanceof ReadResult.Busy) {
+      return;
+    }
+    if (read instanceof ReadResult.Busy) {
       operation.complete(Refusals.busy(why));
-    } else if (!group.machine().shard(operation.request().getShard()).phase().serves()) {
+      return;
+    }
+    if (!group.machine().shard(operation.request().getShard()).phase().serves()) {
       admission.admit(operation, false);
-      // SAFETY executed-writes-get-no-no-space: the caller would believe that nothing was changed
-    } else if (isOver(group, operation.request())) {
+      return;
+    }
+    // SAFETY executed-writes-get-no-no-space: the caller would believe that nothing was changed
+    if (isOver(group, operation.request())) {
       operation.foundExecuted();
       admission.admit(operation, false);
     } else {

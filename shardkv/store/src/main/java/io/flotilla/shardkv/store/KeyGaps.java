@@ -128,8 +128,10 @@ final class KeyGaps {
             namespace,
             new Run(key, key, 1),
             (run, next) -> new Run(run.first(), key, run.entries() + 1));
-        // SAFETY rows-end-gaps: a later walk would jump over the row
-      } else if (runs.containsKey(namespace)) {
+        return true;
+      }
+      // SAFETY rows-end-gaps: a later walk would jump over the row
+      if (runs.containsKey(namespace)) {
         keep(namespace, runs.remove(namespace));
       }
       return isSkipped;

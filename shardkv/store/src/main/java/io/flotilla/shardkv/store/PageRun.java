@@ -136,8 +136,10 @@ final class PageRun {
   private void decide() {
     if (files.isClosed() || reader.isGone()) {
       reader.lost();
-      // SAFETY page-of-one-checkpoint: a newer one has taken rows out of memory
-    } else if (files.newest() != view) {
+      return;
+    }
+    // SAFETY page-of-one-checkpoint: a newer one has taken rows out of memory
+    if (files.newest() != view) {
       restart(preferredSource());
     } else if (source.hasGivenUp()) {
       restart(shardSource());

@@ -39,13 +39,21 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * The durable store: recent changes in memory, over an immutable checkpoint of a few layers of
- * sorted files.
+ * The storage engine of one replica: a log-structured merge tree. Runs on the group's loop.
  *
- * <p>A checkpoint freezes the changes, merges them with the smallest layers into a new layer on the
- * file loop, and commits it by renaming a manifest. A failure loses nothing. When much of the
- * oldest layer is stale, all layers are merged in the background; see {@code MergeRules}. A {@code
- * Sweeper} frees the space that this leaves. On the group's loop.
+ * <p>A write goes to memory. A read tries memory first, and then the last <i>checkpoint</i>, which
+ * consists of a few layers of immutable sorted files. The store has no log of its own: after a
+ * crash, the replica opens the checkpoint and replays the Raft log from there.
+ *
+ * <p>A new checkpoint freezes the changes, merges them with the smallest layers into a new layer on
+ * the file loop, and commits it by renaming a manifest. Until then the old checkpoint stays
+ * complete, so a failure loses nothing. When much of the oldest layer is stale, all layers are
+ * merged in the background; see {@code MergeRules}. A {@code Sweeper} frees the space that this
+ * leaves.
+ *
+ * <p>Two terms recur below. A row's <i>head</i> is what is known of it without its value, such as
+ * its version. <i>Brief</i> rows, such as locks, are usually deleted soon after they are written,
+ * so they are kept apart until a checkpoint or a scan needs them.
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
@@ -99,7 +107,11 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * The same beside a log that begins after {@code compacted}. An older checkpoint deletes nothing.
+   * Opens the store of a replica whose Raft log has been compacted.
+   *
+   * @param compacted the last index that the log has dropped. A checkpoint that ends before it is
+   *     outdated, as when an old manifest was put back. Files that it does not list are then kept,
+   *     because they may hold the only copy of newer rows
    */
   public static SortedFileStore open(StoreSeams seams, String path, long compacted)
       throws DiskException, StoreDamage {
@@ -233,7 +245,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean prepareHinted(List<RowKey> heads) {
-    // Looking for them together lets the waits for memory overlap.
+    // Looking up all rows in one pass lets their CPU cache misses overlap.
     return recent.unchanged(heads).isEmpty() || seams.cache().isWarm();
   }
 
@@ -244,7 +256,10 @@ public final class SortedFileStore implements KvStore {
         : files.hint(new RowKey(namespace, RowKind.DATA, key), index);
   }
 
-  /** The read loop asks the filters again, so one hit is enough to pass on all unknown rows. */
+  /**
+   * The rows whose heads to fetch from files. If one needs the read loop, all that are not in
+   * memory go along, because that loop checks the Bloom filters again anyway.
+   */
   private List<RowKey> lackingHeads(List<RowKey> rows) {
     List<RowKey> unknown = recent.unknown(rows);
     for (RowKey row : unknown) {
@@ -331,7 +346,8 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean readAhead(AheadReader reader, Runnable then) {
-    // Each step of a digest reads ahead, and so waits here for the checks of the earlier ones.
+    // A replica digest reads ahead before each step, and also has the key directory checked. If
+    // those checks fall behind, it waits for them here.
     Runnable paced =
         check.isBehind() ? () -> files.afterReads(() -> seams.loop().execute(then)) : then;
     return files.readAhead(gaps.known(), reader, paced);
