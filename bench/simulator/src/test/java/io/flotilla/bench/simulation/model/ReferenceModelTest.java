@@ -17,6 +17,7 @@ import io.flotilla.v1.DeleteRequest;
 import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.IncrementRequest;
 import io.flotilla.v1.LeaseId;
 import io.flotilla.v1.LeaseRequest;
 import io.flotilla.v1.LeaseResponse;
@@ -24,6 +25,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.Write;
@@ -86,6 +88,26 @@ final class ReferenceModelTest {
     accepts();
 
     put.refused(Code.UNAVAILABLE, ledger.now());
+    refuses("strict serializability");
+  }
+
+  @Test
+  void aNumberWithALeadingZeroCannotBeIncremented() {
+    ByteString padded = copyFromUtf8("010");
+    Exchange put =
+        begin(
+            Operation.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(A).setValue(padded))
+                .build());
+    apply(A, Optional.of(Row.of(padded, version + 1)), false);
+    end(put, Outcome.newBuilder().setPut(PutResponse.newBuilder().setVersion(version)).build());
+    begin(
+        Operation.newBuilder()
+            .setIncrement(IncrementRequest.newBuilder().setKey(A).setDelta(1))
+            .build());
+    accepts();
+
+    apply(A, Optional.of(Row.of(copyFromUtf8("11"), version + 1)), false);
     refuses("strict serializability");
   }
 

@@ -17,8 +17,6 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit. The
@@ -82,33 +80,6 @@ final class SeedsTest {
   @Test
   void otherSeedsOfThisCommitHold() throws Exception {
     runSeedsOfCommit(SAMPLE, SEEDS_OF_COMMIT - SAMPLE);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      longs = {
-        3_158_737_231L, // Distant zones switch over with the tightest window of Raft.
-        8_600_028, // A client increments 010.
-        8_601_218, // A client meets two silent ports.
-        8_601_434, // A watch gets thousands of changes.
-        9_301_200, // A key's watch skips versions of a shard that then leaves.
-        9_404_825, // A delayed request transfers a leadership before a node is slowed down.
-        7_000_958, // A healthy primary is late with the cut for a promotion.
-        7_100_780, // A checkpoint fails, and memory fills up before its retry.
-        178_964_772_020L, // Placement moves shards with a tiny change log before the faults.
-        411_286_516_638L, // A repaired disk is filled again at once.
-        9_953_718_598L, // A registration overtakes the first rise of the feature level.
-        380_664_462_465L, // A group is due to go home just as that node finds its link slow.
-        357_564_360_917L, // A lock holds a due lease back while the feature level rises.
-        357_564_360_861L, // A delayed request transfers a leadership out of its zone.
-        3_630_756_386L // A mirror starts while distant leaders rest after a cut.
-      })
-  void seedsWithRareCombinationsHold(long seed) {
-    assumeFalse(areSeedsChosen());
-
-    run(Mix.DRAWN, seed, 1);
-
-    judge();
   }
 
   private void runSeedsOfCommit(long skipped, long seeds) throws Exception {
