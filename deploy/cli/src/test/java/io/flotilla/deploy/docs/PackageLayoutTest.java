@@ -14,6 +14,31 @@ final class PackageLayoutTest {
   private static final String IMPORT =
       "(?m)^import (?:static )?io\\.flotilla\\.([a-z0-9.]+)\\.[A-Z]";
 
+  /**
+   * The only cycle, which released API forces. The package {@code client} holds both the entry
+   * points, such as {@code FlotillaClient}, and the values, such as {@code FlotillaException}. The
+   * entry points use these subpackages, and these use the values. import-control.xml says which
+   * classes each may import.
+   */
+  private static final List<String> PARTS_OF_CLIENT =
+      List.of(
+          "atomically",
+          "blocking",
+          "call",
+          "coordination",
+          "cut",
+          "delivery",
+          "feed",
+          "handoff",
+          "replica",
+          "request",
+          "reserve",
+          "scan",
+          "session",
+          "transaction",
+          "view",
+          "watch");
+
   private final List<String> sources = files("/src/main" + ROOT, ".java");
   private final List<String> packages = packagesOf(sources);
 
@@ -26,8 +51,9 @@ final class PackageLayoutTest {
           .filter(used -> !used.equals(packageOf(source)))
           .forEach(used -> uses.putEdge(packageOf(source), used));
     }
-    // Releases have fixed its entrances and its values there; import-control.xml keeps them apart.
-    assertThat(uses.removeNode("client")).isTrue();
+    for (String part : PARTS_OF_CLIENT) {
+      assertThat(uses.removeEdge("client/" + part, "client")).as(part).isTrue();
+    }
 
     assertThat(uses.edges())
         .as("imports that are part of a cycle")
