@@ -55,7 +55,7 @@ final class ScaleOutPart {
         int nodes = SIZES.get(i);
         double used = 100 * turns.rate() * turns.serverMicros() / 1e6 / nodes / CORES_A_NODE;
         table.row(workload.word(), nodes, turns.rate(), i == 0 ? "" : turns.over(all.get(0)), used);
-        chart.bar(workload.word(), nodes, turns.rate(), turns.over(all.get(0)));
+        chart.bar(workload.word(), nodes, turns.over(all.get(0)));
       }
     }
     section.add(table);

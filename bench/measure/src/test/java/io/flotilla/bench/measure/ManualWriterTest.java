@@ -72,8 +72,8 @@ final class ManualWriterTest {
   void aChartIsWrittenWithItsPartAndPrintedResultsAreNot() throws IOException {
     Path root = checkout("<!-- bench/run a -->\n<!-- end -->\n");
     ScaleOutChart chart = new ScaleOutChart("Flotilla 9.9.9", 0.1);
-    chart.bar("put", 3, 1_000, new Ratio(1, 1, 1));
-    chart.bar("put", 6, 2_000, new Ratio(2, 1.5, 2.5));
+    chart.bar("put", 3, new Ratio(1, 1, 1));
+    chart.bar("put", 6, new Ratio(2, 1.5, 2.5));
     Section section = section("a", "new");
     section.attach(ScaleOutChart.PATH, chart.svg());
     section.print("the previous release");
@@ -82,7 +82,7 @@ final class ManualWriterTest {
 
     assertThat(root.resolve(ScaleOutChart.PATH))
         .content()
-        .contains("Flotilla 9.9.9", "1,000 ops/s", "2,000 ops/s", "2.00 (1.50 to 2.50)");
+        .contains("Flotilla 9.9.9", "baseline", "2.00 (1.50 to 2.50)");
     assertThat(root.resolve(PAGE)).content().contains("new").doesNotContain("previous");
     assertThat(CHECKOUT.resolve("README.md")).content().contains(ScaleOutChart.PATH);
   }
