@@ -108,8 +108,14 @@ final class ConfigReferenceTest {
             .flatMap(
                 key ->
                     Bounds.of(key).stream()
-                        .map(of -> List.of("`" + key.path() + "`", of.least(), of.greatest())))
+                        .map(of -> List.of("`" + key.path() + "`", of.least(), maximum(of))))
             .toList());
+  }
+
+  /** A maximum that only keeps a number from overflowing tells an operator nothing. */
+  private static String maximum(Bounds bounds) {
+    List<String> ofOverflow = List.of("2147483647", "999999999GiB", "2562047h", "10000d");
+    return ofOverflow.contains(bounds.greatest()) ? "none" : bounds.greatest();
   }
 
   private ServerConfig read(String... overrides) throws ConfigException {

@@ -249,6 +249,6 @@ final class CommandReferenceTest {
 
   /** Sets options as code, and escapes what Markdown would take for its own syntax. */
   private static String markdown(String help) {
-    return help.replaceAll("[\\\\<*]", "\\\\$0").replaceAll("(?<![\\w-])--[a-z][a-z-]*", "`$0`");
+    return help.replaceAll("[\\\\<*]", "\\\\$0").replaceAll("(?<![\\w-])--[a-z][a-z0-9-]*", "`$0`");
   }
 }
