@@ -23,7 +23,8 @@ import io.flotilla.raft.core.ready.ReceivedChunk;
 import java.util.Optional;
 
 /**
- * Answers candidates and the leader of its term, and takes the log from it (5.2, 5.3).
+ * Answers candidates and the leader of its term, and takes the log from that leader (sections 5.2
+ * and 5.3 of the Raft paper).
  *
  * <p>What is committed here is in every later leader's log (leader completeness, 5.4.3); a message
  * that says otherwise is ignored.
@@ -135,7 +136,7 @@ final class Follower implements Role {
     }
   }
 
-  /** Asks the leader for an index to read at; false if none is known. */
+  /** Asks the leader for an index to read at; false if no leader is known. */
   boolean forwardRead(long readId) {
     if (leader == 0) {
       return false;

@@ -27,11 +27,11 @@ import java.util.TreeMap;
  * The leader of one term: appends, replicates, commits, confirms reads, and steps down when no
  * quorum responds.
  *
- * <p>Only {@link #emit} sends, once at the end of a turn, so each peer gets one message for the
- * whole turn.
+ * <p>Proposals and the leader's own reads send nothing themselves. {@link #emit} sends for all of
+ * them at the end of the turn, so they share their messages.
  */
 final class Leader implements Role {
-  /** The leader stops waiting for a peer that is silent for this many maximum election timeouts. */
+  /** No extra log is kept for a peer that is silent for this many maximum election timeouts. */
   private static final int TIMEOUTS_SILENT = 10;
 
   private final Replica replica;
@@ -93,13 +93,13 @@ final class Leader implements Role {
     return quiescence.mayHaveQuiescent();
   }
 
-  /** CheckQuorum: a leader without a quorum steps down, so that its clients try elsewhere (6.2). */
+  /** CheckQuorum (thesis 6.2): a leader without a quorum steps down, so clients try elsewhere. */
   @Override
   public void tick() {
     long now = replica.nowNanos();
     // Times are compared relative to now, because the clock may start anywhere and overflow.
     long silence = -peers.reached(peer -> peer.contactNanos() - now, 0);
-    // SAFETY check-quorum: a leader without a quorum steps down (6.2)
+    // SAFETY check-quorum: a leader without a quorum steps down (thesis 6.2)
     if (silence >= replica.config().electionMaxNanos()) {
       replica.follow(0);
       return;

@@ -9,7 +9,8 @@ import java.util.List;
  * The controller's part in a move: which commands are due, and what a response means. Pure.
  *
  * <pre>
- *   COPY       BEGIN_IMPORT to the target until it is READY; once it imports, BEGIN_EXPORT
+ *   COPY       BEGIN_IMPORT to the target until it is READY;
+ *              once it imports, BEGIN_EXPORT to the source
  *   COMMITTED  ACTIVATE to the target, RELEASE to the source, in any order
  *   ABORTED    END to the source, DROP to the target, in any order
  * </pre>

@@ -22,11 +22,11 @@ import java.util.Optional;
  * two-phase commit.
  *
  * <p>The client coordinates a transaction. It locks the keys in the other shards, the
- * <i>participants</i>, and then sends home a decide. A client can die at any step, so a participant
- * must be able to get rid of its locks without it. But it cannot simply release them after a
- * timeout. The client may only be slow, or home may have committed already, and the transaction
- * would then write in one shard and not in another. So the participant sends home an <i>end</i>,
- * and obeys the reply.
+ * <i>participants</i>, and then sends a <i>decide</i> to home. A client can die at any step, so a
+ * participant must be able to get rid of its locks without it. But it cannot simply release them
+ * after a timeout. The client may only be slow, or home may have committed already, and the
+ * transaction would then write in one shard and not in another. So the participant sends an
+ * <i>end</i> to home, and obeys the reply.
  *
  * <p><b>Invariant:</b> each try of a transaction has one outcome, which is the answer recorded
  * under its operation id in home's log. The decide and the end both try to record one, and the
@@ -118,7 +118,8 @@ final class DecisionRules {
         same -> {
           KvResult result = execute(same);
           executed.add(result);
-          // Only an answer is recorded, and an abort must leave the id free for the next try.
+          // An abort must leave the id free for the next try. So it is passed on as Locked, which
+          // is not an answer and is not recorded.
           return result.equals(ABORTED) && !request.isLast() ? new KvResult.Locked() : result;
         };
     KvResult recorded = client.apply(decide.shard(), request.id(), decide, effect, true);

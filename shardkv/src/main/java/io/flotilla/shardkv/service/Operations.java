@@ -259,7 +259,7 @@ public final class Operations {
       return; // The shard is moving, or belongs to another group.
     }
     if (asksForPriority(operation.request()) && !passPriority(group, operation)) {
-      return; // The call waits for its priority, or wanted nothing else.
+      return; // The call waits for priority, or asked only for priority and has its answer.
     }
     operation.admitted(now);
     reads.readOnLeader(group, operation);
@@ -295,7 +295,8 @@ public final class Operations {
 
   /**
    * A transaction that keeps losing conflicts asks for priority when it reads its keys. Granting it
-   * can propose a command of transactions, so the request is ignored below their feature level.
+   * proposes a {@link KvCommand.Settle}, so the request is ignored until the feature level allows
+   * transactions.
    */
   private boolean asksForPriority(Operation request) {
     return request.getPriority() != 0

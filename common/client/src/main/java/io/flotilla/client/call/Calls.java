@@ -32,8 +32,8 @@ import java.util.function.Consumer;
  * the next one goes to another replica. The new leader finds the id in the session, and returns the
  * recorded result. With a new id, it would apply the put again, over any later write.
  *
- * <p>A call waits for at most one attempt. One that times out is given up but not cancelled, so its
- * response still counts. An attempt on a node that is merely busy is not repeated, because that
+ * <p>A call waits for one attempt at a time. One that times out is given up but not cancelled, so
+ * its response still counts. An attempt on a node that is merely busy is not repeated, because that
  * would multiply the load just when it is too high.
  *
  * <p>{@link Refusals} decides what a refusal means, {@link Failover} what happens to the calls when
@@ -329,7 +329,7 @@ public final class Calls {
   private void giveUp(Attempt attempt) {
     awaited.remove(attempt);
     if (attempt.call.isScan() && attempt.call.isRepetition(attempt)) {
-      // Keep a node's first scan, or a slow page would never arrive. Duplicates only add load.
+      // A repeated scan only adds load. The node's first one stays, or no slow page would arrive.
       attempt.stream.forget(attempt);
       attempt.call.over(attempt);
     } else if (attempt.stream.withdraw(attempt)) {
@@ -372,7 +372,10 @@ public final class Calls {
     failover.readCopies(areAccepted);
   }
 
-  /** Makes the calls follow a successor. {@code listener} hears of it, and must {@link #pause}. */
+  /**
+   * Makes the calls follow the cluster's successor. {@code listener} runs when a refusal names one,
+   * and must {@link #pause} the calls.
+   */
   public void onSuccessor(Consumer<Lineage> listener) {
     failover.onSuccessor(listener);
   }

@@ -53,7 +53,7 @@ import java.util.function.Consumer;
  *
  * <p>Two terms recur below. A row's <i>head</i> is what is known of it without its value, such as
  * its version. <i>Brief</i> rows, such as locks, are usually deleted soon after they are written,
- * so they are kept apart until a checkpoint or a scan needs them.
+ * so they are kept apart until there are too many, or a checkpoint or a scan needs them.
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
@@ -95,9 +95,9 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * Opens the store in {@code path}, creating the directory if needed. Tables with blocks are
-   * verified later, and all others now. The store needs exclusive use of the directory. Blocks; on
-   * the file loop.
+   * Opens the store in {@code path}, creating the directory if needed. A table is verified block by
+   * block as it is read, but one in the old format without blocks is verified now. The store needs
+   * exclusive use of the directory. Blocks; on the file loop.
    *
    * @throws StoreDamage if the checkpoint is corrupt; nothing has changed
    */
