@@ -22,13 +22,13 @@ final class NodeLink {
   /** Silence is counted in ticks, so that a pause of this process is not blamed on the link. */
   private static final long TICK_NANOS = 500_000_000;
 
-  /** Each new stream doubles the patience, so that a slow or paused node gets only a few. */
+  /**
+   * Each new stream doubles the patience, so that a slow or paused node gets only a few. A prompt
+   * answer restores it.
+   */
   private static final int PATIENCE_TICKS_MIN = 4;
 
   private static final int PATIENCE_TICKS_MAX = 16;
-
-  /** The patience starts again after this time without a new stream. */
-  private static final long CALM_NANOS = 30_000_000_000L;
 
   /** A stream that has received nothing since a time at which it was owed an answer. */
   private record Silent(NodeStream stream, long sinceNanos) {
@@ -43,7 +43,7 @@ final class NodeLink {
   private final Rpc rpc;
   private final Supplier<NodeStream> open;
   private final Alarm tick;
-  private final List<Silent> replaced = new ArrayList<>();
+  private final List<NodeStream> replaced = new ArrayList<>();
   private NodeStream current;
   private Optional<Silent> silence = Optional.empty();
   private Optional<Trial> trial = Optional.empty();
@@ -76,7 +76,7 @@ final class NodeLink {
 
   /** Whether no attempt is queued or in flight. */
   boolean isIdle() {
-    return current.isIdle() && replaced.stream().allMatch(old -> old.stream().isIdle());
+    return current.isIdle() && replaced.stream().allMatch(NodeStream::isIdle);
   }
 
   /** Closes the streams without reporting their remaining attempts. */
@@ -84,19 +84,19 @@ final class NodeLink {
     tick.cancel();
     current.close();
     trial.ifPresent(ended -> ended.spare().close());
-    replaced.forEach(old -> old.stream().close());
+    replaced.forEach(NodeStream::close);
   }
 
   private void tick() {
     trial.ifPresent(this::judge);
-    replaced.removeIf(this::closeIfUnused);
+    replaced.removeIf(NodeLink::closeIfUnused);
     silentTicks = silence.filter(Silent::lasts).isPresent() ? silentTicks + 1 : 0;
     silence =
         current
             .silentSince()
             .filter(any -> !current.isCarrying())
             .map(since -> new Silent(current, since));
-    if (loop.nanoTime() - triedNanos > CALM_NANOS && silentTicks == 0) {
+    if (current.wasPromptAfter(triedNanos)) {
       patienceTicks = PATIENCE_TICKS_MIN;
     }
     if (silentTicks >= patienceTicks && trial.isEmpty()) {
@@ -122,22 +122,18 @@ final class NodeLink {
       spare.close();
       trial = Optional.empty();
     } else if (spare.isAccepted() || current.isOver()) {
-      replaced.add(running.doubted());
+      replaced.add(current);
       current = spare;
       silence = Optional.empty();
       trial = Optional.empty();
     }
   }
 
-  private boolean closeIfUnused(Silent old) {
-    if (!old.stream().isIdle()) {
+  private static boolean closeIfUnused(NodeStream old) {
+    if (!old.isIdle()) {
       return false;
     }
-    if (old.lasts() && current.hasAnswered()) {
-      // The doubt was right, so the next one should come as soon.
-      patienceTicks = PATIENCE_TICKS_MIN;
-    }
-    old.stream().close();
+    old.close();
     return true;
   }
 }

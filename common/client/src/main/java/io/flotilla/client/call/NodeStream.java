@@ -29,6 +29,8 @@ final class NodeStream {
   /** The longest expected gap between two frames from a busy node. */
   private static final long SILENCE_NANOS_MAX = 500_000_000;
 
+  private static final long PROMPT_NANOS_MAX = 1_000_000_000;
+
   /** Receives stream events, on the loop. */
   interface Listener {
     /** The node answered an attempt, which is forgotten here. */
@@ -65,6 +67,9 @@ final class NodeStream {
 
   /** Since when an answer is owed and no frame has come; empty if none is owed. */
   private Optional<Long> silentSince = Optional.empty();
+
+  /** When the last frame came that was owed for only a short time. */
+  private Optional<Long> promptNanos = Optional.empty();
 
   private long receivedNanos;
   private long highestAnswered;
@@ -109,8 +114,9 @@ final class NodeStream {
     return isAccepted;
   }
 
-  boolean hasAnswered() {
-    return highestAnswered > 0;
+  /** Whether it has answered without delay since that time. */
+  boolean wasPromptAfter(long nanos) {
+    return promptNanos.filter(prompt -> prompt - nanos > 0).isPresent();
   }
 
   /** Since when it has been owed an answer without receiving a frame. */
@@ -258,6 +264,9 @@ final class NodeStream {
   private void received(ByteString frame) {
     long now = loop.nanoTime();
     receivedNanos = now;
+    if (silentSince.isPresent() && now - silentSince.get() < PROMPT_NANOS_MAX) {
+      promptNanos = Optional.of(now);
+    }
     try {
       BatchResponse response = BatchResponse.parseFrom(frame);
       for (BatchResponse.Waiting waiting : response.getWaitingList()) {

@@ -91,6 +91,24 @@ final class SilentConnectionTest {
   }
 
   @Test
+  void aDropSoonAfterAPauseIsNoticedAsQuicklyAsAnyOther() {
+    FlotillaClient client = start(Port.FRAMES).withDeadline(Duration.ofMinutes(1));
+    sites.await(client.put("n", "0"));
+    cluster.nodes().forEach(node -> node.process().pause(20 * SECOND));
+    sites.await(client.increment("n", 1));
+    for (int second = 0; second < 13; second++) {
+      simulation.runFor(SECOND);
+      sites.await(client.increment("n", 1));
+    }
+
+    simulation.network().dropConnections(machine);
+    long droppedNanos = simulation.now();
+    sites.await(client.increment("n", 1));
+
+    assertThat(simulation.now() - droppedNanos).isLessThan(6 * SECOND);
+  }
+
+  @Test
   void aResponseThatTakesLongStillArrivesOnItsOwnStream() {
     FlotillaClient client = start(Port.FRAMES);
     sites.await(client.put("k", "large"));
