@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 
 /** The real threads and sockets of one client in an application's JVM. */
 final class JvmHost implements ClientHost {
+  private static final Duration TERMINATION_MAX = Duration.ofSeconds(1);
+
   private final Executor rescue = Daemons.pool("flotilla-rescue");
   private final Ticker ticker = new Ticker();
   private final Tls tls;
@@ -38,6 +40,7 @@ final class JvmHost implements ClientHost {
         () -> {
           try {
             grpc.close();
+            grpc.awaitTermination(TERMINATION_MAX);
           } finally {
             loop.close();
           }

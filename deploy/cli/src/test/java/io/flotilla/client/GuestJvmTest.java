@@ -47,6 +47,15 @@ final class GuestJvmTest {
     }
   }
 
+  @Test
+  void aClientThatIsClosedWhileItConnectsLogsNothing() throws Exception {
+    try (SingleNode node = new SingleNode(temp, false)) {
+      String byName = node.endpoint().replace("127.0.0.1", "localhost");
+      run("-Xmx128m", FailingDeployment.class, node.endpoint(), byName);
+      assertThat(log()).doesNotContain("Exception");
+    }
+  }
+
   private String run(String heap, Class<?> main, String... arguments) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =

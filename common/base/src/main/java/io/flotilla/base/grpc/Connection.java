@@ -83,6 +83,15 @@ final class Connection extends Channel {
     return channel.isTerminated();
   }
 
+  /** Blocks until it {@link #isTerminated}, or until that time of {@link System#nanoTime}. */
+  void awaitTermination(long endNanos) {
+    try {
+      var unused = channel.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   boolean isReady() {
     return channel.getState(false) == ConnectivityState.READY;
   }

@@ -118,13 +118,17 @@ final class Connections {
   void close() {
     closed = true;
     stopReloading.run();
+    slots.values().forEach(slot -> slot.take().ifPresent(retired::add));
     retired.forEach(Connection::shutdownNow);
-    for (Slot slot : slots.values()) {
-      slot.take().ifPresent(Connection::shutdownNow);
-    }
     for (Channel socket : sockets) {
       var unused = socket.close();
     }
+  }
+
+  /** Blocks until the channels have ended after {@link #close}, for at most {@code nanos}. */
+  void awaitTermination(long nanos) {
+    long endNanos = System.nanoTime() + nanos;
+    retired.forEach(connection -> connection.awaitTermination(endNanos));
   }
 
   private void evictBeyondBound(Slot newcomer) {

@@ -14,6 +14,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -195,6 +196,14 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   @Override
   public void close() {
     connections.close();
+  }
+
+  /**
+   * Blocks after {@link #close} until the channels have ended, for at most {@code time}. One that
+   * is still connecting needs its loop for that, and logs errors if the loop has ended first.
+   */
+  public void awaitTermination(Duration time) {
+    connections.awaitTermination(time.toNanos());
   }
 
   private RpcFailure failure(
