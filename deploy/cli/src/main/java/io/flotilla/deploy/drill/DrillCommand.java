@@ -5,6 +5,9 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.DrillScript;
 import io.flotilla.bench.drill.Soak;
 import io.flotilla.bench.drill.report.DrillReport;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
@@ -12,6 +15,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
+import io.flotilla.deploy.config.ClientVariables;
 import io.flotilla.deploy.config.Spelling;
 import io.flotilla.deploy.plan.BuiltInPlans;
 import io.flotilla.deploy.plan.PlanFile;
@@ -126,6 +130,14 @@ public final class DrillCommand extends TlsCommand {
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      description =
+          "With --endpoints: run only if they belong to this cluster (default:"
+              + " FLOTILLA_CLUSTER_ID).")
+  private Optional<String> cluster = Optional.empty();
+
+  @Option(
       names = "--base-port",
       paramLabel = "PORT",
       description = "Base port of the drill's own cluster (default: a free port).")
@@ -208,7 +220,7 @@ public final class DrillCommand extends TlsCommand {
         shell(),
         spec,
         commands,
-        endpoints,
+        pinnedEndpoints(),
         this::tls,
         this::tlsVariables,
         basePort,
@@ -216,6 +228,20 @@ public final class DrillCommand extends TlsCommand {
         budget.get(),
         seconds,
         seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1));
+  }
+
+  /** The endpoints of the pinned cluster. It fails if there are none. */
+  private List<String> pinnedEndpoints() {
+    String pinned = cluster.orElse(shell().env().getOrDefault(ClientVariables.CLUSTER_ID, ""));
+    if (endpoints.isEmpty() || pinned.isEmpty()) {
+      return endpoints;
+    }
+    ClientConfig config =
+        ClientConfig.of(endpoints).withTls(tls()).withoutFollowing().withCluster(pinned);
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      var unused = Await.end(client.admin().query(-1));
+      return Await.end(client.clusters()).addresses().getOrDefault(pinned, endpoints);
+    }
   }
 
   private void checkName() {
@@ -253,6 +279,9 @@ public final class DrillCommand extends TlsCommand {
     if ((from.isPresent() || name.equals(DrillScript.LARGE) || name.equals(Soak.NAME))
         && !endpoints.isEmpty()) {
       throw CommandFailure.usage("drill %s starts its own cluster; leave --endpoints out", name);
+    }
+    if (cluster.isPresent() && endpoints.isEmpty()) {
+      throw CommandFailure.usage("--cluster needs --endpoints of a running cluster");
     }
     if (largeBytes.isPresent() && !name.equals(DrillScript.LARGE)) {
       throw CommandFailure.usage("only drill large takes --gigabytes");

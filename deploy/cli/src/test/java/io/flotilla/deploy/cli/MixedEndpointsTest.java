@@ -85,6 +85,19 @@ final class MixedEndpointsTest {
     }
   }
 
+  @Test
+  void aDrillKeepsToThePinnedCluster() {
+    String drill =
+        "drill manual --seconds 1 --report " + temp + " --endpoints " + staging.endpoint();
+    CommandResult wrong =
+        CommandResult.run(Map.of("FLOTILLA_CLUSTER_ID", prodId), new byte[0], drill.split(" "));
+    assertThat(wrong.exit()).isEqualTo(3);
+    assertThat(wrong.err()).contains("belong to " + stagingId + ", not to the cluster " + prodId);
+
+    String mixed = drill + "," + String.join(",", prod.endpoints()) + " --cluster " + stagingId;
+    CommandResult.run(Map.of(), new byte[0], mixed.split(" ")).succeeded();
+  }
+
   private static String idAt(String endpoint) {
     try (FlotillaClient client = FlotillaClient.connect(endpoint)) {
       return client.admin().clusterId().join();
