@@ -41,6 +41,9 @@ final class DistantCutsTest {
                       : client.put(key, "x"))
                   .thenRun(() -> writes++));
     }
+    // The writers begin in step, and their rate is steady only after they have drifted apart.
+    scene.pass(2 * ALONE_NANOS);
+    writes = 0;
     scene.pass(ALONE_NANOS);
     int alone = writes;
     repeat(client::cut);
