@@ -1,13 +1,12 @@
 package io.flotilla.spring;
 
-import org.junit.jupiter.api.Tag;
-import io.flotilla.base.runtime.LoopFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.LoopFuture;
 import io.flotilla.base.tls.Authorization;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
@@ -32,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.HealthIndicator;

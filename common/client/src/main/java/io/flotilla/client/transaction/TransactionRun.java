@@ -259,8 +259,10 @@ public final class TransactionRun implements PendingWork.Work {
                 || failure.code() == Code.RESERVED);
     if (!isFinal && failure.code() != Code.NO_SPACE) {
       fail(failure);
-      // SAFETY refusals-ask-for-the-record: the caller would believe that nothing was changed
-    } else if (callerId.isPresent()) {
+      return;
+    }
+    // SAFETY refusals-ask-for-the-record: the caller would believe that nothing was changed
+    if (callerId.isPresent()) {
       askForRecord(parts, failure, isFinal);
     } else {
       fail(failure);
