@@ -29,6 +29,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -76,6 +77,7 @@ final class TlsContexts {
   private volatile Consumer<String> onReload = loaded -> {};
   private final Set<Object> users = new HashSet<>();
   private Future<?> polls = CompletableFuture.completedFuture(true);
+  private CountDownLatch firstPoll = new CountDownLatch(0);
   private long installedNanos;
   private String lastProblem = "";
   private Optional<Object> otherCopy = Optional.empty();
@@ -132,13 +134,11 @@ final class TlsContexts {
    * Polls the files until the result is run. An application may keep its settings in a static
    * field, and a thread that polled for them would keep the application from being unloaded.
    */
-  synchronized Runnable use() {
-    if (users.isEmpty()) {
-      Runnable poll = pollOf(new WeakReference<>(this));
-      polls = THREADS.scheduleWithFixedDelay(poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
-    }
+  Runnable use() {
     Object user = new Object();
-    users.add(user);
+    // The files may have changed while nobody polled them.
+    var unusedIsRead =
+        Uninterruptibles.awaitUninterruptibly(join(user), POLL_SECONDS, TimeUnit.SECONDS);
     return () -> leave(user);
   }
 
@@ -193,6 +193,16 @@ final class TlsContexts {
     }
   }
 
+  private synchronized CountDownLatch join(Object user) {
+    if (users.isEmpty()) {
+      firstPoll = new CountDownLatch(1);
+      Runnable poll = pollOf(new WeakReference<>(this), firstPoll);
+      polls = THREADS.scheduleWithFixedDelay(poll, 0, POLL_SECONDS, TimeUnit.SECONDS);
+    }
+    users.add(user);
+    return firstPoll;
+  }
+
   private synchronized void leave(Object user) {
     if (users.remove(user) && users.isEmpty()) {
       polls.cancel(false);
@@ -201,13 +211,14 @@ final class TlsContexts {
   }
 
   /** An exception ends the polls. */
-  private static Runnable pollOf(WeakReference<TlsContexts> watched) {
+  private static Runnable pollOf(WeakReference<TlsContexts> watched, CountDownLatch polled) {
     return () -> {
       try {
         Optional.ofNullable(watched.get()).orElseThrow(CancellationException::new).reload();
       } catch (OutOfMemoryError passing) {
         // The next poll reads the files.
       }
+      polled.countDown();
     };
   }
 

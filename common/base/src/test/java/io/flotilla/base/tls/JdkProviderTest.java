@@ -77,10 +77,13 @@ final class JdkProviderTest {
     host.open();
 
     System.out.println("BoringSSL: " + OpenSsl.isAvailable());
+    Runnable leave = TlsContexts.of(client).use();
     System.out.println("trusted: " + ask(client, host));
     replace(user.ca(), userCa, client);
     System.out.println("removed by the client: " + ask(client, host));
-    replace(user.ca(), nodeCa, client);
+    leave.run();
+    // Nobody polls the file now, so the next client must read it before it connects.
+    Files.writeString(user.ca(), nodeCa);
     System.out.println("trusted again: " + ask(client, host));
     replace(node.ca(), nodeCa, server);
     System.out.println("removed by the node: " + ask(client, host));
