@@ -131,6 +131,10 @@ final class PlacementCommandTest {
     start(2);
     run("init --shards 16 --replicas 1 --manual --controllers 1=" + cluster.endpoints().get(0))
         .succeeded();
+    // A node that is no controller registers some time after init.
+    while (json("ctl nodes").size() < 2) {
+      Await.pause(100);
+    }
     run("ctl join 1 2 --wait").succeeded();
     byte[] value = new byte[500_000];
     new Random(1).nextBytes(value);
