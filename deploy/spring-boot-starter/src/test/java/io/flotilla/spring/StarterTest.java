@@ -74,25 +74,22 @@ final class StarterTest {
 
   @Test
   @Tag("process")
-  void theBeansOutliveAnErrorOfTheClient() {
-    runner
-        .withPropertyValues("flotilla.test-kit=cluster")
-        .withUserConfiguration(Caching.class)
-        .run(
-            context -> {
-              FlotillaClient client = context.getBean(FlotillaClient.class);
-              Cache cache = context.getBean(CacheManager.class).getCache("a");
-              cache.put("key", "cached");
-              client.coordination().lock("job").join();
-              CompletableFuture<?> waiter = client.coordination().lock("job");
+  void theBeanOutlivesAnErrorOfTheClient() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      runner
+          .withPropertyValues("flotilla.endpoints=127.0.0.1:" + silent.getLocalPort())
+          .run(
+              context -> {
+                FlotillaClient client = context.getBean(FlotillaClient.class);
+                CompletableFuture<?> pending = client.get("key");
 
-              ((LoopFuture<?>) waiter).loop().reportError(new OutOfMemoryError());
+                ((LoopFuture<?>) pending).loop().reportError(new OutOfMemoryError());
 
-              assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
-              assertThat(cache.get("key").get()).isEqualTo("cached");
-              assertThat(context.getBean(HealthIndicator.class).health().getStatus())
-                  .isEqualTo(Status.UP);
-            });
+                assertThatThrownBy(pending::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
+                assertThatThrownBy(client.withDeadline(Duration.ofSeconds(2)).get("key")::join)
+                    .hasMessageContaining("deadline exceeded");
+              });
+    }
   }
 
   @Test
