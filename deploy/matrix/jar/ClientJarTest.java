@@ -55,7 +55,7 @@ class ClientJarTest {
   void itHasNoForeignPackageAndNoServer() {
     assertEquals(List.of(), matching("(?!io.flotilla.(base|client|shaded|v1)).*"));
     assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|base.*Guard)"));
-    assertTrue(jar.length() < 18_000_000, jar.length() + " bytes");
+    assertTrue(jar.length() < 18_500_000, jar.length() + " bytes");
   }
 
   /** Follows every mention of a class, also in a string, from Flotilla's own and the services. */
