@@ -29,7 +29,7 @@ public final class FitnessWatch {
   private record Watched(GroupRunner<?> replica, CommitTimes commits) {}
 
   private final EventLoop loop;
-  private final long stableNanos;
+  private long stableNanos;
   private Map<GroupId, Watched> groups = new LinkedHashMap<>();
   private long sampledNanos;
   private long millis;
@@ -44,9 +44,11 @@ public final class FitnessWatch {
   }
 
   /**
-   * This run follows {@code count} unplanned restarts. {@code then} runs when they are forgotten.
+   * This run follows {@code count} unplanned restarts, and runs of {@code uptimeNanos} since the
+   * last of them. {@code then} runs when the restarts are forgotten.
    */
-  public void restarted(int count, Runnable then) {
+  public void restarted(int count, long uptimeNanos, Runnable then) {
+    stableNanos -= uptimeNanos;
     restarts = count;
     onStable = then;
   }

@@ -84,6 +84,12 @@ public final class Node {
 
   /** Transfers this node's leaderships, {@link #stop}s, and calls {@code then}. On the loop. */
   public void retire(Runnable then) {
+    guard.ifPresent(RollbackGuard::stopping);
+    retireAfterFailure(then);
+  }
+
+  /** As {@link #retire}, but the next start counts as one after a crash. On the loop. */
+  public void retireAfterFailure(Runnable then) {
     Runnable end =
         () -> {
           if (!life.isClosed()) {
@@ -92,7 +98,6 @@ public final class Node {
           }
         };
     seams.loop().schedule(SHUTDOWN_NANOS_MAX, end);
-    guard.ifPresent(RollbackGuard::stopping);
     Runnable save = () -> guard.ifPresentOrElse(running -> running.save(end), end);
     host.ifPresentOrElse(running -> running.prepareShutdown(save), end);
   }
@@ -355,7 +360,12 @@ public final class Node {
     life.onClose(started::stop);
     node.links().guardWith(started);
     started.start();
-    host.orElseThrow().fitness().restarted(started.unplannedRestarts(), started::forgetRestarts);
+    host.orElseThrow()
+        .fitness()
+        .restarted(
+            started.unplannedRestarts(),
+            started.earlierUptime().toNanos(),
+            started::forgetRestarts);
   }
 
   private void healing(WalDamage damage) {

@@ -3,6 +3,7 @@ package io.flotilla.raft.rollback;
 import io.flotilla.internal.v1.HistoryRecord;
 import io.flotilla.internal.v1.StampRecord;
 import io.flotilla.raft.transport.Stamp;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ final class DirectoryHistory {
   private String rollback;
   private boolean isRunning;
   private int unplannedRestarts;
+  private Duration uptime;
 
   DirectoryHistory(HistoryRecord record) {
     record.getStartsList().forEach(start -> starts.add(decode(start)));
@@ -35,10 +37,14 @@ final class DirectoryHistory {
     rollback = record.getRollback();
     isRunning = record.getRunning();
     unplannedRestarts = record.getUnplannedRestarts();
+    uptime = Duration.ofMillis(record.getUptimeMs());
   }
 
   void started(Stamp start) {
-    unplannedRestarts += isRunning ? 1 : 0;
+    if (isRunning) {
+      unplannedRestarts++;
+      uptime = Duration.ZERO;
+    }
     isRunning = true;
     starts.add(start);
     if (starts.size() > STARTS_MAX) {
@@ -46,8 +52,11 @@ final class DirectoryHistory {
     }
   }
 
-  /** The next start is a planned one. */
-  void stopping() {
+  /** The next start is a planned one. This run has lasted for {@code run}. */
+  void stopping(Duration run) {
+    if (isRunning && unplannedRestarts > 0) {
+      uptime = uptime.plus(run);
+    }
     isRunning = false;
   }
 
@@ -55,8 +64,13 @@ final class DirectoryHistory {
     return unplannedRestarts;
   }
 
+  Duration uptime() {
+    return uptime;
+  }
+
   void forgetRestarts() {
     unplannedRestarts = 0;
+    uptime = Duration.ZERO;
   }
 
   /** Why this directory, which is at {@code now}, cannot have been at {@code echo} before. */
@@ -114,7 +128,8 @@ final class DirectoryHistory {
         HistoryRecord.newBuilder()
             .setRollback(rollback)
             .setRunning(isRunning)
-            .setUnplannedRestarts(unplannedRestarts);
+            .setUnplannedRestarts(unplannedRestarts)
+            .setUptimeMs(uptime.toMillis());
     starts.forEach(start -> record.addStarts(encode(start)));
     peers.forEach((store, stamp) -> record.addPeers(encode(stamp).setStore(store)));
     return record.build();

@@ -8,6 +8,7 @@ import io.flotilla.raft.transport.FrameGate;
 import io.flotilla.raft.transport.PeerDirectory;
 import io.flotilla.raft.transport.Stamp;
 import io.flotilla.raft.transport.Stamps;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +46,8 @@ import java.util.TreeSet;
  * <p>Owned by the loop.
  */
 public final class RollbackGuard implements FrameGate {
+  private final EventLoop loop;
+  private final long startNanos;
   private final Host host;
   private final DirectoryHistoryWriter writer;
   private final DirectoryHistory history;
@@ -80,6 +83,8 @@ public final class RollbackGuard implements FrameGate {
   /** A guard that has not started. */
   public RollbackGuard(
       EventLoop loop, PeerDirectory directory, DirectoryHistoryWriter writer, Host host) {
+    this.loop = loop;
+    this.startNanos = loop.nanoTime();
     this.host = host;
     this.writer = writer;
     this.history = writer.history();
@@ -98,6 +103,11 @@ public final class RollbackGuard implements FrameGate {
     return history.unplannedRestarts();
   }
 
+  /** How long the node has run between its last unplanned restart and this start. */
+  public Duration earlierUptime() {
+    return history.uptime();
+  }
+
   /** The node has stayed up. */
   public void forgetRestarts() {
     history.forgetRestarts();
@@ -106,7 +116,7 @@ public final class RollbackGuard implements FrameGate {
 
   /** Records a planned stop at its beginning, because its checkpoints may use up all its time. */
   public void stopping() {
-    history.stopping();
+    history.stopping(Duration.ofNanos(loop.nanoTime() - startNanos));
     save(() -> {});
   }
 

@@ -125,6 +125,28 @@ class FitnessWatchTest {
     assertThat(restarts(1)).isZero();
   }
 
+  @Test
+  void plannedRestartsNeitherRenewNorEndTheWaitOfANodeThatKeptCrashing() {
+    for (int round = 0; round < Fitness.RESTARTS_UNSTABLE; round++) {
+      crashAndRestart(1);
+    }
+    runAndRestartAsPlanned(120);
+    crashAndRestart(1);
+
+    runAndRestartAsPlanned(120);
+    runAndRestartAsPlanned(120);
+    assertThat(fitness().isUnstable(1)).isTrue();
+    simulation.runFor(60 * SECOND);
+    assertThat(restarts(1)).isZero();
+  }
+
+  private void runAndRestartAsPlanned(int seconds) {
+    simulation.runFor(seconds * SECOND);
+    cluster.node(1).retire(() -> {});
+    simulation.runFor(SECOND);
+    crashAndRestart(1);
+  }
+
   private void crashAndRestart(int node) {
     cluster.node(node).crash(true);
     cluster.node(node).restart();

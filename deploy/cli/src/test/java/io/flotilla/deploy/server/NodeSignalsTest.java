@@ -21,6 +21,7 @@ import io.flotilla.deploy.playground.Ports;
 import io.flotilla.deploy.server.log.Logs;
 import io.flotilla.deploy.server.log.SilentLogging;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.internal.v1.NodeHealth;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +128,21 @@ final class NodeSignalsTest {
   }
 
   @Test
+  void aStopAfterABrokenInvariantIsUnplanned() throws Exception {
+    ServerConfig config = config(1);
+    try (ServerNode node = started(config)) {
+      init(config);
+      node.fatal(new IllegalStateException("as a task of the log loop throws it"));
+    }
+    started(config).close();
+
+    try (ServerNode node = started(config)) {
+      assertThat(report(config).getFitness().getUnplannedRestarts()).isEqualTo(1);
+      assertThat(node.defect()).isEmpty();
+    }
+  }
+
+  @Test
   void anUnknownLevelIsRefused() {
     assertThatThrownBy(() -> config(1, "log.level=loud"))
         .hasMessageContaining("'log.level' must be one of debug, info, warn, error, not 'loud'");
@@ -141,6 +157,13 @@ final class NodeSignalsTest {
     arguments.add("--controllers=1=" + config.advertised().client());
     arguments.addAll(List.of(login));
     CommandResult.run(arguments.toArray(String[]::new)).succeeded();
+  }
+
+  private static NodeHealth report(ServerConfig config) throws Exception {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.NONE)) {
+      MonitorClient monitor = new MonitorClient(rpc, Duration.ofMinutes(1));
+      return monitor.reports(config.controllerAddresses()).get().byNode().get(1);
+    }
   }
 
   private static String health(GrpcRpc rpc, ServerConfig config) throws Exception {

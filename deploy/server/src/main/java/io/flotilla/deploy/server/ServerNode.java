@@ -83,6 +83,7 @@ public final class ServerNode implements AutoCloseable {
   private boolean isClosed;
   private volatile boolean isServing;
   private volatile boolean isNew;
+  private volatile boolean isBroken;
 
   private volatile String defect = "";
 
@@ -190,7 +191,7 @@ public final class ServerNode implements AutoCloseable {
       running.ifPresent(node -> awaitOnLoop(clients.redis::drain));
     }
     isServing = false;
-    running.ifPresent(node -> awaitOnLoop(node::retire));
+    running.ifPresent(node -> awaitOnLoop(isBroken ? node::retireAfterFailure : node::retire));
     running = Optional.empty();
     closeQuietly(clients.grpc);
     closeQuietly(wire);
@@ -352,7 +353,8 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /** A task of a loop has thrown: an invariant is broken, and nothing more may be promised. */
-  private void fatal(Throwable failure) {
+  void fatal(Throwable failure) {
+    isBroken = true;
     LOG.error("a broken invariant has stopped node {}", config.node(), failure);
     die(new StartFaults.Died("a broken invariant has stopped the node: " + failure));
   }
