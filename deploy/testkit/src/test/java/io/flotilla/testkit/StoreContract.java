@@ -35,6 +35,7 @@ abstract class StoreContract
     implements RangesContract,
         BoundsContract,
         CoordinationContract,
+        FencedLockContract,
         FeedContract,
         ViewContract,
         WatchContract,

@@ -412,6 +412,14 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
         .map(lock -> TakenLocks.noted(name(name), lock));
   }
 
+  /**
+   * The same lock as a {@link java.util.concurrent.locks.Lock}, which a thread owns and may take
+   * again. This call does not take it.
+   */
+  public FencedLock reentrantLock(String name) {
+    return new FencedLock(this, name, store, name(name));
+  }
+
   /** Waits to become the leader of an election, under the name {@code candidate}. */
   public HeldLock campaign(String election, String candidate) {
     String name = name(election);

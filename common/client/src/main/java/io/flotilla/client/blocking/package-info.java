@@ -56,5 +56,7 @@
  *   store.runAtomically(tx -> { tx.fence(lock); tx.put("report/today", "done"); });
  * }
  * }</pre>
+ *
+ * <p>A {@link FencedLock} is the same lock for code that expects the JDK's interface.
  */
 package io.flotilla.client.blocking;
