@@ -8,6 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.host.Identity;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.VoterChanges;
 import io.flotilla.shardctrler.command.CtrlCommand;
@@ -183,10 +184,17 @@ final class ControllerReplica {
   /**
    * A replica that catches up passes through old states. If it took the leader's former address or
    * data directory from one of them, it would lose the very link that brings the later entries.
+   *
+   * <p>So the newest seats count until the replica has applied them. A node with a new disk has no
+   * announcement of the seats that admitted it. It got them with its identity.
    */
   private Collection<NodeAddress> newestNodes() {
     long applied = state().seats().map(Seats::version).orElse(0L);
     Optional<Seats> newer = announced.get().filter(seats -> seats.version() > applied);
-    return newer.isPresent() ? newer.get().members().nodes() : state().nodes().values();
+    if (newer.isPresent()) {
+      return newer.get().members().nodes();
+    }
+    Identity identity = node.identity();
+    return identity.seats() > applied ? identity.controllers() : state().nodes().values();
   }
 }

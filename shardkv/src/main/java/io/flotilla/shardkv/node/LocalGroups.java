@@ -137,6 +137,8 @@ final class LocalGroups {
     found.groups().forEach(group -> unreadable.remove(idOf(group)));
     found.removed().forEach(unreadable::remove);
     found.removed().forEach(this::remove);
+    // Only here, before the first map: a members file may name disks that were replaced since.
+    found.groups().forEach(group -> group.nodes().forEach(node::learn));
     found.groups().forEach(this::open);
     newest.ifPresent(this::match);
   }
@@ -172,7 +174,6 @@ final class LocalGroups {
       return;
     }
     replicas.put(id, numberOf(group));
-    group.nodes().forEach(node::learn);
     node.learn(node.self());
     boolean mayTakeBack = !repairs.hasCondemned(id);
     long compacted = node.host().compacted(id);

@@ -41,6 +41,10 @@ final class SideScenes {
         Twins.judge(seed);
         run.reached("side scene of twins", 1);
       }
+      case 5 -> {
+        DisksInTurn.judge(seed);
+        run.reached("side scene of replaced disks", 1);
+      }
       case 13 -> run.reached("lagging voter reported", HealthPromise.judge(seed) ? 1 : 0);
       case 7, 15 -> {
         HotNode.Beside beside =
