@@ -441,6 +441,12 @@ public final class Node {
     }
 
     @Override
+    public void coveredDamaged(DiskException failure) {
+      String line = reasonOf(failure) + "; a checkpoint covers it, and is sent in its place";
+      seams.loop().execute(() -> listener.damaged(line));
+    }
+
+    @Override
     public void stalledSinceStart() throws DiskException {
       ballast.releaseForLog();
     }

@@ -87,7 +87,7 @@ final class EntryReader {
     Optional<RecordCodec.View> view = RecordCodec.view(buffer, 0, buffer.limit());
     if (view.isEmpty() || !holds(view.get(), group, run)) {
       String name = Segment.name(run.segment().id());
-      throw new DiskException.Broken(
+      throw new DiskException.Unreadable(
           "log record of group " + group.group() + " unreadable: " + name + " at " + run.offset());
     }
     return RecordCodec.entries(buffer, view.get(), from, to, budget, target);
@@ -109,7 +109,7 @@ final class EntryReader {
     buffer.clear().limit(run.bytes());
     if (!run.segment().read(run.offset(), buffer)) {
       String name = Segment.name(run.segment().id());
-      throw new DiskException.Broken("log ends before " + run.offset() + " of " + name);
+      throw new DiskException.Unreadable("log ends before " + run.offset() + " of " + name);
     }
     buffer.flip();
   }

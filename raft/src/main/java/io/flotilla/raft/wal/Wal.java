@@ -158,7 +158,8 @@ public final class Wal {
 
   /**
    * The same, but it also finds the last {@code coveredBytes} before a {@link WalRecord.Compacted},
-   * while they are in the newest segments. They outlast a restart.
+   * while they are in the newest segments. They outlast a restart. Damage to them is reported, and
+   * gives an empty result.
    */
   public void read(
       GroupId group,
@@ -492,8 +493,15 @@ public final class Wal {
       log.covered().forgetBelow(tail.oldest().id());
       List<EntryRuns.Run> covered = log.covered().runs(from, to, coveredBytes);
       return reader.read(log, covered, from, to, wanted.maxBytes());
-    } catch (DiskException broken) {
-      latch(broken);
+    } catch (DiskException failure) {
+      if (failure instanceof DiskException.Unreadable && from <= log.compacted().index()) {
+        // The checkpoint has all that these entries did, so the reader sends a snapshot instead.
+        log.covered().clear();
+        meter.count("flotilla_wal_damages_total", 1);
+        listener.coveredDamaged(failure);
+      } else {
+        latch(failure);
+      }
       return List.of();
     }
   }

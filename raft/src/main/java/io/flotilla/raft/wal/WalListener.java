@@ -7,6 +7,9 @@ public interface WalListener {
   /** The disk has failed, and nothing more becomes durable. Called once. */
   void broken(DiskException failure);
 
+  /** An entry that a checkpoint covers cannot be read. Nothing is lost, and the log goes on. */
+  default void coveredDamaged(DiskException failure) {}
+
   /** Called when appends start or stop waiting for free space. */
   default void full(boolean isFull) {}
 

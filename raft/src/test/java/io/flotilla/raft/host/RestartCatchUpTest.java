@@ -9,6 +9,7 @@ import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +103,33 @@ class RestartCatchUpTest {
     assertThat(logBytes(leader())).isLessThanOrEqualTo(4L * SEGMENT_BYTES);
     late.restart();
     assertCaughtUp(1);
+  }
+
+  @Test
+  void leaderSendsASnapshotInPlaceOfADamagedEntryThatItsCheckpointCovers() {
+    SimRaftNode late = follower();
+    late.crash(false);
+    write(200);
+    SimRaftNode leader = leader();
+    damage(leader, proposed - 100);
+    late.restart();
+    assertCaughtUp(1);
+    assertThat(leader()).isSameAs(leader);
+    assertThat(leader.damages()).singleElement().asString().contains("a checkpoint covers it");
+  }
+
+  /** Flips a bit of the command with this number in the log. */
+  private static void damage(SimRaftNode node, long command) {
+    SimDisk disk = node.process().disk();
+    for (String file : disk.files().stream().filter(name -> name.endsWith(".log")).toList()) {
+      StringBuilder bytes = new StringBuilder();
+      LongStream.range(0, disk.length(file))
+          .forEach(at -> bytes.append((char) disk.peek(file, at)));
+      int at = bytes.indexOf(command + "-");
+      if (at >= 0) {
+        disk.flipBit(file, 8L * at);
+      }
+    }
   }
 
   private void assertCaughtUp(int snapshots) {

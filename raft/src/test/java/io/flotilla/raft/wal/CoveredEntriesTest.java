@@ -1,11 +1,13 @@
 package io.flotilla.raft.wal;
 
 import static io.flotilla.raft.wal.WalStore.entries;
+import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,42 @@ class CoveredEntriesTest {
     assertThat(store.open().groups().get(0).entries()).isEmpty();
     assertThat(read(1, 11)).isEqualTo(entries(G1, 1, 1, 10, 10).entries());
     assertThat(read(12, 31)).isEqualTo(entries(G1, 2, 12, 9, 10).entries());
+  }
+
+  @Test
+  void theyEndAtTheMarkAlthoughTheirRecordGoesOn() {
+    store.append(entries(G1, 1, 1, 30, 10), mark(1, 15));
+    store.append(entries(G1, 2, 16, 5, 10));
+    assertThat(read(11, 21)).isEqualTo(entries(G1, 1, 11, 5, 10).entries());
+  }
+
+  @Test
+  void damageToThemIsCountedOnceAndTheLogGoesOn() {
+    store.append(entries(G1, 1, 1, 10, 100), mark(1, 10));
+    damageTheEntries();
+    assertThat(read(1, 11)).isEmpty();
+    assertThat(read(1, 11)).isEmpty();
+    assertThat(store.meter.counted("flotilla_wal_damages_total")).isOne();
+    assertThat(store.append(entries(G1, 1, 11, 1, 10))).isTrue();
+    assertThat(read(11, 12)).hasSize(1);
+  }
+
+  @Test
+  void damageToThoseKeptForASnapshotStopsNothingEither() {
+    store.append(entries(G1, 1, 1, 10, 100));
+    store.onLoop(() -> store.wal().keepAfter(G1, 0));
+    store.append(mark(1, 10));
+    damageTheEntries();
+    assertThat(read(1, 11)).isEmpty();
+    assertThat(store.broken).isEmpty();
+  }
+
+  @Test
+  void damageAfterTheMarkStopsTheLog() {
+    store.append(entries(G1, 1, 1, 10, 100), mark(1, 5));
+    damageTheEntries();
+    assertThat(read(6, 11)).isEmpty();
+    assertThat(store.broken).hasSize(1);
   }
 
   @Test
@@ -110,6 +148,10 @@ class CoveredEntriesTest {
     store.losePower();
     store.open();
     assertThat(read(1, 21)).isEmpty();
+  }
+
+  private void damageTheEntries() {
+    store.corrupt(Collections.max(store.batches(), comparingLong(WalDump.Batch::bytes)), 8 * 500);
   }
 
   private void fillDisk() {

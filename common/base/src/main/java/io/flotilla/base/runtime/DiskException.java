@@ -27,8 +27,8 @@ public abstract sealed class DiskException extends IOException {
   }
 
   /**
-   * The disk itself has reported an I/O error for a read. No other failure of a call is evidence
-   * against a file.
+   * The disk itself has reported an I/O error for a read, or has returned other bytes than were
+   * synced. No other failure of a call is evidence against a file.
    */
   public static final class Unreadable extends DiskException {
     private static final long serialVersionUID = 1;
