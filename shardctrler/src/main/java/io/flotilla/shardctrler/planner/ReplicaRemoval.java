@@ -4,6 +4,7 @@ import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Chooses the surplus replicas that a shrink removes, or a drain that has nowhere to put them. */
@@ -21,22 +22,32 @@ final class ReplicaRemoval {
     List<Integer> members = layout.nodesOf(group);
     while (!layout.isFull() && facts.goals().allows(group.gid(), members.size() - 1L)) {
       boolean shrinks = mayShrink && members.size() > facts.goals().wanted(group.gid());
-      List<Integer> down = members.stream().filter(node -> !facts.isFit(group, node)).toList();
-      if (shrinks && down.isEmpty()) {
-        // The controller can miss a dead node before the group's leader does.
-        down = members.stream().filter(node -> !facts.node(node).responds()).toList();
-      }
-      // The removal of a fit replica beside an unfit one would bring the group near an outage.
       Optional<Integer> surplus =
-          (down.isEmpty() ? members : down)
-              .stream()
-                  .filter(node -> isStranded(group, node) || (shrinks && keepsSpread(group, node)))
-                  .max(dispensability(group));
+          weakest(group, members, shrinks).stream()
+              .filter(node -> isStranded(group, node) || (shrinks && keepsSpread(group, node)))
+              .max(dispensability(group));
       if (surplus.isEmpty()) {
         return;
       }
       layout.move(Cause.SURPLUS, group, surplus.get(), 0);
     }
+  }
+
+  /**
+   * The members in the worst state. The removal of any other would bring the group nearer to an
+   * outage: a replica that lags or keeps crashing still votes, and a dead one does not.
+   */
+  private List<Integer> weakest(GroupFacts group, List<Integer> members, boolean shrinks) {
+    return Stream.<Predicate<Integer>>of(
+            node -> !group.isLive(node),
+            // The controller can miss a dead node before the group's leader does.
+            node -> shrinks && !facts.node(node).responds(),
+            group.lagging()::contains,
+            node -> !facts.isFit(group, node))
+        .map(state -> members.stream().filter(state).toList())
+        .filter(found -> !found.isEmpty())
+        .findFirst()
+        .orElse(members);
   }
 
   /** Whether the node is drained, and too few remain. One that is silent or full still counts. */

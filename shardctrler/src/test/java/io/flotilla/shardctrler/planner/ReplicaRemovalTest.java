@@ -56,6 +56,31 @@ final class ReplicaRemovalTest {
         .containsOnly(1, 2);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void shrinkRemovesADeadReplicaThenALaggingOneAndKeepsThoseThatCrash(int dead) {
+    int lagging = dead % 3 + 1;
+    shrink("abcde");
+    cluster.machines.get(dead).health = Health.SILENT;
+    cluster.groups.values().forEach(group -> group.lagging.add(lagging));
+    cluster.machines.get(4).isUnstable = true;
+    cluster.machines.get(5).isUnstable = true;
+
+    cluster.converge();
+
+    assertThat(cluster.groups.values())
+        .allSatisfy(group -> assertThat(group.nodes).hasSize(3).doesNotContain(dead, lagging));
+  }
+
+  @Test
+  void shrinkRemovesNoWorkingReplicaBesideADeadOneThatMustStay() {
+    shrink("aabbc");
+    cluster.machines.get(5).health = Health.SILENT;
+    cluster.machines.get(1).isUnstable = true;
+
+    assertThat(cluster.converge()).noneMatch(step -> step.cause() == PlacementStep.Cause.SURPLUS);
+  }
+
   @Test
   void shrinkSparesAGroupThatWasPlacedByHand() {
     shrink("abcde");
