@@ -83,6 +83,13 @@ final class HeadHintTest {
     assertThat(version(CHECKPOINT, SHARD.epoch())).isEmpty();
   }
 
+  @Test
+  void aLaterChangeCountsAlsoWhileACheckpointWritesIt() throws Exception {
+    store.put(SHARD, RowKind.DATA, KEY, Row.of(bytes("new"), 9));
+    world.begin(store, CHECKPOINT + 1, "");
+    assertThat(version(CHECKPOINT, SHARD.epoch())).contains(9L);
+  }
+
   private Optional<Long> version(long index, long epoch) throws StoreDamage {
     return store
         .head(SHARD, KEY, new HeadHint(index, epoch, HINTED_VERSION, 5))
