@@ -56,6 +56,12 @@ final class FakeExpiry {
     return lease == null ? row.getExpiresAtMs() : lease.dueMillis();
   }
 
+  /** The largest value if the key does not expire. */
+  long millisToLive(ByteString key) {
+    long due = dueMillis(rows.get(key));
+    return due == 0 ? Long.MAX_VALUE : due - nowMillis();
+  }
+
   PutIfVersionResponse put(PutWithRequest put) {
     KeyValue old = rows.get(put.getKey());
     boolean matches = !put.hasIfVersion() || put.getIfVersion() == old.getVersion();

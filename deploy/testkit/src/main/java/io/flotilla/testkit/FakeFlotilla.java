@@ -91,7 +91,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.rows = new FakeRows();
     this.expiry = new FakeExpiry(rows, start);
     rows.findDeadlinesBy(expiry::dueMillis);
-    this.priority = new FakePriority(rows);
+    this.priority = new FakePriority(rows, expiry::millisToLive);
     this.transactions = new FakeTransactions(rows, expiry);
     this.loop = new CallerLoop();
     this.timers = new FakeLoop(loop, this::now);

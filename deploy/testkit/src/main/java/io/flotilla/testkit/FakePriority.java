@@ -7,6 +7,7 @@ import io.flotilla.v1.OperationOrBuilder;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PriorityKey;
 import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,11 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The priorities of the runs of {@code atomically} that have lost several conflicts. As on a node,
- * a write waits only for a priority on its own keys, and for at most half of its timeout. The
- * caller holds the monitor.
+ * a write waits only for a priority on its own keys, and for at most half of its timeout or of the
+ * time that they have left to live. The caller holds the monitor.
  */
 final class FakePriority {
   private static final Outcome GRANTED =
@@ -34,6 +37,7 @@ final class FakePriority {
   private static final long PATIENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
   private final Object monitor;
+  private final ToLongFunction<ByteString> millisToLive;
   private final Map<Long, Holder> holders = new HashMap<>();
 
   /** One run. Its own thread never waits for it, because nothing else would end it. */
@@ -52,8 +56,9 @@ final class FakePriority {
     }
   }
 
-  FakePriority(Object monitor) {
+  FakePriority(Object monitor, ToLongFunction<ByteString> millisToLive) {
     this.monitor = monitor;
+    this.millisToLive = millisToLive;
   }
 
   /** Returns the answer to a request for priority, which reads nothing; empty for other calls. */
@@ -61,7 +66,7 @@ final class FakePriority {
     if (operation.hasLease() || operation.hasDeleteRange()) {
       return Optional.empty();
     } else if (!operation.hasGet()) {
-      await(0, List.of(use(key)), patienceNanos(timeout));
+      await(0, List.of(use(key)), patienceNanos(timeout, Stream.of(key)));
     } else if (operation.getPriorityMillis() == 0) {
       end(operation.getPriority());
     } else if (operation.getPriorityMillis() == TransactionLimits.PRIORITY_EXTENSION) {
@@ -104,7 +109,10 @@ final class FakePriority {
     if (request.getThenCount() + request.getOtherwiseCount() > 0 && !holders.isEmpty()) {
       List<PriorityKey> uses =
           TransactionLimits.keys(request).stream().map(FakePriority::use).toList();
-      await(request.getPriority(), uses, patienceNanos(timeout));
+      Stream<ByteString> written =
+          Stream.concat(request.getThenList().stream(), request.getOtherwiseList().stream())
+              .map(Write::getKey);
+      await(request.getPriority(), uses, patienceNanos(timeout, written));
     }
     end(request.getPriority());
   }
@@ -113,8 +121,10 @@ final class FakePriority {
     return PriorityKey.newBuilder().setKey(key).build();
   }
 
-  private static long patienceNanos(Duration timeout) {
-    return Math.min(timeout.toNanos() / 2, PATIENCE_NANOS_MAX);
+  private long patienceNanos(Duration timeout, Stream<ByteString> written) {
+    long millis = written.mapToLong(millisToLive).min().orElse(Long.MAX_VALUE);
+    long nanos = Math.min(timeout.toNanos(), TimeUnit.MILLISECONDS.toNanos(millis));
+    return Math.min(nanos / 2, PATIENCE_NANOS_MAX);
   }
 
   private void end(long priority) {

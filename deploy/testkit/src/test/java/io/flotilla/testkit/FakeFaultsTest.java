@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.HeldLock;
@@ -118,6 +119,31 @@ final class FakeFaultsTest {
         .hasMessageContaining("only half of that writer's timeout");
     assertThat(Duration.ofNanos(longestNanos.get()))
         .isBetween(Duration.ofMillis(100), Duration.ofMillis(900));
+  }
+
+  @Test
+  @Tag("slow")
+  void priorityHoldsAWriteOnlyForHalfOfItsKeysTtl() {
+    Duration ttl = Duration.ofMillis(200);
+    other.put(KEY, KEY, PutOptions.ttl(ttl)).join();
+    AtomicLong runs = new AtomicLong();
+    AtomicLong touchNanos = new AtomicLong();
+    Executor ownThread = task -> new Thread(task).start();
+
+    fake.blocking()
+        .runAtomically(
+            tx -> {
+              tx.put("copy", tx.get(KEY.toStringUtf8()).orElse(""));
+              if (runs.incrementAndGet() <= 3) {
+                LockSupport.parkNanos(ttl.toNanos());
+                long began = System.nanoTime();
+                CompletableFuture.runAsync(() -> other.touch(KEY, ttl).join(), ownThread).join();
+                touchNanos.set(System.nanoTime() - began);
+              }
+            });
+
+    assertThat(Duration.ofNanos(touchNanos.get()))
+        .isBetween(ttl.dividedBy(2), Duration.ofMillis(500));
   }
 
   @Test

@@ -163,7 +163,7 @@ public final class OptimisticTransaction<T> {
     return conflicts > CONFLICTS_BEFORE_PRIORITIES && lastFunctionNanos >= SLOW_NANOS
         ? "the last run took "
             + TimeUnit.NANOSECONDS.toMillis(lastFunctionNanos)
-            + " ms, and priority holds a writer for only half of that writer's timeout: "
+            + " ms, and priority holds a writer for only half of that writer's timeout, or of its key's TTL: "
         : "";
   }
 

@@ -31,6 +31,7 @@ public final class PendingOperation {
   private short lockQueues;
   private short lockShard = -1;
   private long lockTurn;
+  private long lifetimeNanos = Long.MAX_VALUE;
   private long admittedNanos = RoundTiming.NEVER;
   private Optional<? extends RoundTiming> round = Optional.empty();
   private Refusal.Code refusal = Refusal.Code.CODE_UNSPECIFIED;
@@ -149,6 +150,16 @@ public final class PendingOperation {
 
   public boolean needsTime() {
     return needsTime;
+  }
+
+  /** The first of the keys that the call writes expires {@code nanos} after the call's arrival. */
+  public void foundLifetime(long nanos) {
+    lifetimeNanos = nanos;
+  }
+
+  /** See {@link #foundLifetime}; the largest value if none was found. */
+  public long lifetimeNanos() {
+    return lifetimeNanos;
   }
 
   /** The get has got its priority, and does not queue again if that is over before the read. */

@@ -73,6 +73,11 @@ final class Deadlines {
     return found.isEmpty();
   }
 
+  /** The earliest deadline. There must be one. */
+  long first() {
+    return found.values().stream().mapToLong(Met::deadline).min().orElseThrow();
+  }
+
   /** The keys that must be removed before the call is answered, one for each lease. */
   List<Part.Key> due(long millis) throws StoreDamage {
     return past(millis, false);

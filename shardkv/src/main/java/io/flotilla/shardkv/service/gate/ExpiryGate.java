@@ -37,7 +37,9 @@ import io.flotilla.v1.ScanResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -231,6 +233,27 @@ public final class ExpiryGate {
     } catch (StoreDamage damage) {
       return true;
     }
+  }
+
+  /** The time until the first key expires that {@code claims} write; empty if none has a limit. */
+  public OptionalLong nanosToLive(OpenGroup group, List<Part.Claim> claims) {
+    Deadlines deadlines = new Deadlines(group.machine());
+    try {
+      for (Part.Claim claim : claims) {
+        ShardState state = group.machine().shard(claim.key().shard());
+        boolean mayExpire = state.phase().serves() && state.tally().time().hasDeadlines();
+        if (mayExpire && claim.isWrite() && claim.range().isEmpty()) {
+          deadlines.addKey(claim.key().shard(), claim.key().bytes());
+        }
+      }
+    } catch (StoreDamage damage) {
+      return OptionalLong.empty(); // The replica is about to be closed.
+    }
+    if (deadlines.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long now = time.now(group.raft()).map(TimeBounds::earliest).orElseGet(time::localMillis);
+    return OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(Math.max(0, deadlines.first() - now)));
   }
 
   /** Whether a get has found a key that expires. */

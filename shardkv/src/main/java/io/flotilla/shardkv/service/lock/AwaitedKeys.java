@@ -10,9 +10,13 @@ import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.PriorityKey;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The uses of keys for which a call waits in {@link LockQueues}. A lease counts as one more key:
@@ -67,6 +71,14 @@ final class AwaitedKeys {
         .map(each -> ofPriority(get, each.getKey(), each.getIsPrefix()))
         .filter(claim -> group.machine().shard(claim.key().shard()).phase().serves())
         .toList();
+  }
+
+  /** Those of a get's list whose priority its caller may extend. */
+  static Set<ByteString> extensible(Operation get) {
+    return get.getPriorityKeysList().stream()
+        .filter(each -> !each.getIsReadOnly())
+        .map(PriorityKey::getKey)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private static Part.Claim ofPriority(Operation get, ByteString key, boolean isPrefix) {

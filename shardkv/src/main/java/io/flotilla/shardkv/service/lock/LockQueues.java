@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.service.lock;
 
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.TransactionLimits;
@@ -29,6 +31,8 @@ import io.flotilla.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
@@ -122,6 +126,9 @@ public final class LockQueues {
     }
     List<Part.Claim> claims = AwaitedKeys.of(command, locks);
     Optional<Part.Claim> awaited = awaited(group, operation, claims);
+    if (awaited.isPresent() && findsLifetime(group, operation, claims)) {
+      awaited = awaited(group, operation, claims);
+    }
     if (awaited.isEmpty()) {
       return true;
     }
@@ -133,6 +140,16 @@ public final class LockQueues {
       operation.complete(TransactionAnswers.LOCKED);
     }
     return false;
+  }
+
+  /** Notes when the keys of a write expire. Only a write that may wait for priority reads them. */
+  private boolean findsLifetime(
+      OpenGroup group, PendingOperation operation, List<Part.Claim> claims) {
+    OptionalLong left =
+        priorities.isEmpty() ? OptionalLong.empty() : expiry.nanosToLive(group, claims);
+    long waited = loop.nanoTime() - operation.arrivedNanos();
+    left.ifPresent(nanos -> operation.foundLifetime(LongMath.saturatedAdd(waited, nanos)));
+    return left.isPresent();
   }
 
   /** Whether a decide has to abort, because it would have to wait for the priority of another. */
@@ -178,12 +195,15 @@ public final class LockQueues {
       OpenGroup group, PendingOperation operation, List<Part.Claim> claims, boolean isAtOnce) {
     long holder = operation.request().getPriority();
     long millis = Integer.toUnsignedLong(operation.request().getPriorityMillis());
+    Set<ByteString> extensible = AwaitedKeys.extensible(operation.request());
     for (Part.Claim claim : claims) {
       if (priorities.has(claim.key().bytes(), holder)) {
         continue;
       }
       if (awaited(group, operation, List.of(claim)).isEmpty()) {
-        priorities.begin(claim, holder, millis, () -> changed(group, claim.key().shard()));
+        boolean isExtensible = extensible.contains(claim.key().bytes());
+        priorities.begin(
+            claim, holder, millis, isExtensible, () -> changed(group, claim.key().shard()));
       } else if (isAtOnce) {
         operation.complete(Answers.priority(false));
         return;

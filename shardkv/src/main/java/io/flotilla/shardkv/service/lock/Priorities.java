@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
  * longer. A slow function <i>extends</i> its priorities, for a few seconds in all, and a write that
  * is {@link #isOverdue} passes them. A large commit of the Redis API <i>renews</i> its priorities
  * instead. No write passes those, because the commit would have to write all its pages again.
+ *
+ * <p>A write may be what keeps its key alive. So it passes both kinds before that key expires,
+ * which would cost the holder a conflict too.
  */
 final class Priorities {
   private static final long MILLI_NANOS = 1_000_000;
@@ -48,6 +51,9 @@ final class Priorities {
   /** Longer than an extended priority, so that a write waits for one holder without passing it. */
   private static final long PATIENCE_NANOS_MAX = 5_000 * MILLI_NANOS;
 
+  /** Waiting writes are looked at only every 50 ms, so they count on less lifetime. */
+  private static final long LIFETIME_MARGIN_NANOS = 100 * MILLI_NANOS;
+
   /** One caller with priorities. An extension changes only this, however many keys it has. */
   private static final class Holder {
     final long id;
@@ -64,14 +70,17 @@ final class Priorities {
     final Part.Claim claim;
     final Holder holder;
     final long beganNanos;
+    final boolean isExtensible;
     final Runnable onEnd;
     Timeout expiry = () -> {};
     boolean isRenewed;
 
-    Priority(Part.Claim claim, Holder holder, long beganNanos, Runnable onEnd) {
+    Priority(
+        Part.Claim claim, Holder holder, long beganNanos, boolean isExtensible, Runnable onEnd) {
       this.claim = claim;
       this.holder = holder;
       this.beganNanos = beganNanos;
+      this.isExtensible = isExtensible;
       this.onEnd = onEnd;
     }
 
@@ -153,7 +162,13 @@ final class Priorities {
     }
     long half = (operation.deadlineNanos() - operation.arrivedNanos()) / 2;
     long patience = Math.min(half, PATIENCE_NANOS_MAX);
-    return loop.nanoTime() - operation.arrivedNanos() >= patience;
+    return loop.nanoTime() - operation.arrivedNanos() >= patience || isKeyAtRisk(operation);
+  }
+
+  /** Whether a write has waited for half of the time that its key had left. */
+  private boolean isKeyAtRisk(PendingOperation operation) {
+    long half = (operation.lifetimeNanos() - LIFETIME_MARGIN_NANOS) / 2;
+    return loop.nanoTime() - operation.arrivedNanos() >= half;
   }
 
   /**
@@ -162,7 +177,8 @@ final class Priorities {
    */
   boolean delays(Part.Claim claim, PendingOperation operation) {
     long own = operation.request().getPriority();
-    if (byKey.isEmpty() || (claim.range().isPresent() && claim.isWrite() && own == 0)) {
+    boolean isRangeDelete = claim.range().isPresent() && claim.isWrite() && own == 0;
+    if (byKey.isEmpty() || isRangeDelete || isKeyAtRisk(operation)) {
       return false;
     }
     boolean isOverdue = isOverdue(operation);
@@ -179,7 +195,7 @@ final class Priorities {
   }
 
   /** Gives priority on a key or prefix that has none, unless there are too many. */
-  void begin(Part.Claim claim, long holder, long millis, Runnable onEnd) {
+  void begin(Part.Claim claim, long holder, long millis, boolean isExtensible, Runnable onEnd) {
     ByteString key = claim.key().bytes();
     int shard = claim.key().shard();
     boolean isPrefix = claim.range().isPresent();
@@ -188,8 +204,8 @@ final class Priorities {
       return;
     }
     long now = loop.nanoTime();
-    Priority priority =
-        new Priority(claim, holders.computeIfAbsent(holder, id -> new Holder(id, now)), now, onEnd);
+    Holder known = holders.computeIfAbsent(holder, id -> new Holder(id, now));
+    Priority priority = new Priority(claim, known, now, isExtensible, onEnd);
     priority.holder.keys++;
     bytes += bytesOf(claim);
     byKey.put(key, priority);
@@ -216,14 +232,16 @@ final class Priorities {
     long left =
         Math.min(
             priority.holder.extendedUntilNanos - now, totalNanos - (now - priority.beganNanos));
-    if (left > 0) {
+    if (left > 0 && priority.isExtensible) {
       expireIn(left, priority);
     } else {
       end(priority.claim.key().bytes(), priority.holder.id);
     }
   }
 
-  /** Lets all priorities of {@code holder} last for the longest time again, within their total. */
+  /**
+   * Gives the extensible priorities of {@code holder} the longest time again, within their total.
+   */
   void extend(long holder) {
     Holder known = holders.get(holder);
     if (known != null) {

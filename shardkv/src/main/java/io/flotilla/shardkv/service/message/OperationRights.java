@@ -14,6 +14,7 @@ import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PrepareRequest;
+import io.flotilla.v1.PriorityKey;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
@@ -50,7 +51,7 @@ public final class OperationRights {
         given.getAddsNothing() && access.number() != 0
             ? given.toBuilder().clearAddsNothing().build()
             : given;
-    operation = withAllowedHold(operation, access);
+    operation = withReadOnlyKeys(withAllowedHold(operation, access), access);
     Optional<String> reason = access.overQuota();
     return reason.isEmpty() ? operation : operation.toBuilder().setOverQuota(reason.get()).build();
   }
@@ -71,6 +72,24 @@ public final class OperationRights {
         : operation.toBuilder()
             .setPrepare(prepare.toBuilder().setHoldMillis(TransactionLimits.HOLD_MILLIS_MAX))
             .build();
+  }
+
+  /**
+   * Only a writer of a key may extend its priority. An extension does not name its keys, so they
+   * are marked when their priority is taken.
+   */
+  private static Operation withReadOnlyKeys(Operation operation, Access access) {
+    if (operation.getPriorityKeysCount() == 0) {
+      return operation;
+    }
+    List<ByteString> writable = access.writablePrefixes();
+    Operation.Builder marked = operation.toBuilder();
+    for (PriorityKey.Builder each : marked.getPriorityKeysBuilderList()) {
+      if (writable.stream().noneMatch(each.getKey()::startsWith)) {
+        each.setIsReadOnly(true);
+      }
+    }
+    return marked.build();
   }
 
   private static Optional<RpcFailure> checkSession(long session, Access access) {

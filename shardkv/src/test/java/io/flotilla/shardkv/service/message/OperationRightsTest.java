@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.PriorityKey;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ReservationRequest;
 import io.flotilla.v1.RoleRequest;
@@ -76,6 +78,21 @@ final class OperationRightsTest {
     get.addPriorityKeysBuilder().setKey(key(name));
 
     assertThat(admits(get)).isEqualTo(isAllowed);
+  }
+
+  @Test
+  void aReaderMayAskForAnExtensionButItsKeysAreMarkedAndStaySoOnTheNextNode() {
+    Operation.Builder get = Operation.newBuilder().setPriority(1).setPriorityMillis(1_000);
+    get.getGetBuilder().setKey(key("r/k"));
+    get.addPriorityKeysBuilder().setKey(key("r/k"));
+    get.addPriorityKeysBuilder().setKey(key("w/k"));
+
+    Operation marked = OperationRights.marked(get.build(), new FirstUser());
+
+    assertThat(OperationRights.marked(marked, Access.FULL).getPriorityKeysList())
+        .extracting(PriorityKey::getIsReadOnly)
+        .containsExactly(true, false);
+    assertThat(admits(get.setPriorityMillis(TransactionLimits.PRIORITY_EXTENSION))).isTrue();
   }
 
   @ParameterizedTest

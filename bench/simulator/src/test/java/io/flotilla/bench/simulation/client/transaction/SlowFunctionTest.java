@@ -14,6 +14,7 @@ import io.flotilla.bench.simulation.cluster.InterceptedRpc;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionScope;
@@ -159,6 +160,77 @@ final class SlowFunctionTest {
     stop();
   }
 
+  /** The owner uses a touch, or a transaction in one group or in two. */
+  @ParameterizedTest
+  @CsvSource({"0, 3000", "0, 500", "1, 3000", "2, 3000"})
+  void aKeyThatItsOwnerRefreshesOutlivesASlowReader(int kind, long ttlMillis) {
+    PutOptions ttl = PutOptions.ttl(Duration.ofMillis(ttlMillis));
+    ByteString other = kind == 1 ? C : B;
+    scene.await(writer.put(A, A, ttl));
+    CompletableFuture<?> reader = slow(world.client, 3_500, tx -> tx.get(A), D);
+
+    while (runs.get() < 5 && !reader.isDone()) {
+      scene.pass(ttlMillis / 10 * MILLI);
+      long began = world.simulation.now();
+      CompletableFuture<?> refresh =
+          kind == 0
+              ? writer.touch(A, ttl)
+              : writer.atomically(
+                  tx -> {
+                    tx.put(A, A, ttl);
+                    tx.put(other, A);
+                    return CompletableFuture.completedFuture(A);
+                  });
+      scene.await(refresh);
+      assertThat(world.simulation.now() - began).isLessThan(ttlMillis * 6 / 10 * MILLI);
+      assertThat(scene.await(writer.exists(A))).isTrue();
+    }
+
+    assertThat(runs).hasValueGreaterThanOrEqualTo(3);
+  }
+
+  @Test
+  void aSlowFunctionKeepsItsPriorityOnAKeyWithALongTtl() {
+    PutOptions ttl = PutOptions.ttl(Duration.ofSeconds(10));
+    every(200 * MILLI, () -> writer.put(A, A, ttl));
+
+    scene.await(slow(world.client, 3_500, tx -> tx.get(A), B));
+
+    stop();
+    assertThat(runs).hasValue(3);
+  }
+
+  @Test
+  void aPlainPutPassesEvenARenewedPriorityBeforeItsKeyExpires() {
+    scene.await(writer.put(A, A, PutOptions.ttl(Duration.ofSeconds(2))));
+    List<PriorityKey> keys = List.of(PriorityKey.newBuilder().setKey(A).build());
+    scene.await(askForPriority(keys, 1_000));
+    every(250 * MILLI, () -> askForPriority(keys, TransactionLimits.PRIORITY_RENEWAL));
+
+    scene.await(1_100 * MILLI, writer.put(A, B));
+
+    stop();
+  }
+
+  @Test
+  void anExtensionIsIgnoredForAKeyThatTheCallerMayOnlyRead() {
+    List<PriorityKey> keys =
+        List.of(
+            PriorityKey.newBuilder().setKey(A).build(),
+            PriorityKey.newBuilder().setKey(C).setIsReadOnly(true).build());
+    scene.await(askForPriority(keys, 1_000));
+    every(
+        250 * MILLI,
+        () -> askForPriority(keys.subList(0, 1), TransactionLimits.PRIORITY_EXTENSION));
+    CompletableFuture<?> held = writer.put(A, A);
+
+    scene.await(1_100 * MILLI, writer.put(C, C));
+
+    scene.pass(2 * SECOND);
+    assertThat(held).isNotDone();
+    stop();
+  }
+
   @ParameterizedTest
   @CsvSource({"false, 4100", "true, 1100"})
   void thePriorityOfAFunctionThatHangsEndsAndSoonerIfItsClientDies(boolean dies, long millisMax) {
@@ -248,15 +320,7 @@ final class SlowFunctionTest {
               .map(key -> PriorityKey.newBuilder().setKey(key).build())
               .toList();
       for (int millis : List.of(1_000, TransactionLimits.PRIORITY_EXTENSION)) {
-        scene.await(
-            world.client.call(
-                A,
-                () ->
-                    Requests.exists(A)
-                        .setPriority(7)
-                        .setPriorityMillis(millis)
-                        .addAllPriorityKeys(millis == 1_000 ? some : some.subList(0, 1)),
-                Outcome::getGet));
+        scene.await(askForPriority(millis == 1_000 ? some : some.subList(0, 1), millis));
       }
     }
 
@@ -265,6 +329,13 @@ final class SlowFunctionTest {
 
     scene.pass(100 * MILLI);
     assertThat(first).isNotDone();
+  }
+
+  private CompletableFuture<?> askForPriority(List<PriorityKey> keys, int millis) {
+    return world.client.call(
+        A,
+        () -> Requests.exists(A).setPriority(7).setPriorityMillis(millis).addAllPriorityKeys(keys),
+        Outcome::getGet);
   }
 
   private CompletableFuture<?> slow(
