@@ -116,6 +116,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps crashing"
           description: Look for the cause in its node.log and in the kernel's log. Do not restart any other node.
+      - alert: FlotillaNodeCannotRestart
+        expr: flotilla_node_start_fault == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} may not be able to start again"
+          description: Do not restart any node. flotilla ctl health names the file.
       - alert: FlotillaLinkDown
         expr: flotilla_raft_peers_unreachable > 0
         for: 2m

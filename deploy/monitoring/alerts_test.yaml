@@ -296,6 +296,21 @@ tests:
               summary: a keeps crashing
               description: Look for the cause in its node.log and in the kernel's log. Do not restart any other node.
       - {alertname: FlotillaNodeKeepsCrashing, eval_time: 29m, exp_alerts: []}
+  - name: FlotillaNodeCannotRestart
+    interval: 1m
+    input_series:
+      - series: 'flotilla_node_start_fault{job="flotilla",instance="a"}'
+        values: 0x19 1x4 0x10
+    alert_rule_test:
+      - {alertname: FlotillaNodeCannotRestart, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaNodeCannotRestart
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a may not be able to start again
+              description: Do not restart any node. flotilla ctl health names the file.
+      - {alertname: FlotillaNodeCannotRestart, eval_time: 29m, exp_alerts: []}
   - name: FlotillaLinkDown
     interval: 1m
     input_series:

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -62,6 +63,7 @@ public final class Node {
   private Optional<DirectoryHistoryFile> history = Optional.empty();
   private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
+  private Optional<NodeFiles> files = Optional.empty();
   private Optional<PeerDiscovery> discovery = Optional.empty();
   private final Ballast ballast;
   private final Scope life;
@@ -110,6 +112,14 @@ public final class Node {
   /** The replicas, once started. On the loop. */
   public Optional<RaftHost> host() {
     return host;
+  }
+
+  /**
+   * Checks that the identity and the log are still in the directory, and changes nothing. {@code
+   * then} gets what would keep the node from starting again. Both on the loop.
+   */
+  public void checkFiles(Consumer<Optional<String>> then) {
+    files.ifPresentOrElse(open -> open.check(then), () -> then.accept(Optional.empty()));
   }
 
   private void openDirectory(long newStore) {
@@ -304,6 +314,7 @@ public final class Node {
             new RefusalLog(seams.loop(), listener::noticed));
     RaftHost started = new RaftHost(config, seams, log.wal(), links, log.groups());
     host = Optional.of(started);
+    files = Optional.of(new NodeFiles(seams, identity, log.wal()));
     life.onClose(started::stop);
     life.onClose(() -> roles.forEach(NodeRole::stop));
     if (config.featureLevel() >= FeatureLevel.ROLLBACK_GUARD) {

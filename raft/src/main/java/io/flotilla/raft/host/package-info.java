@@ -7,6 +7,7 @@
  * ├ NodeListener, StartFailure  lifecycle events; why a start failed
  * ├ NodeRole, NodeAccess        controller or data role; what it may use
  * ├ Identity, IdentityFile      owner of the data directory
+ * ├ NodeFiles                   whether a running node could start again
  * ├ Bootstrap, ClusterName      join a cluster; check its name
  * ├ Clash                       stops a node that has the id or address of another
  * ├ ClusterLevel                feature level and controller incarnation

@@ -82,6 +82,14 @@ record BatchHeader(
     return headerCrc(buffer, at, end) == buffer.getInt(at + CRC_AT);
   }
 
+  /** Whether {@code start} begins a batch that was written to this place, intact or not. */
+  static boolean belongsAt(ByteBuffer start, long store, long segment, long offset) {
+    return start.getInt(0) == MAGIC
+        && start.getLong(40) == store
+        && start.getLong(48) == segment
+        && start.getLong(56) == offset;
+  }
+
   /** Format of the batch at {@code at}, whose header is intact. */
   static int version(ByteBuffer buffer, int at) {
     return Short.toUnsignedInt(buffer.getShort(at + 4));

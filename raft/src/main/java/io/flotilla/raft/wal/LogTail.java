@@ -78,6 +78,11 @@ final class LogTail {
     return List.copyOf(segments);
   }
 
+  /** See {@link LogPresence}. */
+  Optional<String> fileFault() {
+    return new LogPresence(files, store).fault(segments());
+  }
+
   int segmentCount() {
     return segments.size();
   }

@@ -20,6 +20,7 @@ final class Segment {
   private final long id;
   private final DiskFile file;
   private int position;
+  private int lastWritten;
   private int claimed;
   private boolean dirty;
   private int pins;
@@ -55,9 +56,15 @@ final class Segment {
     return position;
   }
 
+  /** Where the last batch of this run begins; 0 if there is none. */
+  int lastWritten() {
+    return lastWritten;
+  }
+
   /** Resets position and pins for a new scan, which discards the earlier index. */
   void readAgain() {
     position = 0;
+    lastWritten = 0;
     pins = 0;
   }
 
@@ -99,6 +106,7 @@ final class Segment {
     dirty = true;
     file.write(
         position, batch.limit(Math.min(batch.limit(), batch.position() + claimed - position)));
+    lastWritten = position;
     position += length;
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.raft.wal;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,7 +66,11 @@ final class SegmentFiles {
   }
 
   Segment open(long id) throws DiskException {
-    return new Segment(id, disk.open(path(id)));
+    return new Segment(id, openFile(id));
+  }
+
+  DiskFile openFile(long id) throws DiskException {
+    return disk.open(path(id));
   }
 
   /**

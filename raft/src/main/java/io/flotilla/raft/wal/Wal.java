@@ -260,6 +260,11 @@ public final class Wal {
     return durableBatch;
   }
 
+  /** Why a start would not find the files that this log has open, if so. On the log loop. */
+  public Optional<String> fileFault() {
+    return latched ? Optional.empty() : tail.fileFault();
+  }
+
   /** See {@link WalConfig#maxWaitingBytes}. Any loop. */
   public long maxWaitingBytes() {
     return config.maxWaitingBytes();

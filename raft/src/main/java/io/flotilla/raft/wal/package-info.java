@@ -19,6 +19,7 @@
  * ├ LogScan                              reads the whole log and changes nothing
  * │ └ SegmentScan, Replay, Gaps          find batches, index them, find missing ones
  * ├ SuspectGroups, LogRepair             find groups hit by damage; repair the log
+ * ├ LogPresence                          whether the open files are still in their place
  * └ RecoveredGroup, WalDamage            a group's recovered state; the damage found
  * WalDump                                lists a log for tools
  * </pre>

@@ -155,6 +155,14 @@ final class WalStore {
     return read;
   }
 
+  /** What the open log finds wrong with its files. */
+  Optional<String> fileFault() {
+    List<String> faults = new ArrayList<>();
+    logLoop.execute(() -> wal().fileFault().ifPresent(faults::add));
+    settle();
+    return faults.stream().findFirst();
+  }
+
   /** Runs a task on the node's loop. */
   void onLoop(Runnable task) {
     loop.execute(task);

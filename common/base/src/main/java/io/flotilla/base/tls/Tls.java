@@ -134,6 +134,11 @@ public final class Tls {
     contexts.ifPresent(enabled -> enabled.onReload(listener));
   }
 
+  /** Why the files could not be loaded at the last poll; empty if they could. */
+  public Optional<String> fileFault() {
+    return contexts.flatMap(TlsContexts::fileFault);
+  }
+
   /** When the loaded certificate ends; empty without one. */
   public Optional<Expiry> expiry() {
     return contexts.flatMap(TlsContexts::expiry);

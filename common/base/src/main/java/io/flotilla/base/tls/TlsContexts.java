@@ -79,7 +79,7 @@ final class TlsContexts {
   private Future<?> polls = CompletableFuture.completedFuture(true);
   private CountDownLatch firstPoll = new CountDownLatch(0);
   private long installedNanos;
-  private String lastProblem = "";
+  private volatile String lastProblem = "";
   private Optional<Object> otherCopy = Optional.empty();
 
   private TlsContexts(Credentials first, OptionalInt node)
@@ -168,6 +168,10 @@ final class TlsContexts {
 
   Optional<Expiry> expiry() {
     return expiry;
+  }
+
+  Optional<String> fileFault() {
+    return Optional.of(lastProblem).filter(problem -> !problem.isEmpty());
   }
 
   SSLContext https() {

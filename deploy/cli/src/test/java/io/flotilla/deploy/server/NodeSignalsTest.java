@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,6 +144,43 @@ final class NodeSignalsTest {
   }
 
   @Test
+  void aNodeThatCouldNotStartAgainWarnsAndKeepsServing() throws Exception {
+    Path certs = dir.resolve("certs");
+    new CertificateDirectory(certs, Duration.ofDays(90)).createAuthority();
+    issue(certs, Duration.ofDays(90));
+    TlsFiles files = CertificateDirectory.files(certs, CertificateDirectory.nameOf(1));
+    ServerConfig config =
+        config(
+            1,
+            "tls.mode=both",
+            "tls.ca=" + files.ca(),
+            "tls.cert=" + files.cert(),
+            "tls.key=" + files.key());
+    try (ServerNode node = started(config)) {
+      init(config);
+      String certificate = Files.readString(files.cert());
+      Files.writeString(files.cert(), "no certificate");
+      awaitStartFault(config, fault -> fault.contains(files.cert().toString()));
+      assertThat(ctl(config, "settings", "reload").err()).contains("may not be able to start");
+      Files.writeString(files.cert(), certificate);
+      awaitStartFault(config, String::isEmpty);
+
+      Files.move(config.dir().resolve("wal"), dir.resolve("wal"));
+      awaitStartFault(config, fault -> fault.endsWith(".log is missing"));
+      for (String command : List.of("health", "verify", "may-stop 1")) {
+        CommandResult result = ctl(config, command.split(" "));
+        assertThat(result.out() + result.err())
+            .contains("node 1 may not be able to start again: its log file wal/");
+        assertThat(result.exit()).as(command).isEqualTo(1);
+      }
+      assertThat(ctl(config, "may-stop", "1", "--skip-start-check").err())
+          .contains("would have no majority");
+      CommandResult.run("put", "k", "v", "--endpoints=" + config.advertised().client()).succeeded();
+      assertThat(node.notReady()).isEmpty();
+    }
+  }
+
+  @Test
   void anUnknownLevelIsRefused() {
     assertThatThrownBy(() -> config(1, "log.level=loud"))
         .hasMessageContaining("'log.level' must be one of debug, info, warn, error, not 'loud'");
@@ -157,6 +195,21 @@ final class NodeSignalsTest {
     arguments.add("--controllers=1=" + config.advertised().client());
     arguments.addAll(List.of(login));
     CommandResult.run(arguments.toArray(String[]::new)).succeeded();
+  }
+
+  private static CommandResult ctl(ServerConfig config, String... words) {
+    List<String> arguments = new ArrayList<>(List.of("ctl"));
+    arguments.addAll(List.of(words));
+    arguments.add("--endpoints=" + config.advertised().client());
+    return CommandResult.run(arguments.toArray(String[]::new));
+  }
+
+  private static void awaitStartFault(ServerConfig config, Predicate<String> isIt)
+      throws Exception {
+    for (int poll = 0; !isIt.test(report(config).getStartFault()); poll++) {
+      assertThat(poll).as("polls within a minute").isLessThan(120);
+      Thread.sleep(500);
+    }
   }
 
   private static NodeHealth report(ServerConfig config) throws Exception {

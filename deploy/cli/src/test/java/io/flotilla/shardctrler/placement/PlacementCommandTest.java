@@ -74,6 +74,7 @@ final class PlacementCommandTest {
     assertThat(run("ctl placement --wait --node 4").err()).contains("node 4 is drained");
     assertThat(run("ctl status").err()).contains("ctl drain 4 --undo");
     run("ctl nodes forget 4").refused("is running; stop it first");
+    assertThat(run("ctl settings reload").err()).contains("drained nodes [4] were not asked");
     running.remove(4).close();
     CommandResult partly = run("ctl nodes forget 4,4,3");
     assertThat(partly.out()).isEqualTo("node 4 is forgotten\n");
@@ -161,6 +162,7 @@ final class PlacementCommandTest {
     }
     JsonNode verified = json("ctl verify --wait");
     assertThat(verified.findValuesAsText("shards")).containsExactly("16", "8");
+    assertThat(verified.findValuesAsText("what")).containsOnly("no other replica to compare with");
 
     run("ctl leave 1 --wait").succeeded();
     run("get k").succeeded();

@@ -98,6 +98,7 @@ public final class Checkup implements JsonText {
     reports.byNode().values().forEach(this::checkSpace);
     reports.byNode().values().forEach(this::checkConnections);
     reports.byNode().values().forEach(this::checkEarlierDamage);
+    problems.addAll(RestartCheck.problems(reports));
     problems.addAll(SettingsComparison.of(reports).problems());
     checkRedundancy();
     checkOldReleases();

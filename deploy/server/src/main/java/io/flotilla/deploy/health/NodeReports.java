@@ -85,6 +85,12 @@ public record NodeReports(
     return addresses;
   }
 
+  /** The drained nodes that were not asked, because they have no replicas and may be off. */
+  public List<Integer> unasked() {
+    Set<Integer> asked = addresses().keySet();
+    return topology().getDrainedList().stream().filter(node -> !asked.contains(node)).toList();
+  }
+
   /** The node, and those that have reported to run in the same process. */
   public Set<Integer> processOf(int node) {
     Map<Integer, Integer> firsts = new TreeMap<>();

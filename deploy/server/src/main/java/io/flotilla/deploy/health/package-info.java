@@ -6,6 +6,6 @@
  * StopCheck} says whether one node may stop. {@code Checkup} adds backups, roles, space and
  * upgrades, and gives each {@code Problem} a remedy. {@code SiteCheck} is its part for roles and
  * other sites. {@code StandbyComparison} counts what a forced recovery and a promotion would each
- * lose.
+ * lose. {@code RestartCheck} names the nodes that could not start again.
  */
 package io.flotilla.deploy.health;

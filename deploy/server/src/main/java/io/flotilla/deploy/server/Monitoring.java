@@ -14,6 +14,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.monitor.BackupCertificates;
 import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.deploy.monitor.NodeMonitor;
@@ -74,6 +75,7 @@ final class Monitoring implements AutoCloseable {
   private Consumer<Boolean> onReadiness = isReady -> {};
   private Consumer<JournalEntry> entries = entry -> {};
   private volatile NodeHealth disk = NodeHealth.getDefaultInstance();
+  private String startFault = "";
   private volatile String notServing = "recovering its log";
 
   /** Reads the earlier events. Nothing is written before the first new one. */
@@ -120,6 +122,7 @@ final class Monitoring implements AutoCloseable {
                         .filter(address -> !address.isLoopback())
                         .map(HostPort::toString)
                         .orElse(""))
+                .setStartFault(startFault)
                 .setStopReserved(stops.isReserved())
                 .setPortFull(clients.shortage().orElse(""))
                 .build(),
@@ -197,6 +200,17 @@ final class Monitoring implements AutoCloseable {
           Kind.NODE,
           "node %d did not shut down cleanly last time: it was killed, crashed or lost power",
           config.node());
+    }
+  }
+
+  /** The node could not start again, for this reason; empty if it could. On the loop. */
+  void startFault(String fault) {
+    startFault = fault;
+    meter.gauge("flotilla_node_start_fault", fault.isEmpty() ? 0 : 1);
+    if (fault.isEmpty()) {
+      events.info(Kind.NODE, "the files of node %d are in order again", config.node());
+    } else {
+      events.warn(Kind.NODE, "%s", RestartCheck.text(config.node(), fault));
     }
   }
 

@@ -314,6 +314,11 @@ public final class ServerNode implements AutoCloseable {
             new Listener());
     running = Optional.of(node);
     node.start();
+    new StartCheck(
+            loop,
+            then -> node.checkFiles(fault -> then.accept(fault.or(tls::fileFault))),
+            monitoring::startFault)
+        .start();
   }
 
   private void openPorts() throws IOException {

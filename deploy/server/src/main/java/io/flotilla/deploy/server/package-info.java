@@ -7,7 +7,8 @@
  * it.
  *
  * <p>{@code Monitoring} connects {@code deploy.monitor} to the log files and ports. {@code
- * StopService} answers {@code ctl may-stop} and {@code ctl drain}.
+ * StopService} answers {@code ctl may-stop} and {@code ctl drain}. {@code StartCheck} notices that
+ * a running node could not start again.
  *
  * <p>{@code SettingsReload} puts changed settings in force, for an admin on the client port or for
  * systemd on the {@code ReloadSocket}.

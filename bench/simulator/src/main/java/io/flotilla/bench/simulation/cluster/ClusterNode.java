@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -354,6 +355,11 @@ public final class ClusterNode {
   /** The messages that the node has logged since its last start. */
   public List<String> lines() {
     return lines;
+  }
+
+  /** Asks the running node what would keep it from starting again. */
+  public void checkFiles(Consumer<Optional<String>> then) {
+    execute(() -> running.orElseThrow().node().checkFiles(then));
   }
 
   /** Stops it as the signal TERM does, if it has started. The process exits afterwards. */

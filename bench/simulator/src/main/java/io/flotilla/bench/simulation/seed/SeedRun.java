@@ -220,6 +220,7 @@ public final class SeedRun {
     judge();
     compareReplicas();
     settleForGood();
+    FilesInPlace.judge(simulation, cluster.nodes());
     activities.values().forEach(activity -> activity.afterVerdict(run));
     if (simulation.seed() % SLOW_NODE_OF == 1 && exclusions.has(FaultKind.SLOW_NODE)) {
       judgeSlowNode();

@@ -4,6 +4,7 @@
  * <pre>
  * SeedRunner                      runs ranges of seeds
  * ├ SeedRun                       one random run, from bootstrap to verdict
+ * │ ├ FilesInPlace                no node warns falsely that it could not start again
  * │ ├ LostController              an ending that rebuilds the controller
  * │ └ SideScenes                  endings in which the answers of one part are predicted
  * │   ├ SmallStore, StoreRows     a store against a sorted map

@@ -38,6 +38,11 @@ final class DigestComparison {
     return known().size() == replicas.size();
   }
 
+  /** The nodes that have given no digest. */
+  List<Integer> missing() {
+    return replicas.stream().filter(each -> !each.isKnown()).map(ReplicaDigest::node).toList();
+  }
+
   /** Rows of the group. */
   long rows() {
     return common.stream().mapToLong(ReplicaDigest.Shard::rowCount).sum();
@@ -70,6 +75,9 @@ final class DigestComparison {
   }
 
   private String differences(List<ReplicaDigest.Shard> shards) {
+    if (known().size() == 1) {
+      return "no other replica to compare with";
+    }
     List<String> found = new ArrayList<>();
     TreeMap<Integer, ReplicaDigest.Shard> others = new TreeMap<>();
     common.forEach(shard -> others.put(shard.shard(), shard));

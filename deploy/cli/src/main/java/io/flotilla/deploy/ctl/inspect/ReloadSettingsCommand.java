@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.Exit;
@@ -10,13 +11,16 @@ import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.view.ReloadTable;
 import io.flotilla.internal.v1.ReloadSettingsResponse;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -65,9 +69,21 @@ final class ReloadSettingsCommand extends ListingCommand {
           });
       silent.forEach(table::unreachable);
       print(table.rows());
+      warnOfRest(reports, results.values());
       boolean isRefused = results.values().stream().anyMatch(each -> each.failure().isPresent());
       return isRefused || !silent.isEmpty() ? Exit.NO : Exit.DONE;
     }
+  }
+
+  private void warnOfRest(
+      NodeReports reports, Collection<Caller.Result<ReloadSettingsResponse>> results) {
+    Set<Integer> skipped = new TreeSet<>(reports.unasked());
+    results.forEach(
+        each -> each.response().ifPresent(done -> done.getNodesList().forEach(skipped::remove)));
+    if (!skipped.isEmpty()) {
+      shell().warn("the drained nodes " + skipped + " were not asked");
+    }
+    RestartCheck.problems(reports).forEach(fault -> shell().warn(Printable.of(fault.text())));
   }
 
   /** A process reloads all its nodes at once, so a second request would find nothing changed. */

@@ -1,8 +1,10 @@
 package io.flotilla.deploy.ctl.inspect;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -18,11 +20,16 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.health.Problem;
+import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,10 +40,11 @@ import picocli.CommandLine.Option;
     description = {
       "Make every replica read all its data, and compare the rows, sessions and counters of"
           + " each shard. Then check that no Redis collection is missing pages. The cluster keeps"
-          + " serving. The shards column includes shards that a group has handed over to another.",
+          + " serving. The shards column includes shards that a group has handed over to another."
+          + " The controller's replicas are not compared.",
       "",
-      "The exit code is 1 if replicas differ, a key directory was wrong or a collection is"
-          + " broken. Otherwise it is 3 if something could not be checked."
+      "The exit code is 1 if replicas differ, a key directory was wrong, a collection is"
+          + " broken or a node may not be able to start again. Otherwise it is 3 if something could not be checked."
     })
 public final class VerifyCommand extends ListingCommand {
   private static final long RETRY_MILLIS = 1_000;
@@ -46,7 +54,10 @@ public final class VerifyCommand extends ListingCommand {
       description = "Retry until every replica has been compared, with no timeout.")
   private boolean wait;
 
-  private boolean hasFoundWrongDirectory;
+  /** Whether a warning has named a fault that the table need not show. */
+  private boolean hasFoundFault;
+
+  private final Set<Integer> differing = new TreeSet<>();
 
   public VerifyCommand(Shell shell) {
     super(shell);
@@ -54,11 +65,12 @@ public final class VerifyCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    ShardMap map = await(client.admin().query(-1));
+    NodeReports atStart = reports();
     Table table =
         new Table(
             "group", "node", "index", "shards", "rows", "sessions", "digest", "verdict", "what");
 
-    ShardMap map = await(client.admin().query(-1));
     Progress progress = new Progress(shell(), "rows");
     long rows = 0;
     int groups = 0;
@@ -83,15 +95,33 @@ public final class VerifyCommand extends ListingCommand {
     }
     progress.end("compared", rows);
     print(table);
+    warnOfCircumstances(client, map, atStart);
     boolean hasChecked = checkCollections(client, wait && isEqual);
-    if (isEqual && !hasFoundWrongDirectory && !isComplete) {
+    if (isEqual && !hasFoundFault && !isComplete) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
     }
-    if (!isEqual || hasFoundWrongDirectory) {
+    if (!isEqual || hasFoundFault) {
       return Exit.NO;
     }
     return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
+  }
+
+  private NodeReports reports() {
+    try (GrpcRpc rpc = openRpc()) {
+      return askReports(new MonitorClient(rpc, MonitorClient.TIMEOUT));
+    }
+  }
+
+  /** The comparison stands even if the controller no longer answers. */
+  private void warnOfCircumstances(FlotillaClient client, ShardMap map, NodeReports atStart) {
+    ShardMap latest = await(client.admin().query(-1).exceptionally(silence -> map));
+    NodeReports atEnd = reports();
+    VerifyWarnings.ofShards(map, latest).forEach(shell()::warn);
+    VerifyWarnings.ofNodes(atStart, atEnd).forEach(shell()::warn);
+    List<Problem> faults = RestartCheck.problems(atEnd);
+    faults.forEach(fault -> shell().warn(Printable.of(fault.text())));
+    hasFoundFault |= !faults.isEmpty();
   }
 
   /** Ends the command if one is broken. Returns false if a fault has kept them from being read. */
@@ -139,8 +169,10 @@ public final class VerifyCommand extends ListingCommand {
 
   private DigestComparison compare(
       FlotillaClient client, GroupMembers group, ReplicaClient.Progress progress) {
+    GroupMembers members = group;
+    List<Integer> awaited = List.of();
     while (true) {
-      List<ReplicaDigest> digests = Await.end(client.replicas().verify(group, progress));
+      List<ReplicaDigest> digests = Await.end(client.replicas().verify(members, progress));
       digests.stream()
           .filter(ReplicaDigest::hadWrongDirectory)
           .forEach(replica -> warnOfDirectory(group, replica));
@@ -148,11 +180,31 @@ public final class VerifyCommand extends ListingCommand {
       if (comparison.isComplete() || !wait) {
         return comparison;
       }
+      if (!comparison.missing().equals(awaited)) {
+        awaited = comparison.missing();
+        shell().say("still waiting for the replicas of group %d on nodes %s", group.gid(), awaited);
+      }
+      // The replica may have healed before the next run.
+      if (!comparison.isEqual() && differing.add(group.gid())) {
+        hasFoundFault = true;
+        shell().warn("the replicas of group " + group.gid() + " that have responded differ");
+      }
+      members = latestMembers(client, members);
     }
   }
 
+  /** A dead replica may have been replaced, and would be awaited for ever. */
+  private GroupMembers latestMembers(FlotillaClient client, GroupMembers known) {
+    return await(
+        client
+            .admin()
+            .query(-1)
+            .thenApply(map -> map.groups().getOrDefault(known.gid(), known))
+            .exceptionally(silence -> known));
+  }
+
   private void warnOfDirectory(GroupMembers group, ReplicaDigest replica) {
-    hasFoundWrongDirectory = true;
+    hasFoundFault = true;
     shell()
         .warn(
             String.format(

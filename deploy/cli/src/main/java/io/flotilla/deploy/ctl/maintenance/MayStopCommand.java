@@ -12,6 +12,7 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.inspect.MissingReports;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.health.StopCheck;
 import io.flotilla.internal.v1.ReserveStopResponse;
 import java.security.SecureRandom;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
     header = "Check whether a node can be stopped safely.",
     description = {
       "Check whether every group keeps a majority of ready, caught-up voters without the"
-          + " process that runs NODE. The exit code is 0 if so, and 1 if not.",
+          + " process that runs NODE, and whether that process could start again. The exit code is 0 if so, and 1 if not.",
       "",
       "Only --wait reserves the stop. Other callers then count NODE as stopped until it"
           + " restarts, or for at most 60 s."
@@ -49,6 +50,11 @@ public final class MayStopCommand extends ClientCommand {
       names = "--cancel",
       description = "Release the reservation, because NODE will not be stopped.")
   private boolean cancel;
+
+  @Option(
+      names = "--skip-start-check",
+      description = "Agree even if NODE could not start again with its present files.")
+  private boolean skipsStartCheck;
 
   public MayStopCommand(Shell shell) {
     super(shell);
@@ -94,7 +100,10 @@ public final class MayStopCommand extends ClientCommand {
       }
       return silence;
     }
-    String obstacle = StopCheck.obstacle(node, earlier, now);
+    String obstacle =
+        RestartCheck.obstacle(node, now)
+            .filter(any -> !skipsStartCheck)
+            .orElseGet(() -> StopCheck.obstacle(node, earlier, now));
     if (!obstacle.isEmpty()) {
       return obstacle;
     }
