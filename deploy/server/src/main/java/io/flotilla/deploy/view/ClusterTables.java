@@ -5,6 +5,7 @@ import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.ReplacementMessage;
+import java.util.Map;
 
 /** Formats the controller's lists as tables. */
 public final class ClusterTables {
@@ -15,6 +16,11 @@ public final class ClusterTables {
    * draining} while a drained node still has replicas.
    */
   public static Table nodes(NodesResponse nodes) {
+    return nodes(nodes, Map.of());
+  }
+
+  /** The same with a column for {@code releases}, unless there are none. */
+  public static Table nodes(NodesResponse nodes, Map<Integer, String> releases) {
     Table.ByColumn<NodeStatus> table =
         Table.of(nodes.getNodesList()).column("node", node -> node.getNode().getNode());
     if (nodes.getNodesList().stream().anyMatch(node -> node.getProcess() != 0)) {
@@ -32,6 +38,9 @@ public final class ClusterTables {
         .column("links_down", NodeStatus::getLinksDownList);
     if (nodes.getNodesList().stream().anyMatch(ClusterTables::isDraining)) {
       table.column("draining", ClusterTables::isDraining);
+    }
+    if (!releases.isEmpty()) {
+      table.column("release", node -> releases.getOrDefault(node.getNode().getNode(), ""));
     }
     return table;
   }

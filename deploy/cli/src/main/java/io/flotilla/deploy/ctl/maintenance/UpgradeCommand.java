@@ -1,6 +1,7 @@
 package io.flotilla.deploy.ctl.maintenance;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
@@ -26,7 +27,8 @@ import picocli.CommandLine.Option;
     name = "upgrade",
     header = "Show the state of an upgrade, or finish it.",
     description =
-        "Show the cluster's feature level, and what an unfinished upgrade is waiting for."
+        "Show the cluster's feature level, the releases if the nodes differ, and what an"
+            + " unfinished upgrade is waiting for."
             + " The command changes nothing.")
 public final class UpgradeCommand extends ClientCommand {
   UpgradeCommand(Shell shell) {
@@ -45,13 +47,15 @@ public final class UpgradeCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     UpgradeCheck check = new UpgradeCheck(await(client.admin().nodes()));
+    Releases releases = releases(openRpc(), check);
     StatusResponse status = await(client.admin().status());
     int level = FeatureLevel.of(status.getFeatureLevel());
     if (level >= check.target()) {
-      shell().out().println(finished(level));
+      printFinished(shell(), level, releases);
       return Exit.DONE;
     }
     shell().print("the cluster uses feature level %d, so the upgrade can still be undone", level);
+    releases.lines().forEach(shell().out()::println);
     shell()
         .out()
         .println(
@@ -86,8 +90,17 @@ public final class UpgradeCommand extends ClientCommand {
                     .toList());
   }
 
-  private static String finished(int level) {
-    return "the cluster uses feature level " + level + ", and no upgrade is under way";
+  /** Closes {@code rpc}. */
+  private static Releases releases(GrpcRpc rpc, UpgradeCheck check) {
+    try (rpc) {
+      return Releases.ask(rpc, check.nodes());
+    }
+  }
+
+  private static void printFinished(Shell shell, int level, Releases releases) {
+    shell.out().println(releases.verdict(level));
+    releases.lines().forEach(shell.out()::println);
+    releases.warning().ifPresent(shell::warn);
   }
 
   @Command(
@@ -134,7 +147,7 @@ public final class UpgradeCommand extends ClientCommand {
       }
       FinishUpgradeResponse done = await(admin.finishUpgrade());
       done.getWarningsList().forEach(shell()::warn);
-      shell().out().println(finished(done.getFeatureLevel()));
+      printFinished(shell(), done.getFeatureLevel(), releases(openRpc(), check));
     }
   }
 }

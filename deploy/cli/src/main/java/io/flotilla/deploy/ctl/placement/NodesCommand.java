@@ -1,11 +1,15 @@
 package io.flotilla.deploy.ctl.placement;
 
+import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.ctl.maintenance.Releases;
 import io.flotilla.deploy.view.ClusterTables;
+import io.flotilla.v1.NodesResponse;
 import java.io.IOException;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -13,7 +17,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "nodes",
     header = "List the nodes, or forget one.",
-    description = "List the cluster's nodes and the groups that each of them hosts.")
+    description =
+        "List the cluster's nodes and the groups that each of them hosts. If they run different releases, a column shows these.")
 public final class NodesCommand extends ListingCommand {
   private NodesCommand(Shell shell) {
     super(shell);
@@ -26,7 +31,11 @@ public final class NodesCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    print(ClusterTables.nodes(awaitController(client.admin().nodes())));
+    NodesResponse nodes = awaitController(client.admin().nodes());
+    try (GrpcRpc rpc = openRpc()) {
+      Releases releases = Releases.ask(rpc, nodes);
+      print(ClusterTables.nodes(nodes, releases.differ() ? releases.byNode() : Map.of()));
+    }
     return Exit.DONE;
   }
 }
