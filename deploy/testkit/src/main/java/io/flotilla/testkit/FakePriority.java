@@ -104,7 +104,7 @@ final class FakePriority {
     }
   }
 
-  /** A transaction that only reads does not wait. */
+  /** A transaction that only reads does not wait, and ends no priority. */
   void beforeCommit(TransactRequest request, Duration timeout) {
     if (request.getThenCount() + request.getOtherwiseCount() > 0 && !holders.isEmpty()) {
       List<PriorityKey> uses =
@@ -113,8 +113,8 @@ final class FakePriority {
           Stream.concat(request.getThenList().stream(), request.getOtherwiseList().stream())
               .map(Write::getKey);
       await(request.getPriority(), uses, patienceNanos(timeout, written));
+      end(request.getPriority());
     }
-    end(request.getPriority());
   }
 
   private static PriorityKey use(ByteString key) {

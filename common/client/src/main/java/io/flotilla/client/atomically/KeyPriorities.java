@@ -242,10 +242,13 @@ public final class KeyPriorities {
 
   /** The commit passes the run's priorities. If it writes, it also ends those on its keys. */
   public Transaction pass(Transaction commit) {
-    if (held.isEmpty() || commit.request().getThenCount() == 0) {
+    if (held.isEmpty()) {
       return commit;
     }
-    TransactionLimits.keys(commit.request()).forEach(held::remove);
+    // One that only reads takes locks if a key is busy, and would then wait for its own run.
+    if (commit.request().getThenCount() > 0) {
+      TransactionLimits.keys(commit.request()).forEach(held::remove);
+    }
     return new Transaction(commit.request().toBuilder().setPriority(id).build());
   }
 
