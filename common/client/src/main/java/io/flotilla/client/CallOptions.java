@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param executor completes the caller's futures; empty for the loop
  * @param failedWrite the first failure of a write since the last flush
  * @param trace of the observed call that these calls are parts of
+ * @param hasConsistentReads see {@link KeyValueStore#withConsistentReads}
  */
 record CallOptions(
     long deadlineNanos,
@@ -25,7 +26,8 @@ record CallOptions(
     Optional<Executor> executor,
     AtomicReference<Throwable> failedWrite,
     Listeners listeners,
-    Optional<CallTrace> trace) {
+    Optional<CallTrace> trace,
+    boolean hasConsistentReads) {
   /** Above the client's limit, calls fail with BUSY. */
   static final int NO_WINDOW = 0;
 
@@ -42,12 +44,14 @@ record CallOptions(
         Optional.empty(),
         new AtomicReference<>(),
         Listeners.NONE,
-        Optional.empty());
+        Optional.empty(),
+        config.consistentReads());
   }
 
   CallOptions withDeadline(Duration deadline) {
     ClientConfig.checkDeadline(deadline);
-    return new CallOptions(deadline.toNanos(), window, executor, failedWrite, listeners, trace);
+    return new CallOptions(
+        deadline.toNanos(), window, executor, failedWrite, listeners, trace, hasConsistentReads);
   }
 
   CallOptions withWindow(int calls) {
@@ -55,28 +59,57 @@ record CallOptions(
       throw Requests.invalid("a window holds at least one request");
     }
     return new CallOptions(
-        deadlineNanos, calls, executor, new AtomicReference<>(), listeners, trace);
+        deadlineNanos,
+        calls,
+        executor,
+        new AtomicReference<>(),
+        listeners,
+        trace,
+        hasConsistentReads);
   }
 
   CallOptions withExecutor(Executor given) {
     return new CallOptions(
-        deadlineNanos, window, Optional.of(given), failedWrite, listeners, trace);
+        deadlineNanos,
+        window,
+        Optional.of(given),
+        failedWrite,
+        listeners,
+        trace,
+        hasConsistentReads);
   }
 
   /** A caller that waits may occupy the executor's only thread. */
   CallOptions withoutExecutor() {
-    return new CallOptions(deadlineNanos, window, Optional.empty(), failedWrite, listeners, trace);
+    return new CallOptions(
+        deadlineNanos, window, Optional.empty(), failedWrite, listeners, trace, hasConsistentReads);
+  }
+
+  CallOptions withConsistentReads(boolean isOn) {
+    return new CallOptions(deadlineNanos, window, executor, failedWrite, listeners, trace, isOn);
   }
 
   CallOptions withListener(CallListener added) {
     return new CallOptions(
-        deadlineNanos, window, executor, failedWrite, listeners.with(added), trace);
+        deadlineNanos,
+        window,
+        executor,
+        failedWrite,
+        listeners.with(added),
+        trace,
+        hasConsistentReads);
   }
 
   /** The parts of an observed call count for it, and are not reported themselves. */
   CallOptions within(CallTrace call) {
     return new CallOptions(
-        deadlineNanos, window, executor, failedWrite, Listeners.NONE, Optional.of(call));
+        deadlineNanos,
+        window,
+        executor,
+        failedWrite,
+        Listeners.NONE,
+        Optional.of(call),
+        hasConsistentReads);
   }
 
   CallOptions forParts() {
@@ -85,7 +118,13 @@ record CallOptions(
 
   CallOptions forParts(int kind) {
     return new CallOptions(
-        deadlineNanos, kind, Optional.empty(), new AtomicReference<>(), listeners, trace);
+        deadlineNanos,
+        kind,
+        Optional.empty(),
+        new AtomicReference<>(),
+        listeners,
+        trace,
+        hasConsistentReads);
   }
 
   /** The future of a call that has no timeout yet. */

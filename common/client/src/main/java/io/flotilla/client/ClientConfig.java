@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
  * @param onSuccessor what the client does when another cluster takes over from its own
  * @param nesting what happens to calls on a store inside the function of a transaction
  * @param zone where the client runs, or empty; see {@link #withZone}
+ * @param consistentReads whether a transaction's function sees only one state; see {@link
+ *     #withConsistentReads}
  */
 public record ClientConfig(
     List<String> endpoints,
@@ -38,7 +40,8 @@ public record ClientConfig(
     String cluster,
     OnSuccessor onSuccessor,
     Nesting nesting,
-    String zone) {
+    String zone,
+    boolean consistentReads) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
@@ -72,6 +75,19 @@ public record ClientConfig(
     zone = zone.strip();
   }
 
+  /** Settings without consistent reads. */
+  public ClientConfig(
+      List<String> endpoints,
+      Duration deadline,
+      int maxPending,
+      Tls tls,
+      String cluster,
+      OnSuccessor onSuccessor,
+      Nesting nesting,
+      String zone) {
+    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, zone, false);
+  }
+
   /** Settings with the default {@link Nesting} and no zone. */
   public ClientConfig(
       List<String> endpoints,
@@ -101,7 +117,7 @@ public record ClientConfig(
   /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
     return new ClientConfig(
-        endpoints, changed, maxPending, tls, cluster, onSuccessor, nesting, zone);
+        endpoints, changed, maxPending, tls, cluster, onSuccessor, nesting, zone, consistentReads);
   }
 
   /**
@@ -110,7 +126,8 @@ public record ClientConfig(
    * @param id the whole id, as {@code flotilla ctl status} prints it
    */
   public ClientConfig withCluster(String id) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, id, onSuccessor, nesting, zone);
+    return new ClientConfig(
+        endpoints, deadline, maxPending, tls, id, onSuccessor, nesting, zone, consistentReads);
   }
 
   /** A copy for a client that stays at its cluster, and reads it even after a switch-over. */
@@ -120,13 +137,20 @@ public record ClientConfig(
 
   /** A copy that treats a successor differently. */
   public ClientConfig with(OnSuccessor changed) {
-    return new ClientConfig(endpoints, deadline, maxPending, tls, cluster, changed, nesting, zone);
+    return new ClientConfig(
+        endpoints, deadline, maxPending, tls, cluster, changed, nesting, zone, consistentReads);
   }
 
   /** A copy that treats calls inside the function of a transaction differently. */
   public ClientConfig withNesting(Nesting changed) {
     return new ClientConfig(
-        endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed, zone);
+        endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed, zone, consistentReads);
+  }
+
+  /** A copy whose client starts with this choice for {@link KeyValueStore#withConsistentReads}. */
+  public ClientConfig withConsistentReads(boolean isOn) {
+    return new ClientConfig(
+        endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, zone, isOn);
   }
 
   /**
@@ -137,7 +161,7 @@ public record ClientConfig(
    */
   public ClientConfig withZone(String name) {
     return new ClientConfig(
-        endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, name);
+        endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, name, consistentReads);
   }
 
   /**
@@ -168,7 +192,15 @@ public record ClientConfig(
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
     return new ClientConfig(
-        endpoints, deadline, maxPending, shared, cluster, onSuccessor, nesting, zone);
+        endpoints,
+        deadline,
+        maxPending,
+        shared,
+        cluster,
+        onSuccessor,
+        nesting,
+        zone,
+        consistentReads);
   }
 
   static void checkDeadline(Duration deadline) {

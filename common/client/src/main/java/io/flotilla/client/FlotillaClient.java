@@ -101,6 +101,11 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(parts, options.withDeadline(deadline));
   }
 
+  @Override
+  public FlotillaClient withConsistentReads(boolean isOn) {
+    return new FlotillaClient(parts, options.withConsistentReads(isOn));
+  }
+
   /**
    * A variant whose calls block their caller while this client has {@code calls} calls or 16 MiB
    * pending, instead of failing with BUSY. Callers go on in the order in which they came, and the

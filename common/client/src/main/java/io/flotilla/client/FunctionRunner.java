@@ -96,6 +96,7 @@ public abstract class FunctionRunner {
   public static FunctionRunner immediate(
       Object client,
       Nesting nesting,
+      boolean hasConsistentReads,
       EventLoop loop,
       Optional<Executor> executor,
       BooleanSupplier isLate,
@@ -120,7 +121,8 @@ public abstract class FunctionRunner {
             loop,
             executor.orElse(Runnable::run),
             executor.orElse(loop::execute),
-            Optional.empty());
+            Optional.empty(),
+            hasConsistentReads);
     return new FunctionRunner(setting) {
       @Override
       <T> CompletableFuture<T> start(
@@ -170,6 +172,12 @@ public abstract class FunctionRunner {
 
   private static FunctionRunner ofUnknownStore(KeyValueStore store) {
     return immediate(
-        store, Nesting.JOIN, new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
+        store,
+        Nesting.JOIN,
+        /* hasConsistentReads= */ false,
+        new CallerLoop(),
+        Optional.of(Runnable::run),
+        () -> false,
+        () -> 0);
   }
 }

@@ -57,6 +57,22 @@ public interface KeyValueStore extends AutoCloseable {
   KeyValueStore withDeadline(Duration deadline);
 
   /**
+   * A variant, as cheap as {@link #withDeadline}, that turns consistent reads on or off. With them,
+   * all that a run of {@link #atomically} reads was current at one instant of the call, also if the
+   * run is discarded. A read that would break this fails with BUSY, and the function runs again
+   * even if it catches that. Each further read checks all earlier ones, so prefer {@link
+   * TransactionScope#getAll}.
+   *
+   * @throws FlotillaException UNSUPPORTED in a wrapper that does not forward this method. It has
+   *     the choice of the store behind it
+   */
+  default KeyValueStore withConsistentReads(boolean isOn) {
+    throw new FlotillaException(
+        FlotillaException.Code.UNSUPPORTED,
+        "this wrapper does not forward withConsistentReads; call it on the store that is wrapped");
+  }
+
+  /**
    * Executes a transaction over keys of any shards: atomically, at most once, and strictly
    * serializably. Conflicts are retried until the deadline. See {@link TransactionLimits}.
    */
@@ -69,10 +85,10 @@ public interface KeyValueStore extends AutoCloseable {
    * <pre>{@code store.atomically(tx -> tx.get("a").thenAccept(a -> tx.put("b", a.orElse(""))))}
    * </pre>
    *
-   * <p>The function should not block, and should have no other effects. A run may read keys at
-   * different moments, even before the call, but the result or exception of such a run is
-   * discarded. A run also waits for the reads that the function has started and for their stages,
-   * and fails if one of those stages fails unhandled.
+   * <p>The function should not block, and should have no other effects. Without {@link
+   * #withConsistentReads}, a run may read keys at different moments, even before the call, but the
+   * result or exception of such a run is discarded. A run also waits for the reads that the
+   * function has started and for their stages, and fails if one of those stages fails unhandled.
    *
    * <p>A call in the function of another transaction of the same client, or in a stage of one of
    * its reads, is treated as the client's {@link Nesting} says. By default it joins that

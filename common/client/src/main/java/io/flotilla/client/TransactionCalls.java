@@ -155,7 +155,8 @@ final class TransactionCalls {
         seams.loop(),
         executor,
         executor,
-        options.trace());
+        options.trace(),
+        options.hasConsistentReads());
   }
 
   private <T> CompletableFuture<T> run(

@@ -90,7 +90,8 @@ public final class FlotillaAutoConfiguration {
     @Bean
     @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "fake")
     FakeFlotilla flotillaFake(FlotillaProperties properties) {
-      return new FakeFlotilla(properties.nesting());
+      return new FakeFlotilla(properties.nesting())
+          .withConsistentReads(properties.consistentReads());
     }
 
     @Bean
@@ -109,7 +110,8 @@ public final class FlotillaAutoConfiguration {
       return connect(
           ClientConfig.of(cluster.endpoints())
               .withDeadline(properties.deadline())
-              .withNesting(properties.nesting()),
+              .withNesting(properties.nesting())
+              .withConsistentReads(properties.consistentReads()),
           listeners);
     }
   }

@@ -34,6 +34,7 @@ import org.springframework.core.env.Environment;
  * @param zone where the application runs; it reads from the replicas there
  * @param passwordFile the file with the password, which is read again when that is rejected
  * @param tokenFile the file with the token, which is read again when that is rejected
+ * @param consistentReads whether the function of a transaction sees only one state of the store
  */
 @ConfigurationProperties("flotilla")
 public record FlotillaProperties(
@@ -51,11 +52,48 @@ public record FlotillaProperties(
     @DefaultValue("join") Nesting nesting,
     @DefaultValue("") String zone,
     @DefaultValue("") String passwordFile,
-    @DefaultValue("") String tokenFile) {
+    @DefaultValue("") String tokenFile,
+    @DefaultValue("false") boolean consistentReads) {
   static final String CACHE_PREFIX = "cache/";
 
   @ConstructorBinding
   public FlotillaProperties {}
+
+  /** Properties without consistent reads. */
+  public FlotillaProperties(
+      List<String> endpoints,
+      Duration deadline,
+      String ca,
+      String cert,
+      String key,
+      String user,
+      String password,
+      String token,
+      Cache cache,
+      TestKit testKit,
+      String clusterId,
+      Nesting nesting,
+      String zone,
+      String passwordFile,
+      String tokenFile) {
+    this(
+        endpoints,
+        deadline,
+        ca,
+        cert,
+        key,
+        user,
+        password,
+        token,
+        cache,
+        testKit,
+        clusterId,
+        nesting,
+        zone,
+        passwordFile,
+        tokenFile,
+        false);
+  }
 
   /** Properties with no password or token in a file. */
   public FlotillaProperties(
@@ -170,7 +208,8 @@ public record FlotillaProperties(
             .withDeadline(deadline)
             .withCluster(clusterId)
             .withNesting(nesting)
-            .withZone(zone);
+            .withZone(zone)
+            .withConsistentReads(consistentReads);
     if (ca.isEmpty()) {
       require(
           (cert + user + token + tokenFile).isEmpty(),

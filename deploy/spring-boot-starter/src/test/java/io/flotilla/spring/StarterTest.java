@@ -73,6 +73,37 @@ final class StarterTest {
   }
 
   @Test
+  void aPropertyTurnsConsistentReadsOn() {
+    fake.withPropertyValues("flotilla.consistent-reads=true")
+        .run(
+            context -> {
+              var store = context.getBean(FakeFlotilla.class).blocking();
+              store.runAtomically(
+                  tx -> {
+                    boolean hasFirst = tx.exists("first");
+                    if (!hasFirst) {
+                      store.independently(
+                          own -> {
+                            own.put("first", "");
+                            own.put("second", "");
+                            return true;
+                          });
+                    }
+                    if (tx.exists("second") != hasFirst) {
+                      store.independently(
+                          own -> {
+                            own.put("torn", "");
+                            return true;
+                          });
+                    }
+                  });
+              assertThat(store.exists("torn")).isFalse();
+              FlotillaProperties properties = context.getBean(FlotillaProperties.class);
+              assertThat(properties.config(context.getEnvironment()).consistentReads()).isTrue();
+            });
+  }
+
+  @Test
   @Tag("process")
   void theBeanOutlivesAnErrorOfTheClient() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {

@@ -52,7 +52,7 @@ public final class FakeFlotilla implements KeyValueStore {
 
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  /** Its monitor guards all state. All clients share all but the last three fields. */
+  /** Its monitor guards all state. All clients share all but the last four fields. */
   private final FakeRows rows;
 
   private final List<FakeConnection> connections;
@@ -64,6 +64,7 @@ public final class FakeFlotilla implements KeyValueStore {
   private final FakeConnection connection;
   private final Duration deadline;
   private final Optional<Executor> executor;
+  private final boolean hasConsistentReads;
 
   /** An empty store whose clock starts at the current time. */
   public FakeFlotilla() {
@@ -99,13 +100,15 @@ public final class FakeFlotilla implements KeyValueStore {
     this.connections = new CopyOnWriteArrayList<>(List.of(connection));
     this.deadline = DEADLINE_DEFAULT;
     this.executor = Optional.empty();
+    this.hasConsistentReads = false;
   }
 
   private FakeFlotilla(
       FakeFlotilla store,
       FakeConnection connection,
       Duration deadline,
-      Optional<Executor> executor) {
+      Optional<Executor> executor,
+      boolean hasConsistentReads) {
     this.rows = store.rows;
     this.connections = store.connections;
     this.expiry = store.expiry;
@@ -116,6 +119,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.connection = connection;
     this.deadline = deadline;
     this.executor = executor;
+    this.hasConsistentReads = hasConsistentReads;
   }
 
   /**
@@ -123,7 +127,7 @@ public final class FakeFlotilla implements KeyValueStore {
    * they may wait for their reads. It stands for a client's method of the same name.
    */
   public FakeFlotilla withExecutor(Executor executor) {
-    return new FakeFlotilla(this, connection, deadline, Optional.of(executor));
+    return new FakeFlotilla(this, connection, deadline, Optional.of(executor), hasConsistentReads);
   }
 
   /**
@@ -133,7 +137,7 @@ public final class FakeFlotilla implements KeyValueStore {
   public FakeFlotilla newClient() {
     FakeConnection own = new FakeConnection(rows, timers, connection.nesting);
     connections.add(own);
-    return new FakeFlotilla(this, own, DEADLINE_DEFAULT, Optional.empty());
+    return new FakeFlotilla(this, own, DEADLINE_DEFAULT, Optional.empty(), hasConsistentReads);
   }
 
   /**
@@ -285,7 +289,8 @@ public final class FakeFlotilla implements KeyValueStore {
   @Override
   public BlockingStore<String, String> blocking() {
     return BlockingStore.over(
-        new FakeFlotilla(this, connection, deadline, Optional.empty()), loop::inLoop);
+        new FakeFlotilla(this, connection, deadline, Optional.empty(), hasConsistentReads),
+        loop::inLoop);
   }
 
   @Override
@@ -298,7 +303,12 @@ public final class FakeFlotilla implements KeyValueStore {
     Refusals.require(
         deadline.compareTo(Duration.ZERO) > 0 && deadline.compareTo(DEADLINE_MAX) <= 0,
         "the timeout must be above 0 and at most 1 h");
-    return new FakeFlotilla(this, connection, deadline, executor);
+    return new FakeFlotilla(this, connection, deadline, executor, hasConsistentReads);
+  }
+
+  @Override
+  public FakeFlotilla withConsistentReads(boolean isOn) {
+    return new FakeFlotilla(this, connection, deadline, executor, isOn);
   }
 
   @Override
@@ -309,7 +319,11 @@ public final class FakeFlotilla implements KeyValueStore {
       // The closed connection takes no more calls.
       FakeFlotilla last =
           new FakeFlotilla(
-              this, new FakeConnection(rows, timers, connection.nesting), deadline, executor);
+              this,
+              new FakeConnection(rows, timers, connection.nesting),
+              deadline,
+              executor,
+              hasConsistentReads);
       for (Lease lease : connection.coordination.leases()) {
         var unused = last.revoke(lease);
       }
@@ -323,6 +337,7 @@ public final class FakeFlotilla implements KeyValueStore {
     return FunctionRunner.immediate(
         connection,
         connection.nesting,
+        hasConsistentReads,
         loop,
         executor,
         () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos(),

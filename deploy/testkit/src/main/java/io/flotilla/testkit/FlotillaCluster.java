@@ -231,6 +231,11 @@ public final class FlotillaCluster
   }
 
   @Override
+  public KeyValueStore withConsistentReads(boolean isOn) {
+    return client().withConsistentReads(isOn);
+  }
+
+  @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     return client().atomically(function);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 abstract class StoreContract
     implements RangesContract,
         BoundsContract,
+        ConsistentReadsContract,
         CoordinationContract,
         FencedLockContract,
         FeedContract,

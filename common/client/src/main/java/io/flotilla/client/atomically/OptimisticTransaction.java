@@ -81,6 +81,7 @@ public final class OptimisticTransaction<T> {
    * @param runs executes the function
    * @param deliveries completes its reads
    * @param trace hears of the runs and conflicts
+   * @param hasConsistentReads whether its reads pass the {@link ReadChecks}
    */
   public record Setting(
       Client client,
@@ -88,7 +89,8 @@ public final class OptimisticTransaction<T> {
       EventLoop loop,
       Executor runs,
       Executor deliveries,
-      Optional<CallTrace> trace) {}
+      Optional<CallTrace> trace,
+      boolean hasConsistentReads) {}
 
   private final KeyValueStore store;
   private final Function<RunKeys, ? extends CompletionStage<T>> function;
@@ -103,6 +105,7 @@ public final class OptimisticTransaction<T> {
       CurrentRun.get()
           .map(run -> new Throwable("a transaction of another client was started here"));
 
+  private volatile boolean isUnwrapped;
   private volatile boolean asksUnconfirmed;
   private volatile long shortestRunNanos = Long.MAX_VALUE;
 
@@ -132,6 +135,7 @@ public final class OptimisticTransaction<T> {
    *     KeyValueStore#getVersioned} to read unconfirmed
    */
   public CompletableFuture<T> start(boolean isUnwrapped) {
+    this.isUnwrapped = isUnwrapped;
     asksUnconfirmed = isUnwrapped;
     next(0, new KeyPriorities.Used(List.of(), List.of()));
     return result;
@@ -235,6 +239,7 @@ public final class OptimisticTransaction<T> {
     private final Extensions extensions;
     private final long startNanos = setting.loop().nanoTime();
     private final StoredReads reads;
+    private final ReadChecks checks;
     private final RunKeys keys;
 
     Run(int conflicts, KeyPriorities priorities, Extensions extensions) {
@@ -244,7 +249,8 @@ public final class OptimisticTransaction<T> {
       // A replaced leader would give each further run the same outdated rows.
       this.reads = new StoredReads(store, asksUnconfirmed);
       asksUnconfirmed = false;
-      this.keys = new RunKeys(reads, setting, Optional.empty());
+      this.checks = new ReadChecks(reads, priorities, setting.loop(), isUnwrapped);
+      this.keys = new RunKeys(reads, checks, setting, Optional.empty());
     }
 
     void start() {
@@ -254,7 +260,27 @@ public final class OptimisticTransaction<T> {
       }
       setting.trace().ifPresent(trace -> trace.runs.incrementAndGet());
       extensions.endAt(startNanos + PRIORITY_TOTAL_NANOS);
-      keys.run(function, this::succeeded, this::failed);
+      keys.run(
+          function,
+          value -> unlessConflicted(() -> succeeded(value)),
+          failure -> unlessConflicted(() -> failed(failure)));
+    }
+
+    private void unlessConflicted(Runnable end) {
+      Optional<ReadChecks.Conflict> conflict = checks.conflict();
+      // SAFETY early-conflicts-end-the-run: the function may have caught the failure of its read
+      if (conflict.isPresent()) {
+        timeFunction();
+        priorities.end();
+        conflicted(conflict.get().key());
+        return;
+      }
+      end.run();
+    }
+
+    private void timeFunction() {
+      lastFunctionNanos = setting.loop().nanoTime() - startNanos;
+      shortestFunctionNanos = Math.min(shortestFunctionNanos, lastFunctionNanos);
     }
 
     private void succeeded(T value) {
@@ -304,6 +330,11 @@ public final class OptimisticTransaction<T> {
 
     private void validate(Runnable done) {
       List<Compare> compares = reads.compares();
+      if (checks.hasProved(compares)) {
+        priorities.end();
+        done.run();
+        return;
+      }
       // One get is atomic by itself. A page is not, because it may miss a transaction that holds
       // locks.
       if (compares.size() > 1 || compares.stream().anyMatch(Compare::hasRange)) {
@@ -311,9 +342,8 @@ public final class OptimisticTransaction<T> {
         return;
       }
       priorities.end();
-      boolean isUnproved = !compares.isEmpty() && reads.mayBeOutdated();
       // SAFETY lone-reads-are-confirmed: a replaced leader may have given an old value
-      if (isUnproved) {
+      if (reads.mayBeOutdated()) {
         confirm(compares.get(0), done);
         return;
       }
@@ -342,13 +372,11 @@ public final class OptimisticTransaction<T> {
         priorities.end();
         return;
       }
-      long now = setting.loop().nanoTime();
-      lastFunctionNanos = now - startNanos;
-      shortestFunctionNanos = Math.min(shortestFunctionNanos, lastFunctionNanos);
+      timeFunction();
       Transaction transaction = Transaction.when(reads.compares()).then(writes);
       // A small commit is only slow if it waits for another run, which may be waiting for this one.
       if (priorities.needsExtensions() && isSmall(transaction)) {
-        extensions.endAt(now);
+        extensions.endAt(startNanos + lastFunctionNanos);
       }
       CompletableFuture<TransactionResult> commit = send(priorities.pass(transaction));
       Futures.onCancel(result, () -> commit.cancel(false));

@@ -19,6 +19,7 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,11 @@ public final class RunKeys {
   public final AfterCommit afterCommit;
 
   private final StoredReads stored;
+  private final ReadChecks checks;
   private final OptimisticTransaction.Setting setting;
+
+  /** Whether this run, or one that it has joined, has asked for consistent reads. */
+  private final boolean isChecked;
 
   /** The run that this one has joined. Its writes lie between this run and the store. */
   private final Optional<RunKeys> outer;
@@ -56,8 +61,14 @@ public final class RunKeys {
   private final AtomicReference<CompletableFuture<Void>> joined =
       new AtomicReference<>(CompletableFuture.allOf());
 
-  RunKeys(StoredReads stored, OptimisticTransaction.Setting setting, Optional<RunKeys> outer) {
+  RunKeys(
+      StoredReads stored,
+      ReadChecks checks,
+      OptimisticTransaction.Setting setting,
+      Optional<RunKeys> outer) {
     this.stored = stored;
+    this.checks = checks;
+    this.isChecked = setting.hasConsistentReads() || outer.filter(run -> run.isChecked).isPresent();
     this.setting = setting;
     this.outer = outer;
     this.stages = new RunStages(setting.loop());
@@ -139,7 +150,7 @@ public final class RunKeys {
 
   /** The keys of a transaction that joins this run. */
   RunKeys inner(OptimisticTransaction.Setting ofInner) {
-    return new RunKeys(stored, ofInner, Optional.of(this));
+    return new RunKeys(stored, checks, ofInner, Optional.of(this));
   }
 
   /** Completes when the earlier turns have ended. Later ones wait for {@code turn} too. */
@@ -204,9 +215,18 @@ public final class RunKeys {
   public CompletableFuture<Map<ByteString, ByteString>> readAll(Collection<ByteString> keys) {
     enter();
     try {
-      Map<ByteString, CompletableFuture<Optional<ByteString>>> values = new LinkedHashMap<>();
-      keys.forEach(key -> values.put(key, value(key)));
-      return deliver(CompletableFuture.allOf(values.values().toArray(CompletableFuture<?>[]::new)))
+      Map<ByteString, Supplier<Optional<ByteString>>> values = new LinkedHashMap<>();
+      List<CompletableFuture<?>> answers = new ArrayList<>();
+      for (ByteString key : keys) {
+        KeyWrites own = writesOf(key);
+        CompletableFuture<Optional<VersionedValue>> before =
+            own.needsStored()
+                ? stored.get(key, isChecked)
+                : CompletableFuture.completedFuture(Optional.empty());
+        answers.add(before);
+        values.put(key, () -> own.after(before.join().map(row -> row.valueOf(key))));
+      }
+      return deliver(checked(CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))))
           .delivered
           .thenApply(all -> existing(values))
           .toCompletableFuture();
@@ -215,17 +235,10 @@ public final class RunKeys {
     }
   }
 
-  private CompletableFuture<Optional<ByteString>> value(ByteString key) {
-    KeyWrites own = writesOf(key);
-    CompletableFuture<Optional<VersionedValue>> before =
-        own.needsStored() ? stored.get(key) : CompletableFuture.completedFuture(Optional.empty());
-    return before.thenApply(found -> own.after(found.map(row -> row.valueOf(key))));
-  }
-
   private static Map<ByteString, ByteString> existing(
-      Map<ByteString, CompletableFuture<Optional<ByteString>>> values) {
+      Map<ByteString, Supplier<Optional<ByteString>>> values) {
     Map<ByteString, ByteString> found = new LinkedHashMap<>();
-    values.forEach((key, value) -> value.join().ifPresent(bytes -> found.put(key, bytes)));
+    values.forEach((key, value) -> value.get().ifPresent(bytes -> found.put(key, bytes)));
     return found;
   }
 
@@ -249,7 +262,8 @@ public final class RunKeys {
           writesOf(key)
               .expiry()
               .map(RunKeys::deadlineOf)
-              .orElseGet(() -> stored.deadline(key).thenApply(GetResponse::getExpiresAtMs));
+              .orElseGet(
+                  () -> checked(stored.deadline(key)).thenApply(GetResponse::getExpiresAtMs));
       return deliver(millis)
           .delivered
           .thenApply(at -> Optional.of(at).filter(any -> at != 0).map(Instant::ofEpochMilli))
@@ -283,14 +297,26 @@ public final class RunKeys {
   private CompletableFuture<ScanPage> page(RunScan scan) {
     enter();
     try {
-      return deliver(stored.page(scan)).delivered.thenApply(scan::merged).toCompletableFuture();
+      return deliver(checked(stored.page(scan)))
+          .delivered
+          .thenApply(scan::merged)
+          .toCompletableFuture();
     } finally {
       leave();
     }
   }
 
   private CompletableFuture<Optional<VersionedValue>> stored(ByteString key) {
-    return reads.computeIfAbsent(key, any -> deliver(stored.get(key))).delivered;
+    return reads.computeIfAbsent(key, any -> deliver(checked(stored.get(key, isChecked))))
+        .delivered;
+  }
+
+  private <T> CompletableFuture<T> checked(CompletableFuture<T> answer) {
+    // SAFETY answers-wait-for-their-check: the function would see a state that never existed
+    if (isChecked) {
+      return checks.checked(answer);
+    }
+    return answer;
   }
 
   private <T> RunRead<T> deliver(CompletableFuture<T> answer) {

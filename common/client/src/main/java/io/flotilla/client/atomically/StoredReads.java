@@ -8,6 +8,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Compare;
@@ -61,9 +62,14 @@ final class StoredReads {
     return mayBeOutdated;
   }
 
-  /** Asks the store once for each key. */
-  CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
-    if (!asksUnconfirmed) {
+  /**
+   * Asks the store once for each key.
+   *
+   * @param isChecked whether {@link ReadChecks} gets the answer. A first get is then confirmed,
+   *     which saves its check
+   */
+  CompletableFuture<Optional<VersionedValue>> get(ByteString key, boolean isChecked) {
+    if (!asksUnconfirmed || (isChecked && gets.isEmpty())) {
       // An application's wrapper may map keys or decode values in this method.
       return gets.computeIfAbsent(key, any -> own(() -> store.getVersioned(key)));
     }
@@ -84,8 +90,13 @@ final class StoredReads {
   CompletableFuture<Boolean> isCurrent(Compare read) {
     // In a stage, so that a wrapper's exception does not reach the caller.
     return CompletableFuture.completedFuture(read.getKey())
-        .thenCompose(key -> store.call(key, () -> Requests.exists(key), Outcome::getGet))
+        .thenCompose(this::exists)
         .thenApply(now -> now.getVersion() == read.getVersion());
+  }
+
+  /** Executes a transaction that only compares. */
+  CompletableFuture<TransactionResult> compare(Transaction check) {
+    return own(() -> store.transact(check));
   }
 
   /** Reads a key that the commit does not compare. */
@@ -95,8 +106,11 @@ final class StoredReads {
   }
 
   CompletableFuture<GetResponse> deadline(ByteString key) {
-    return deadlines.computeIfAbsent(
-        key, any -> own(() -> store.call(key, () -> Requests.exists(key), Outcome::getGet)));
+    return deadlines.computeIfAbsent(key, this::exists);
+  }
+
+  private CompletableFuture<GetResponse> exists(ByteString key) {
+    return own(() -> store.call(key, () -> Requests.exists(key), Outcome::getGet));
   }
 
   CompletableFuture<ScanPage> page(RunScan scan) {

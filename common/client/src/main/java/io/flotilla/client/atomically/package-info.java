@@ -6,6 +6,7 @@
  * OptimisticTransaction   runs the function, and commits if its reads are still current
  * ├ RunKeys, RunRead      the reads and writes of one run; one of its reads
  * │ ├ KeyWrites, RunScan  the writes of one key; a page with those writes
+ * │ ├ ReadChecks          holds answers back until they agree, for consistent reads
  * │ └ StoredReads         the answers of the store, which the commit compares
  * │   └ ScannedPage       compares the keys of overlapping pages once
  * ├ RunStages             the stages that a run waits for

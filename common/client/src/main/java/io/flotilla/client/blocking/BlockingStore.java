@@ -99,6 +99,11 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     return new BlockingStore<>(store.withDeadline(deadline), waits, layout, ttl);
   }
 
+  /** The same store with or without {@link KeyValueStore#withConsistentReads consistent reads}. */
+  public BlockingStore<K, V> withConsistentReads(boolean isOn) {
+    return new BlockingStore<>(store.withConsistentReads(isOn), waits, layout, ttl);
+  }
+
   /** The same store with another {@link Coordination#withTtl TTL} for locks and kept leases. */
   public BlockingStore<K, V> withLockTtl(Duration ttl) {
     return new BlockingStore<>(store, waits, layout, Optional.of(ttl));

@@ -33,9 +33,13 @@ import java.util.stream.Stream;
  * Callers run random functions in {@code atomically}, which read, scan, write, nest and throw. Each
  * that writes leaves a receipt in its home shard, so the ledger has the order of the commits. Run
  * one after another in that order, the functions must read what they have read, and leave what the
- * keys have held.
+ * keys have held. Half of the calls have consistent reads, so each of their runs must have read one
+ * of those states, also a run that was discarded.
  */
 public final class Functions implements Activity {
+  /** The situation of a run that the judge would refuse if its call had consistent reads. */
+  public static final String MISLED = "function without consistent reads that saw no single state";
+
   private static final String RECEIPTS = "fn-receipt/";
   private static final int RECEIPT_KEYS = 16;
   private static final long THINK_NANOS_MAX = 150_000_000;
@@ -56,6 +60,7 @@ public final class Functions implements Activity {
   private static final class Call {
     final Body body;
     final boolean writes;
+    final boolean hasConsistentReads;
     final int begin;
     final List<Body> committed = new ArrayList<>();
 
@@ -65,13 +70,25 @@ public final class Functions implements Activity {
     /** Whether its caller got the result or the exception of its last run. */
     boolean isAnswered;
 
-    int runs;
-    List<String> seen = List.of();
+    /** What each run has read. */
+    final List<List<String>> runs = new ArrayList<>();
 
-    Call(Body body, boolean writes, int begin) {
+    Call(Body body, boolean writes, boolean hasConsistentReads, int begin) {
+      this.hasConsistentReads = hasConsistentReads;
       this.body = body;
       this.writes = writes;
       this.begin = begin;
+    }
+
+    List<String> seen() {
+      return runs.isEmpty() ? List.of() : runs.get(runs.size() - 1);
+    }
+
+    /** What it must read in each of the states during the call. */
+    List<List<String>> possible(NavigableMap<Integer, ModelKeys> states) {
+      return states.subMap(states.floorKey(begin), true, end, true).values().stream()
+          .map(keys -> expect(keys.copy()))
+          .toList();
     }
 
     List<String> expect(ModelKeys keys) {
@@ -82,7 +99,7 @@ public final class Functions implements Activity {
 
     @Override
     public String toString() {
-      return body + ", which has read " + seen;
+      return body + ", which has read " + runs;
     }
   }
 
@@ -120,21 +137,26 @@ public final class Functions implements Activity {
     }
     boolean writes = random.nextInt(4) > 0;
     Call call =
-        new Call(bodies.orElseThrow().draw(writes), writes, run.applied.ledger().now().entries());
+        new Call(
+            bodies.orElseThrow().draw(writes),
+            writes,
+            random.nextBoolean(),
+            run.applied.ledger().now().entries());
     String number = Integer.toString(calls.size());
     String receipt = RECEIPTS + bodies.orElseThrow().home() + calls.size() % RECEIPT_KEYS;
     calls.add(call);
     busy++;
     CompletableFuture<Boolean> result =
-        store.atomically(
-            tx -> {
-              call.runs++;
-              call.seen = new ArrayList<>();
-              if (writes) {
-                tx.put(receipt, number);
-              }
-              return call.body.run(new FunctionStep.Context(tx, call.seen, call.committed));
-            });
+        store
+            .withConsistentReads(call.hasConsistentReads)
+            .atomically(
+                tx -> {
+                  call.runs.add(new ArrayList<>());
+                  if (writes) {
+                    tx.put(receipt, number);
+                  }
+                  return call.body.run(new FunctionStep.Context(tx, call.seen(), call.committed));
+                });
     run.then(
         result.handle((done, failure) -> Optional.ofNullable(failure)),
         failure -> {
@@ -181,20 +203,40 @@ public final class Functions implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     NavigableMap<Integer, ModelKeys> states = replay(run);
-    for (Call call : calls) {
-      if (call.isAnswered && (!call.writes || call.body.isAbandoned())) {
-        boolean fits =
-            states.subMap(states.floorKey(call.begin), true, call.end, true).values().stream()
-                .anyMatch(keys -> call.expect(keys.copy()).equals(call.seen));
-        Check.that(fits, "functions: no state during the call fits %s", call);
-      }
-    }
+    calls.forEach(call -> judgeRuns(run, call, call.possible(states)));
     bodies.orElseThrow().keys().forEach(key -> requireHistory(run, key, states.values()));
     keyed.judge(run);
-    count(run, "function that has run again", call -> call.runs > 1);
-    count(run, "function with priority", call -> call.runs > 2);
+    count(run, "function that has run again", call -> call.runs.size() > 1);
+    count(run, "function with priority", call -> call.runs.size() > 2);
     count(run, "function with a scan", call -> has(call, FunctionStep.Scan.class));
     count(run, "function inside another", call -> has(call, FunctionStep.Nested.class));
+  }
+
+  private static void judgeRuns(Run run, Call call, List<List<String>> possible) {
+    if (call.isAnswered && (!call.writes || call.body.isAbandoned())) {
+      Check.that(
+          possible.contains(call.seen()), "functions: no state during the call fits %s", call);
+    }
+    long misled =
+        call.runs.stream()
+            .filter(seen -> possible.stream().noneMatch(all -> startsWith(all, seen)))
+            .count();
+    if (call.hasConsistentReads) {
+      Check.that(misled == 0, "functions: consistent reads have shown no single state to %s", call);
+      run.reached(
+          "function cut short by consistent reads",
+          call.runs.stream()
+              .filter(seen -> call.isAnswered && seen.size() < call.seen().size())
+              .count());
+    } else {
+      // The seeds must reach this, which shows that the check above can fail.
+      run.reached(MISLED, misled);
+    }
+  }
+
+  /** A run may have ended before its last read. */
+  private static boolean startsWith(List<String> all, List<String> first) {
+    return first.size() <= all.size() && all.subList(0, first.size()).equals(first);
   }
 
   /** The keys after each commit, by the number of the ledger's entries from which they hold. */
@@ -216,7 +258,10 @@ public final class Functions implements Activity {
         ModelKeys keys = states.lastEntry().getValue().copy();
         List<String> expected = call.expect(keys);
         Check.that(
-            expected.equals(call.seen), "functions: a single copy gives %s to %s", expected, call);
+            expected.equals(call.seen()),
+            "functions: a single copy gives %s to %s",
+            expected,
+            call);
         states.put(receipt.entry() + 1, keys);
       }
     }

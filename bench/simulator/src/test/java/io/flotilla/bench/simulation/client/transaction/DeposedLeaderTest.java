@@ -105,6 +105,24 @@ final class DeposedLeaderTest {
     assertThat(seen).containsExactly("new");
   }
 
+  @Test
+  void consistentReadsNeverSeeTheOldValue() {
+    client = client.withConsistentReads(true);
+    run(tx -> tx.get(bytes(KEY)).thenAccept(value -> see(value.orElseThrow())));
+    assertThat(seen).containsExactly("new");
+  }
+
+  @Test
+  void consistentReadsInAJoinedFunctionCheckWhatItsCallerHasRead() {
+    FlotillaClient careful = client.withConsistentReads(true);
+    run(
+        tx ->
+            tx.get(KEY)
+                .thenCompose(any -> careful.atomically(inner -> inner.get(bytes(KEY))))
+                .thenAccept(value -> see(value.orElseThrow())));
+    assertThat(seen).containsExactly("new");
+  }
+
   private void assertRunsAgain(BiConsumer<TransactionScope, String> then) {
     run(tx -> tx.get(bytes(KEY)).thenAccept(value -> then.accept(tx, see(value.orElseThrow()))));
     assertThat(seen).containsExactly("old", "new");

@@ -1,0 +1,164 @@
+package io.flotilla.client.atomically;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.FailedCondition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Gives one run consistent reads. The store keeps no old versions, so two reads may show a transfer
+ * half done. This class holds each answer back until all answers so far are known to have been
+ * current at one instant of the call. If they were not, the run has a conflict, and sees no more.
+ *
+ * <p>A check covers the new answers as well as the earlier ones. Checking only the earlier ones
+ * fails for a key that is created and deleted in between, and for reads that are in flight
+ * together. Checks may overlap, because the one that begins last covers all that the others do.
+ *
+ * <p>Any thread.
+ */
+final class ReadChecks {
+  /** Up to so many gets are cheaper than a transaction, which asks each of its groups twice. */
+  private static final int SINGLE_CHECKS_MAX = 8;
+
+  /**
+   * Reads that no longer agree.
+   *
+   * @param key one that has changed, if the store has named it
+   */
+  record Conflict(Optional<ByteString> key) {}
+
+  private final StoredReads reads;
+  private final KeyPriorities priorities;
+  private final EventLoop loop;
+  private final boolean isUnwrapped;
+
+  /** The reads in flight share the check that follows the last of them. */
+  private final AtomicInteger unanswered = new AtomicInteger();
+
+  private final Queue<CompletableFuture<Boolean>> unchecked = new ConcurrentLinkedQueue<>();
+  private volatile List<Compare> proved = List.of();
+  private volatile Optional<Conflict> conflict = Optional.empty();
+
+  /**
+   * @param isUnwrapped false for a store that may map the keys of its gets and transactions
+   */
+  ReadChecks(StoredReads reads, KeyPriorities priorities, EventLoop loop, boolean isUnwrapped) {
+    this.reads = reads;
+    this.priorities = priorities;
+    this.loop = loop;
+    this.isUnwrapped = isUnwrapped;
+  }
+
+  /** The conflict that a check has found. It stays, whatever the function makes of its failure. */
+  Optional<Conflict> conflict() {
+    return conflict;
+  }
+
+  /**
+   * Whether a check has shown that {@code compares} held at one instant of the call, or there are
+   * none.
+   */
+  boolean hasProved(List<Compare> compares) {
+    return compares.isEmpty() || proved.equals(compares);
+  }
+
+  /** The result of {@code answer}, once it agrees with all others. It fails with BUSY if not. */
+  <T> CompletableFuture<T> checked(CompletableFuture<T> answer) {
+    CompletableFuture<Boolean> check = new CompletableFuture<>();
+    unanswered.incrementAndGet();
+    Futures.whenDone(
+        loop,
+        answer,
+        (value, failure) -> {
+          if (failure == null) {
+            unchecked.add(check);
+          } else {
+            check.completeExceptionally(failure);
+          }
+          if (unanswered.decrementAndGet() == 0) {
+            checkAnswers();
+          }
+        });
+    return check.thenCompose(passed -> answer);
+  }
+
+  private void checkAnswers() {
+    List<CompletableFuture<Boolean>> covered = new ArrayList<>();
+    for (var next = unchecked.poll(); next != null; next = unchecked.poll()) {
+      covered.add(next);
+    }
+    if (covered.isEmpty()) {
+      return;
+    }
+    // In a stage, so that a wrapper's exception fails the reads.
+    CompletableFuture<Boolean> passed =
+        CompletableFuture.completedFuture(reads)
+            .thenApply(StoredReads::compares)
+            .thenCompose(all -> conflictOf(all).thenApply(found -> passOrThrow(all, found)));
+    Futures.whenDone(
+        loop,
+        passed,
+        (yes, failure) ->
+            covered.forEach(
+                failure == null
+                    ? check -> check.complete(yes)
+                    : check -> check.completeExceptionally(failure)));
+  }
+
+  private boolean passOrThrow(List<Compare> compares, Optional<Conflict> found) {
+    if (found.isPresent()) {
+      conflict = found;
+      throw FlotillaException.atKey(
+          Code.BUSY,
+          "another writer has changed what the transaction read, so this run of its function is"
+              + " discarded; let this exception pass",
+          found.get().key());
+    }
+    proved = compares;
+    return true;
+  }
+
+  private CompletableFuture<Optional<Conflict>> conflictOf(List<Compare> compares) {
+    if (conflict.isPresent() || hasProved(compares)) {
+      return CompletableFuture.completedFuture(conflict);
+    }
+    boolean isOneGet = compares.size() == 1 && !compares.get(0).hasRange();
+    // SAFETY first-reads-are-current: a replaced leader may have given an old value
+    if (isOneGet && !reads.mayBeOutdated()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    boolean isFew = isUnwrapped && compares.size() <= SINGLE_CHECKS_MAX;
+    // SAFETY only-versions-last: an absent key or a range can change, and change back
+    if (isFew && compares.stream().allMatch(read -> read.getVersion() > 0)) {
+      return askEach(compares);
+    }
+    return reads
+        .compare(priorities.pass(Transaction.when(compares)))
+        .thenApply(
+            result ->
+                result.succeeded()
+                    ? Optional.empty()
+                    : Optional.of(new Conflict(result.failed().map(FailedCondition::getKey))));
+  }
+
+  /** A version never returns. So if each key still has its own, all had them when this began. */
+  private CompletableFuture<Optional<Conflict>> askEach(List<Compare> compares) {
+    return Futures.all(compares.stream().map(reads::isCurrent).toList())
+        .thenApply(
+            areCurrent ->
+                Optional.of(areCurrent.indexOf(false))
+                    .filter(index -> index >= 0)
+                    .map(index -> new Conflict(Optional.of(compares.get(index).getKey()))));
+  }
+}
