@@ -85,6 +85,11 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)
   private Optional<String> zone = Optional.empty();
 
+  @Option(
+      names = "--consistent-reads",
+      description = "Run the transfers with consistent reads in their functions.")
+  private boolean hasConsistentReads;
+
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private Optional<Path> page = Optional.empty();
 
@@ -111,7 +116,9 @@ final class BenchCommand extends EndpointsCommand {
     ResultJson format = new ResultJson(protocol(), connections);
     baseline.prepare(loads.stream().map(format::load).toList());
     BenchKeys keys = new BenchKeys(shell(), config(), protocol(), cleans);
-    try (Crowd clients = new Crowd(connections, protocol(), configIn(zone))) {
+    try (Crowd clients =
+        new Crowd(
+            connections, protocol(), configIn(zone).withConsistentReads(hasConsistentReads))) {
       checkFiles(loads.get(0));
       clients.onWarning(this::warnOfClient);
       return conclude(run(clients.targets(), loads, keys), format, keys);
@@ -284,6 +291,9 @@ final class BenchCommand extends EndpointsCommand {
     }
     if (cleans && protocol() == Protocol.ETCD) {
       throw CommandFailure.usage("--clean does not work with --protocol etcd");
+    }
+    if (hasConsistentReads && protocol() != Protocol.LIBRARY) {
+      throw CommandFailure.usage("--consistent-reads needs --protocol library");
     }
     if (connections < 1 || loads.stream().anyMatch(load -> load.concurrency() < connections)) {
       throw CommandFailure.usage("--connections must be 1 to --concurrency");
