@@ -194,10 +194,16 @@ public final class InboundConnection {
       }
     }
 
-    /** gRPC and Netty close a connection whose handshake is malformed or takes too long. */
+    /**
+     * gRPC and Netty close a connection whose handshake is malformed or takes too long. One that
+     * has sent nothing has begun none, and is usually the check of a load balancer.
+     */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
-      if (!isEstablished && channel.isActive() && !((DuplexChannel) channel).isInputShutdown()) {
+      if (bytes > 0
+          && !isEstablished
+          && channel.isActive()
+          && !((DuplexChannel) channel).isInputShutdown()) {
         report(Reason.HANDSHAKE, "the handshake did not finish");
       }
       var unused = context.close(promise);

@@ -153,6 +153,27 @@ final class PortGuardTest {
   }
 
   @Test
+  void checkOfALoadBalancerThatSendsNothingIsNoRejection() throws Exception {
+    serve(node(true), LoginLimits.DEFAULT);
+    for (boolean resets : List.of(false, true)) {
+      Socket check = connect(1);
+      awaitWaiting(1);
+      check.setSoLinger(resets, 0);
+      check.close();
+      awaitWaiting(0);
+    }
+
+    assertThat(rejections).isEmpty();
+  }
+
+  private void awaitWaiting(int connections) throws InterruptedException {
+    for (int poll = 0; guard.waiting() != connections; poll++) {
+      assertThat(poll).isLessThan(WAIT_MILLIS / 10);
+      Thread.sleep(10);
+    }
+  }
+
+  @Test
   void plaintextOnATlsPortIsRefused() throws Exception {
     serve(node(true), TWO);
     Socket socket = connect(1);
