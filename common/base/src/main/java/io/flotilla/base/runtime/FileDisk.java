@@ -31,6 +31,8 @@ public final class FileDisk implements Disk {
   private static final List<String> DISK_ERRORS =
       List.of("Input/output error", "I/O error", "Bad message", "Structure needs cleaning");
 
+  private static final String NO_INODES = "; bytes are free, so check inodes (df -i) and quotas";
+
   private final Path root;
   private final Share share;
   private volatile Limits limits;
@@ -273,7 +275,15 @@ public final class FileDisk implements Disk {
     boolean saysFull =
         words.endsWith("no space left on device") || words.endsWith("quota exceeded");
     if (isUnnamed && (saysFull || usableBytes() < bytes + NEARLY_FULL_BYTES)) {
-      return new DiskException.Full("no space to " + what + " " + path + ": " + cause.getMessage());
+      boolean hasBytes = usableBytes() >= bytes + NEARLY_FULL_BYTES;
+      return new DiskException.Full(
+          "no space to "
+              + what
+              + " "
+              + path
+              + ": "
+              + cause.getMessage()
+              + (hasBytes ? NO_INODES : ""));
     }
     return broken(what, path, cause);
   }

@@ -313,7 +313,13 @@ public final class ClusterHealth implements JsonText {
     if (!report.getNotReady().isEmpty()) {
       add(Urgency.WARNING, node + " is not ready: " + report.getNotReady(), SEE_EVENTS);
     }
-    if (!report.getNoSpace().isEmpty()) {
+    if (report.getDiskFull() && report.getHeadroomBytes() > 0) {
+      long mebibytes = report.getDiskAvailableBytes() >> 20;
+      add(
+          Urgency.CRITICAL,
+          "the disk of " + node + " refuses writes, although " + mebibytes + " MiB are free",
+          "check its inodes with df -i, and the quotas of its file system");
+    } else if (!report.getNoSpace().isEmpty()) {
       add(Urgency.CRITICAL, report.getNoSpace(), MAKE_ROOM);
     } else if (report.getDiskFull()) {
       add(Urgency.CRITICAL, "the disk of " + node + " is full", MAKE_ROOM);

@@ -217,6 +217,21 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aDiskWithoutInodesIsNotCalledFull() {
+    NodeHealth.Builder refusing =
+        node(3, 1)
+            .setDiskFull(true)
+            .setNoSpace("the disk of node 3 is full")
+            .setHeadroomBytes(500 << 20)
+            .setDiskAvailableBytes(900 << 20);
+
+    assertThat(judge(node(1, 1), node(2, 1), refusing).problems())
+        .contains("the disk of node 3 refuses writes, although 900 MiB are free");
+    assertThat(judge(node(1, 1), node(2, 1), refusing.setHeadroomBytes(-1)).problems())
+        .contains("the disk of node 3 is full");
+  }
+
+  @Test
   void aReplicaWithoutSpaceForItsSnapshotIsNamedAndDoesNotCount() {
     NodeHealth.Builder stalled = node(3, 1);
     stalled.getReplicasBuilder(0).setStalled("its snapshot does not fit");
