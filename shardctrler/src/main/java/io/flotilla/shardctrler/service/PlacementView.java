@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The placement and its plan as operators see them. Pure. */
 final class PlacementView {
@@ -60,8 +61,7 @@ final class PlacementView {
     Map<Integer, List<GroupFacts>> byNode = new TreeMap<>();
     for (GroupFacts group : facts.groups()) {
       if (group.gid() != Seats.GID) {
-        group
-            .nodes()
+        holders(group, facts)
             .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(group));
       }
     }
@@ -85,6 +85,17 @@ final class PlacementView {
           .setOperations(led.stream().mapToLong(GroupFacts::operations).sum());
     }
     return response.build();
+  }
+
+  /** A drained node counts until its replica has gone, or it would look ready to be stopped. */
+  private static Stream<Integer> holders(GroupFacts group, ClusterFacts facts) {
+    Stream<Integer> draining =
+        group.change().stream()
+            .flatMap(change -> Stream.of(change.from(), change.to()))
+            .flatMap(node -> Stream.ofNullable(facts.nodes().get(node)))
+            .filter(NodeFacts::isDrained)
+            .map(NodeFacts::id);
+    return Stream.concat(group.nodes().stream(), draining).distinct();
   }
 
   /** Counts the controller's replica, and one whose removal has not ended. */

@@ -25,7 +25,7 @@ record BalanceWait(Shell shell, AdminClient admin, List<Integer> expected) {
   private static final long POLL_MILLIS = 500;
 
   /** A server that has just been started registers within this time. */
-  private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Prints what follows from a new replication factor, and with the option also its end. */
   static void afterChange(Shell shell, AdminClient admin, WaitOption wait) {

@@ -1,7 +1,10 @@
 package io.flotilla.deploy.ctl.placement;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import java.util.ArrayList;
@@ -18,6 +21,11 @@ import picocli.CommandLine.Parameters;
         "Create group GID on the given nodes, and rebalance shards onto it. Separate the"
             + " nodes with spaces or commas.")
 public final class JoinCommand extends WaitingCommand {
+  /** Part of the controller's rejection of an unknown id. Every release words it so. */
+  private static final String NOT_REGISTERED = " has never registered";
+
+  private static final long POLL_MILLIS = 200;
+
   @Option(names = "--no-rebalance", description = "Do not move any shards.")
   private boolean hold;
 
@@ -38,7 +46,24 @@ public final class JoinCommand extends WaitingCommand {
             .addGroups(JoinGroup.newBuilder().setGid(gid).addAllNodes(nodes))
             .setHold(hold)
             .build();
-    long version = versionOf(await(client.admin().join(request)));
+    long version = versionOf(join(client, request));
     return changed(client, version, WaitingCommand::isSpread);
+  }
+
+  /** A node registers only some time after its start, or after {@code init}. */
+  private ChangeResponse join(FlotillaClient client, JoinRequest request) {
+    long startNanos = System.nanoTime();
+    while (true) {
+      try {
+        return await(client.admin().join(request));
+      } catch (FlotillaException failure) {
+        if (failure.code() != FlotillaException.Code.INVALID_ARGUMENT
+            || !FlotillaException.reasonOf(failure).contains(NOT_REGISTERED)
+            || System.nanoTime() - startNanos > BalanceWait.ARRIVAL_NANOS) {
+          throw failure;
+        }
+      }
+      Await.pause(POLL_MILLIS);
+    }
   }
 }
