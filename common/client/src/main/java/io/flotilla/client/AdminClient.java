@@ -15,6 +15,7 @@ import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.client.request.PublicApi.Users;
 import io.flotilla.client.request.RetriedCall;
 import io.flotilla.v1.AbandonRequest;
+import io.flotilla.v1.AdmitNodeRequest;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
@@ -242,6 +243,14 @@ public final class AdminClient {
   /** Drains nodes or changes the replication factor. A dry run only returns the plan. */
   public CompletableFuture<ChangeResponse> resize(ResizeRequest request) {
     return call(Controller.RESIZE, request);
+  }
+
+  /**
+   * Gives the id of a silent node at once to the new machine that waits for it. The replicas of the
+   * silent node then count as lost. It is refused unless exactly one machine waits.
+   */
+  public CompletableFuture<ChangeResponse> admitNode(int node) {
+    return call(Controller.ADMIT_NODE, AdmitNodeRequest.newBuilder().setNode(node).build());
   }
 
   /** Removes a node that is stopped and holds no replica. An unknown node is refused. */

@@ -127,6 +127,11 @@ public final class PlacementDriver {
     return latest.map(reports -> forecast.nodes(reports, this::repairsOnceLost)).orElse(List.of());
   }
 
+  /** For how long {@code id} has not responded; 0 if it has responded to the latest survey. */
+  public long silentNanos(int id) {
+    return nodes.silences(loop.nanoTime()).getOrDefault(id, 0L);
+  }
+
   /** The plan of a paused placement has all repairs, and nothing else. */
   private Plan repairsOnceLost(SurveyReports reports) {
     Optional<NodeObservations> later = Optional.of(nodes.withSilentLost());

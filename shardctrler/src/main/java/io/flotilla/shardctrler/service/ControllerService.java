@@ -44,8 +44,11 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.shardctrler.survey.DownLinks;
 import io.flotilla.shardctrler.survey.DuplicateNodeCheck;
+import io.flotilla.shardctrler.survey.IdClaims;
 import io.flotilla.shardctrler.survey.ShardLoads;
 import io.flotilla.shardctrler.survey.Survey;
+import io.flotilla.v1.AdmitNodeRequest;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
@@ -65,6 +68,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the
@@ -101,6 +105,7 @@ final class ControllerService implements ControllerBackend {
           changes(Controller.SET_LEADER_ZONES, at -> at.placement::setLeaderZones),
           changes(Controller.STEER_PLACEMENT, at -> at.placement::steer),
           changes(Controller.FORGET_NODE, at -> at.placement::forget),
+          changes(Controller.ADMIT_NODE, at -> at::admit),
           changes(Controller.RAISE_EPOCHS, at -> at.placement::raiseEpochs),
           changes(Controller.FINISH_UPGRADE, at -> at.levels::finish),
           changes(Controller.RECORD_SITE, at -> at.sites::note),
@@ -126,6 +131,7 @@ final class ControllerService implements ControllerBackend {
   private final MapWatchers watchers;
   private final Survey survey;
   private final DuplicateNodeCheck duplicates;
+  private final IdClaims claims;
   private final ChangeService changes;
   private final AssignmentService assignments;
   private final RebalanceService rebalancing;
@@ -151,7 +157,8 @@ final class ControllerService implements ControllerBackend {
     this.log = log;
     this.drivers = drivers;
     this.survey = new Survey(loop, node.seams().rpc());
-    this.duplicates = new DuplicateNodeCheck(loop, survey, node.listener()::noticed);
+    this.duplicates = new DuplicateNodeCheck(loop, node.listener()::noticed);
+    this.claims = new IdClaims(loop, placement::silentNanos, node.listener()::noticed);
     this.changes = new ChangeService(log);
     this.assignments = new AssignmentService(loop, log, machine, survey, changes, drivers);
     this.rebalancing = new RebalanceService(log, machine, placement);
@@ -198,9 +205,9 @@ final class ControllerService implements ControllerBackend {
     return watchers;
   }
 
-  /** The nodes that this replica has recently rejected as leader. */
+  /** The nodes that this replica has recently rejected or made to wait as leader. */
   List<String> clashes() {
-    return duplicates.clashes();
+    return Stream.concat(duplicates.clashes().stream(), claims.lines(state()).stream()).toList();
   }
 
   @Override
@@ -344,17 +351,46 @@ final class ControllerService implements ControllerBackend {
       reply.fail(Failures.unavailable("node " + node.node() + " is being initialized by init"));
     } else {
       duplicates.check(
-          node, state(), clash -> register(CommandMessages.command(request), clash, reply));
+          survey.within(reply.call()),
+          node,
+          state(),
+          clash -> register(CommandMessages.command(request), clash, reply));
     }
   }
 
   private void register(
       CtrlCommand.Register command, Optional<String> clash, Reply<RegisterResponse> reply) {
     NodeAddress node = command.node();
-    if (clash.isPresent()) {
-      reply.fail(Failures.invalid(clash.get()));
+    clash.ifPresent(any -> claims.rejected(node));
+    Optional<String> refusal = clash.or(() -> claims.delay(command, state()));
+    if (refusal.isPresent()) {
+      reply.fail(Failures.invalid(refusal.get()));
     } else {
       log.changeOnce(reply, () -> command, (result, lateNanos) -> reply.answer(registered(node)));
+    }
+  }
+
+  private void admit(AdmitNodeRequest request, Reply<ChangeResponse> reply) {
+    log.read(reply, () -> admit(request.getNode(), reply));
+  }
+
+  /** The machine finds itself registered when it next asks. */
+  private void admit(int node, Reply<ChangeResponse> reply) {
+    List<CtrlCommand.Register> waiting = claims.waitingFor(node, state());
+    if (waiting.isEmpty()) {
+      reply.fail(Failures.invalid("no machine waits for the id " + node + "; see 'ctl nodes'"));
+    } else if (waiting.size() > 1) {
+      List<String> addresses = waiting.stream().map(each -> each.node().client()).toList();
+      reply.fail(Failures.invalid(addresses + " wait for the id " + node + "; stop all but one"));
+    } else {
+      duplicates.check(
+          survey.within(reply.call()),
+          waiting.get(0).node(),
+          state(),
+          clash ->
+              clash.ifPresentOrElse(
+                  why -> reply.fail(Failures.invalid(why)),
+                  () -> changes.change(waiting.get(0), reply)));
     }
   }
 

@@ -173,6 +173,11 @@ final class PlacementService {
         .toList();
   }
 
+  /** For how long a node has not responded; 0 while placement is off. */
+  long silentNanos(int id) {
+    return driver.map(running -> running.silentNanos(id)).orElse(0L);
+  }
+
   /** The rules accept a drain if another node is registered, but that node may be silent. */
   List<String> drainWarnings(List<Integer> ids) {
     return driver

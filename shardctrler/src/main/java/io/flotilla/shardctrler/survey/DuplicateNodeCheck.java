@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 
 /**
  * Rejects a node that registers with the id or an address of a running node, and remembers that for
- * the health check. Ids and addresses of dead nodes are free: a replacement takes the id, and a
- * network reuses addresses. {@link Clash} is the side of the rejected node. Owned by the loop.
+ * the health check. Ids and addresses of dead nodes are free: a replacement takes the id, subject
+ * to {@link IdClaims}, and a network reuses addresses. {@link Clash} is the side of the rejected
+ * node. Owned by the loop.
  */
 public final class DuplicateNodeCheck {
   private static final long REMEMBER_NANOS = 3_600_000_000_000L;
   private static final int REMEMBERED_MAX = 16;
 
   private final EventLoop loop;
-  private final Survey survey;
   private final Consumer<String> log;
   private final ArrayDeque<Rejected> rejected = new ArrayDeque<>();
 
@@ -53,9 +53,8 @@ public final class DuplicateNodeCheck {
   /**
    * @param log receives one line for each new clash
    */
-  public DuplicateNodeCheck(EventLoop loop, Survey survey, Consumer<String> log) {
+  public DuplicateNodeCheck(EventLoop loop, Consumer<String> log) {
     this.loop = loop;
-    this.survey = survey;
     this.log = log;
   }
 
@@ -63,7 +62,8 @@ public final class DuplicateNodeCheck {
    * Calls the nodes that are registered with the id or an address of {@code claimant}. Within a
    * second, {@code then} receives the reason to reject it, or empty if none responds unchanged.
    */
-  public void check(NodeAddress claimant, ControllerState state, Consumer<Optional<String>> then) {
+  public void check(
+      Survey survey, NodeAddress claimant, ControllerState state, Consumer<Optional<String>> then) {
     List<NodeAddress> holders =
         claimant.equals(state.nodes().get(claimant.node()))
             ? List.of()
@@ -126,7 +126,7 @@ public final class DuplicateNodeCheck {
     return "node " + holder.node() + " has the address " + address;
   }
 
-  private static boolean hasReplicas(NodeAddress node, ControllerState state) {
+  static boolean hasReplicas(NodeAddress node, ControllerState state) {
     return state.map().groups().values().stream()
         .flatMap(group -> group.nodes().stream())
         .anyMatch(member -> member.node() == node.node() && member.store() == node.store());

@@ -44,6 +44,11 @@ public final class Survey {
     return new Survey(caller, Math.min(TIMEOUT_NANOS, change.remainingNanos() / 8));
   }
 
+  /** A survey whose result is in time for {@code call}, even if a node is silent. */
+  public Survey within(Call call) {
+    return new Survey(caller, Math.min(TIMEOUT_NANOS, call.remainingNanos() / 4 * 3));
+  }
+
   public void hellos(
       Collection<NodeAddress> nodes, Consumer<SortedMap<Integer, HelloResponse>> then) {
     ask(nodes, Node.HELLO, HelloRequest.getDefaultInstance(), then);

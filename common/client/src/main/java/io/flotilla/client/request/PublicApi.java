@@ -13,6 +13,7 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.call.Right;
 import io.flotilla.v1.AbandonRequest;
+import io.flotilla.v1.AdmitNodeRequest;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.BatchRequest;
@@ -171,6 +172,8 @@ public final class PublicApi {
         once("Controller/Resize", ResizeRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<ForgetNodeRequest, ChangeResponse> FORGET_NODE =
         once("Controller/ForgetNode", ForgetNodeRequest.parser(), ChangeResponse.parser(), ADMIN);
+    Method<AdmitNodeRequest, ChangeResponse> ADMIT_NODE =
+        once("Controller/AdmitNode", AdmitNodeRequest.parser(), ChangeResponse.parser(), ADMIN);
     Method<RaiseEpochsRequest, ChangeResponse> RAISE_EPOCHS =
         repeatable(
             "Controller/RaiseEpochs", RaiseEpochsRequest.parser(), ChangeResponse.parser(), ADMIN);

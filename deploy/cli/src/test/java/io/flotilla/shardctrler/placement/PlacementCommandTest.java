@@ -132,10 +132,6 @@ final class PlacementCommandTest {
     start(2);
     run("init --shards 16 --replicas 1 --manual --controllers 1=" + cluster.endpoints().get(0))
         .succeeded();
-    // A node that is no controller registers some time after init.
-    while (json("ctl nodes").size() < 2) {
-      Await.pause(100);
-    }
     run("ctl join 1 2 --wait").succeeded();
     byte[] value = new byte[500_000];
     new Random(1).nextBytes(value);
@@ -149,8 +145,30 @@ final class PlacementCommandTest {
     run("ctl placement --copy-rate 64KiB").succeeded();
     run("ctl drain 2").succeeded();
     assertThat(json("ctl nodes").get(1).get("draining").asBoolean()).isTrue();
+    assertThat(json("ctl placement").get("nodes").get(1).get("replicas").asInt()).isOne();
 
     assertThat(run("ctl drain 2 --undo --wait").succeeded().err()).contains("1 copy cancelled");
+  }
+
+  @Test
+  void joinWaitsForANodeThatStartsAndDrainNamesOneThatIsSilent() throws Exception {
+    start(1);
+    run("init --shards 16 --replicas 1 --manual --controllers 1=" + cluster.endpoints().get(0))
+        .succeeded();
+    CompletableFuture<CommandResult> joined =
+        CompletableFuture.supplyAsync(() -> run("ctl join 1 2 --wait"));
+    Await.pause(500);
+    start(2);
+    joined.get().succeeded();
+    run("ctl nodes admit 2").refused("no machine waits for the id 2");
+
+    running.remove(2).close();
+    CompletableFuture<CommandResult> drain =
+        CompletableFuture.supplyAsync(() -> run("ctl drain 2 --wait"));
+    Await.pause(8_000);
+    start(2);
+
+    assertThat(drain.get().succeeded().err()).containsOnlyOnce("node 2 does not respond");
   }
 
   @Test

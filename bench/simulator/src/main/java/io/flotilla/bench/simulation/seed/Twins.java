@@ -12,9 +12,11 @@ import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.survey.IdClaims;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.SetPlacementRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,9 +26,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Starts another machine with the id or an address of a node. While that node runs, the machine
- * must never take its place, although a supervisor keeps restarting it. Once the node is dead, the
- * machine must.
+ * Starts another machine with the id or an address of a node. While that node runs or restarts, the
+ * machine must never take its place, although a supervisor keeps restarting it. Once the node is
+ * dead, the machine must.
  */
 public final class Twins {
   private static final long SECOND = 1_000_000_000L;
@@ -50,6 +52,7 @@ public final class Twins {
   private final ClusterNode real;
   private final SimNode machine;
   private final List<String> exits = new ArrayList<>();
+  private final List<String> refusals = new ArrayList<>();
 
   /** A cluster of four nodes, of which nodes 1 to 3 hold the controller. */
   public Twins(long seed, int node) {
@@ -66,7 +69,11 @@ public final class Twins {
     RandomGenerator random = new Simulation(seed).random("twins");
     Twins twins = new Twins(seed, 1 + random.nextInt(NODES));
     Copy copy = Copy.values()[random.nextInt(Copy.values().length)];
-    if (random.nextInt(3) > 0 || copy == Copy.ID_AND_ADDRESSES || copy == Copy.PEER_ADDRESS) {
+    if (copy == Copy.ID && random.nextBoolean()) {
+      twins.requireRejectionAfterRestart((1 + random.nextInt(30)) * SECOND);
+    } else if (random.nextInt(3) > 0
+        || copy == Copy.ID_AND_ADDRESSES
+        || copy == Copy.PEER_ADDRESS) {
       twins.requireRejection(copy);
     } else {
       twins.requireReplacement(copy);
@@ -97,11 +104,58 @@ public final class Twins {
     return exits.get(0);
   }
 
-  /** The node dies, and the other machine replaces it. */
+  /** The other machine first starts while the node is down. Returns the line of its exit. */
+  public String requireRejectionAfterRestart(long downNanos) {
+    NodeAddress before = registered();
+    simulation.afterEveryEvent(
+        () -> Check.that(registered().equals(before), "twins: %s has taken over", registered()));
+    real.process().crash(false);
+    start(Copy.ID);
+    simulation.runFor(downNanos);
+    real.restart();
+    until("the twin exits", () -> !exits.isEmpty());
+    simulation.runFor(5 * SECOND);
+    requireThatItsVoteCounts();
+    return exits.get(0);
+  }
+
+  /**
+   * The node dies, and a machine with an empty disk starts {@code laterNanos} afterwards. Returns
+   * how long that machine waits for the id if no operator helps.
+   */
+  public long awaitReplacement(long laterNanos) {
+    real.process().crash(false);
+    simulation.runFor(laterNanos);
+    long startNanos = simulation.now();
+    start(Copy.ID);
+    Check.that(
+        simulation.runUntil(this::isReplaced, 2 * IdClaims.WAIT.toNanos()),
+        "twins: the replacement waits for ever");
+    return simulation.now() - startNanos;
+  }
+
+  /** Turns placement on, which watches the nodes. */
+  public Twins placed() {
+    await(
+        cluster
+            .operator()
+            .admin()
+            .setPlacement(SetPlacementRequest.newBuilder().setEnabled(true).build()));
+    return this;
+  }
+
+  /** The node dies, and the other machine replaces it. With an empty disk, an operator helps. */
   public void requireReplacement(Copy copy) {
     real.process().crash(false);
     start(copy);
-    until("the replacement has registered", () -> registered().client().startsWith("other"));
+    if (copy == Copy.ID) {
+      simulation.runFor(10 * SECOND);
+      Check.that(
+          refusals.stream().anyMatch(line -> line.contains("ctl nodes admit " + real.id())),
+          "twins: the replacement does not say why it waits");
+      await(cluster.operator().admin().admitNode(real.id()));
+    }
+    until("the replacement has registered", this::isReplaced);
     until("it has the node's replicas", () -> state().replacements().live().isEmpty());
     simulation.runFor(5 * SECOND);
     Check.that(exits.isEmpty(), "twins: the replacement has exited: %s", exits);
@@ -165,6 +219,10 @@ public final class Twins {
         settings.wal());
   }
 
+  private boolean isReplaced() {
+    return registered().client().startsWith("other");
+  }
+
   private NodeAddress registered() {
     return Optional.ofNullable(state().nodes().get(real.id())).orElseThrow();
   }
@@ -207,6 +265,11 @@ public final class Twins {
 
     @Override
     public void damaged(String what) {}
+
+    @Override
+    public void refused(String reason) {
+      refusals.add(reason);
+    }
 
     @Override
     public void latched(String reason) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 /** The nodes that have registered. */
 @Command(
     name = "nodes",
-    header = "List the nodes, or forget one.",
+    header = "List the nodes, or forget or admit one.",
     description =
         "List the cluster's nodes and the groups that each of them hosts. If they run different releases, a column shows these.")
 public final class NodesCommand extends ListingCommand {
@@ -26,7 +26,9 @@ public final class NodesCommand extends ListingCommand {
 
   /** Builds the command with its subcommands. */
   public static CommandLine line(Shell shell) {
-    return new CommandLine(new NodesCommand(shell)).addSubcommand(new ForgetNodeCommand(shell));
+    return new CommandLine(new NodesCommand(shell))
+        .addSubcommand(new ForgetNodeCommand(shell))
+        .addSubcommand(new AdmitNodeCommand(shell));
   }
 
   @Override
