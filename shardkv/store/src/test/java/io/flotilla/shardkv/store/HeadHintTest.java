@@ -86,7 +86,7 @@ final class HeadHintTest {
   @Test
   void aLaterChangeCountsAlsoWhileACheckpointWritesIt() throws Exception {
     store.put(SHARD, RowKind.DATA, KEY, Row.of(bytes("new"), 9));
-    world.begin(store, CHECKPOINT + 1, "");
+    StoreWorld.begin(store, CHECKPOINT + 1, "");
     assertThat(version(CHECKPOINT, SHARD.epoch())).contains(9L);
   }
 
