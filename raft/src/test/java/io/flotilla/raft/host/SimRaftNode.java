@@ -13,6 +13,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -116,6 +117,14 @@ public final class SimRaftNode {
   /** Stops the node after it has transferred its leaderships. */
   public void retire(Runnable then) {
     process.loop("main").execute(() -> node.retire(then));
+  }
+
+  /** What would keep the running node from starting again. */
+  Optional<String> fileFault() {
+    List<Optional<String>> answers = new ArrayList<>();
+    process.loop("main").execute(() -> node.checkFiles(answers::add));
+    simulation.runUntil(() -> !answers.isEmpty(), SimRaftCluster.SECOND);
+    return answers.get(0);
   }
 
   /** Passes each outgoing message to {@code heard} when it is sent. */

@@ -245,6 +245,7 @@ final class PlacementCommandTest {
     }
     assertThat(run("ctl placement").out()).contains("is paused", "create-group");
     assertThat(json("ctl status").get("groups")).isEmpty();
+    assertThat(run("ctl verify --timeout 2s").err()).contains("nothing was compared");
   }
 
   @Test

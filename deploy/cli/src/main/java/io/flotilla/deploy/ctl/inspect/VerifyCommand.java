@@ -109,7 +109,7 @@ public final class VerifyCommand extends ListingCommand {
 
   private NodeReports reports() {
     try (GrpcRpc rpc = openRpc()) {
-      return askReports(new MonitorClient(rpc, MonitorClient.TIMEOUT));
+      return askReports(new MonitorClient(rpc, timeout().dividedBy(2)));
     }
   }
 

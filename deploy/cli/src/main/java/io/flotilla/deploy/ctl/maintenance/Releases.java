@@ -1,6 +1,5 @@
 package io.flotilla.deploy.ctl.maintenance;
 
-import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.text.Printable;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.health.MonitorClient;
@@ -25,8 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record Releases(SortedMap<Integer, String> byNode, List<Integer> unknown) {
   /** Asks the nodes that the controller reaches, and waits for them. */
-  public static Releases ask(GrpcRpc rpc, NodesResponse nodes) {
-    MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
+  public static Releases ask(MonitorClient monitor, NodesResponse nodes) {
     Map<Integer, CompletableFuture<Optional<NodeHealth>>> reports = new TreeMap<>();
     nodes.getNodesList().stream()
         .filter(NodeStatus::getReachable)

@@ -9,12 +9,14 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.FinishUpgradeResponse;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +49,7 @@ public final class UpgradeCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     UpgradeCheck check = new UpgradeCheck(await(client.admin().nodes()));
-    Releases releases = releases(openRpc(), check);
+    Releases releases = releases(openRpc(), timeout(), check);
     StatusResponse status = await(client.admin().status());
     int level = FeatureLevel.of(status.getFeatureLevel());
     if (level >= check.target()) {
@@ -91,9 +93,9 @@ public final class UpgradeCommand extends ClientCommand {
   }
 
   /** Closes {@code rpc}. */
-  private static Releases releases(GrpcRpc rpc, UpgradeCheck check) {
+  private static Releases releases(GrpcRpc rpc, Duration timeout, UpgradeCheck check) {
     try (rpc) {
-      return Releases.ask(rpc, check.nodes());
+      return Releases.ask(new MonitorClient(rpc, timeout.dividedBy(2)), check.nodes());
     }
   }
 
@@ -147,7 +149,7 @@ public final class UpgradeCommand extends ClientCommand {
       }
       FinishUpgradeResponse done = await(admin.finishUpgrade());
       done.getWarningsList().forEach(shell()::warn);
-      printFinished(shell(), done.getFeatureLevel(), releases(openRpc(), check));
+      printFinished(shell(), done.getFeatureLevel(), releases(openRpc(), timeout(), check));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.maintenance.Releases;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.ClusterTables;
 import io.flotilla.v1.NodesResponse;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class NodesCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     NodesResponse nodes = awaitController(client.admin().nodes());
     try (GrpcRpc rpc = openRpc()) {
-      Releases releases = Releases.ask(rpc, nodes);
+      Releases releases = Releases.ask(new MonitorClient(rpc, MonitorClient.TIMEOUT), nodes);
       print(ClusterTables.nodes(nodes, releases.differ() ? releases.byNode() : Map.of()));
     }
     return Exit.DONE;
