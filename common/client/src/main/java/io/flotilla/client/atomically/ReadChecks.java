@@ -133,16 +133,28 @@ final class ReadChecks {
     if (conflict.isPresent() || hasProved(compares)) {
       return CompletableFuture.completedFuture(conflict);
     }
-    boolean isOneGet = compares.size() == 1 && !compares.get(0).hasRange();
-    // SAFETY first-reads-are-current: a replaced leader may have given an old value
-    if (isOneGet && !reads.mayBeOutdated()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+    if (compares.size() == 1 && !compares.get(0).hasRange()) {
+      return askUnlessConfirmed(compares);
     }
-    boolean isFew = isUnwrapped && compares.size() <= SINGLE_CHECKS_MAX;
     // SAFETY only-versions-last: an absent key or a range can change, and change back
-    if (isFew && compares.stream().allMatch(read -> read.getVersion() > 0)) {
-      return askEach(compares);
+    if (compares.stream().anyMatch(read -> read.getVersion() == 0)) {
+      return askAtOnce(compares);
     }
+    return isUnwrapped && compares.size() <= SINGLE_CHECKS_MAX
+        ? askEach(compares)
+        : askAtOnce(compares);
+  }
+
+  /** One get is atomic by itself. */
+  private CompletableFuture<Optional<Conflict>> askUnlessConfirmed(List<Compare> one) {
+    // SAFETY first-reads-are-current: a replaced leader may have given an old value
+    if (reads.mayBeOutdated()) {
+      return askEach(one);
+    }
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  private CompletableFuture<Optional<Conflict>> askAtOnce(List<Compare> compares) {
     return reads
         .compare(priorities.pass(Transaction.when(compares)))
         .thenApply(
