@@ -64,13 +64,16 @@ final class DatabaseReader {
     this.onBatch = onBatch;
   }
 
-  void run() {
+  /** Returns how many names the scan has returned. */
+  long run() {
+    long scanned = 0;
     try (link) {
       String cursor = "0";
       do {
         SourceReply page = link.require(Command.SCAN, cursor, "COUNT", SCANNED_KEYS);
         cursor = page.item(0).text();
         List<ByteString> names = new ArrayList<>(page.item(1).words());
+        scanned += names.size();
         names.removeIf(name -> exclusions.takes(database.number(), name));
         Queue<KeyReader> unread = describe(typesOf(names));
         while (!unread.isEmpty()) {
@@ -79,6 +82,7 @@ final class DatabaseReader {
         flush();
       } while (!cursor.equals("0"));
     }
+    return scanned;
   }
 
   private Map<ByteString, ValueType> typesOf(List<ByteString> names) {

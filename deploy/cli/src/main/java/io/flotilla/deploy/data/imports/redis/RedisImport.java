@@ -16,9 +16,12 @@ import io.flotilla.deploy.data.imports.redis.SourceServer.Database;
 import io.flotilla.deploy.data.imports.redis.Target.State;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Copies a Redis in three passes, each of which reads all of it. The first says what cannot come,
@@ -40,6 +43,11 @@ public final class RedisImport {
 
   /** The first words of the printed lines. */
   private final Multiset<String> listed = TreeMultiset.create();
+
+  private final Deadlines surveyed = new Deadlines();
+
+  /** How many names each database has returned in the last pass. */
+  private final Map<Database, Long> scanned = new LinkedHashMap<>();
 
   private Exclusions exclusions = new Exclusions(List.of());
   private Progress progress;
@@ -71,10 +79,15 @@ public final class RedisImport {
     }
     level = target.level();
     List<SourceServer> servers = survey(source, layout);
+    Supplier<SourceChanges> changes =
+        () -> new SourceChanges(source, layout, servers, this::hasLostKeys);
     if (isDryRun) {
       compare();
       layout.unchecked().forEach(this::warnUnchecked);
-      return verdictOnKeys();
+      List<String> hidden = hiddenKeys(servers);
+      // The source of a dry run may have writers, which make its counts differ too.
+      return verdictOnKeys(
+          hidden.isEmpty() || changes.get().found().isEmpty() ? hidden : List.of());
     }
     try (SignalStop stop = new SignalStop(shell, this::interrupted, Exit.UNKNOWN)) {
       stop.arm();
@@ -82,7 +95,8 @@ public final class RedisImport {
       progress.end("imported", written);
       compare();
       layout.unchecked().forEach(this::warnUnchecked);
-      return isUnchanged(new SourceChanges(source, layout, servers)) ? verdictOnKeys() : Exit.NO;
+      List<String> hidden = hiddenKeys(servers);
+      return isUnchanged(changes.get()) ? verdictOnKeys(hidden) : Exit.NO;
     } catch (FlotillaException failure) {
       throw unfinished(Exit.of(failure.code()), failure);
     } catch (CommandFailure failure) {
@@ -143,6 +157,7 @@ public final class RedisImport {
   }
 
   private void check(SourceKey key) {
+    surveyed.add(key.end());
     key.loss()
         .ifPresent(loss -> warn(key, key.value().isEmpty() ? "cannot be copied: " + loss : loss));
     if (key.value().filter(BuiltValue::isHyperLogLog).isPresent()) {
@@ -180,11 +195,30 @@ public final class RedisImport {
   }
 
   /** Whether the cluster has all keys, or would have them after the import, as an exit code. */
-  private int verdictOnKeys() {
+  private int verdictOnKeys(List<String> hidden) {
+    hidden.forEach(shell::error);
     if (listed.contains("left") || listed.contains("partial")) {
       shell.say("to import without such keys, give --exclude PATTERN");
     }
-    return List.of("create", "replace").containsAll(listed.elementSet()) ? Exit.DONE : Exit.NO;
+    return hidden.isEmpty() && List.of("create", "replace").containsAll(listed.elementSet())
+        ? Exit.DONE
+        : Exit.NO;
+  }
+
+  private List<String> hiddenKeys(List<SourceServer> servers) {
+    List<String> hidden = new ArrayList<>();
+    if (servers.get(0).isInCluster()) {
+      scanned.forEach((database, names) -> HiddenKeys.of(database, names).ifPresent(hidden::add));
+    }
+    return hidden;
+  }
+
+  /** Only a single server can be a replica, so all databases have one clock. */
+  private boolean hasLostKeys() {
+    Deadlines left = new Deadlines();
+    pass("counted", keys -> keys.forEach(key -> left.add(key.end())));
+    long now = databases.stream().mapToLong(each -> each.clock().getAsLong()).max().orElse(0);
+    return left.outliving(now) < surveyed.outliving(now);
   }
 
   private boolean isUnchanged(SourceChanges changes) {
@@ -226,9 +260,11 @@ public final class RedisImport {
     progress = new Progress(shell, "keys");
     try {
       for (Database database : databases) {
-        new DatabaseReader(
-                database, exclusions, level, this::showProgress, step.andThen(this::count))
-            .run();
+        scanned.put(
+            database,
+            new DatabaseReader(
+                    database, exclusions, level, this::showProgress, step.andThen(this::count))
+                .run());
       }
       excluded = exclusions.takeCount();
     } finally {

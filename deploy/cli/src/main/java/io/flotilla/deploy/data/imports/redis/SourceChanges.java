@@ -3,6 +3,7 @@ package io.flotilla.deploy.data.imports.redis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds out whether the source stayed as it was during the import.
@@ -19,9 +20,16 @@ final class SourceChanges {
 
   private final List<String> found = new ArrayList<>();
   private final List<String> unchecked = new ArrayList<>();
+  private final BooleanSupplier hasLostKeys;
 
-  /** Looks at the source again. */
-  SourceChanges(Source source, SourceLayout layout, List<SourceServer> servers) {
+  /**
+   * Looks at the source again.
+   *
+   * @param hasLostKeys reads all keys again, and says whether any is gone before its deadline
+   */
+  SourceChanges(
+      Source source, SourceLayout layout, List<SourceServer> servers, BooleanSupplier hasLostKeys) {
+    this.hasLostKeys = hasLostKeys;
     servers.forEach(before -> compare(before, SourceServer.read(before.source())));
     SourceLayout.read(source).changeSince(layout).ifPresent(found::add);
   }
@@ -66,15 +74,16 @@ final class SourceChanges {
           showsWrites(before, now)
               ? "clients wrote to " + now.source()
               : "the statistics of " + now.source() + " were reset, which may hide writes");
-    } else if (!writes.isEmpty()) {
+    } else if (!writes.isEmpty() && !areExpiries(before, writes)) {
       found.add(aboutWrites(before, writes));
     } else if (counts.calls().isEmpty() || !unknown.isEmpty()) {
-      findUncountedWrites(before, now, unknown);
+      findUncountedWrites(before, now, unknown, !writes.isEmpty());
     }
   }
 
-  private void findUncountedWrites(SourceServer before, SourceServer now, List<String> unknown) {
-    if (showsWrites(before, now)) {
+  private void findUncountedWrites(
+      SourceServer before, SourceServer now, List<String> unknown, boolean hasExpiries) {
+    if (!hasExpiries && showsWrites(before, now)) {
       found.add("clients wrote to " + now.source());
     } else {
       unchecked.add(
@@ -94,14 +103,14 @@ final class SourceChanges {
                 != before.total("keys") - before.total("expires"));
   }
 
-  private static String aboutWrites(SourceServer server, List<String> writes) {
-    if (server.isReplica()
+  private boolean areExpiries(SourceServer server, List<String> writes) {
+    return server.isReplica()
         && server.total("expires") > 0
-        && Set.of("del", "unlink").containsAll(writes)) {
-      return "keys were deleted or expired at "
-          + server.source()
-          + ", and a replica cannot tell which; import from its master";
-    }
+        && Set.of("del", "unlink").containsAll(writes)
+        && !hasLostKeys.getAsBoolean();
+  }
+
+  private static String aboutWrites(SourceServer server, List<String> writes) {
     return "clients wrote to "
         + server.source()
         + " ("

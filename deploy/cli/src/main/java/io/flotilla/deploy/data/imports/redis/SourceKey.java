@@ -23,7 +23,7 @@ record SourceKey(ByteString key, Optional<BuiltValue> value, End end, Optional<S
     static final End NEVER = new End(0, 0, () -> 0);
 
     /** The cluster's clock may be so far ahead, before a key that it has ended is a difference. */
-    private static final long SKEW_MILLIS = 2_000;
+    static final long SKEW_MILLIS = 2_000;
 
     boolean isAt(long millis) {
       return Math.abs(atMillis - millis) <= errorMillis;

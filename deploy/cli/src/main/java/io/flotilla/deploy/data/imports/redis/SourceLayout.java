@@ -42,7 +42,7 @@ final class SourceLayout {
 
   static SourceLayout read(Source given) {
     SourceLayout layout = new SourceLayout(given);
-    if (SourceServer.read(given).field("cluster_enabled").equals("1")) {
+    if (SourceServer.read(given).isInCluster()) {
       try (SourceLink link = new SourceLink(given, 0)) {
         layout.readOwners(link.require(Command.CLUSTER, "SLOTS"));
         layout.masters().forEach(layout::probeSlots);

@@ -137,6 +137,19 @@ record SourceServer(Source source, String info) {
         .sum();
   }
 
+  long keysIn(int database) {
+    return DATABASE
+        .matcher(info)
+        .results()
+        .filter(line -> Integer.parseInt(line.group(1)) == database)
+        .mapToLong(line -> Long.parseLong(line.group(2)))
+        .sum();
+  }
+
+  boolean isInCluster() {
+    return field("cluster_enabled").equals("1");
+  }
+
   boolean isReplica() {
     return List.of("slave", "replica").contains(field("role"));
   }

@@ -65,6 +65,36 @@ final class ClusterImportTest extends ImportFixture {
         .contains("not checked: whether an abandoned migration", "+cluster|nodes");
   }
 
+  /** Redis 7 lists such a key and refuses to read it. From 8.4 on, only INFO shows it. */
+  @Test
+  void aKeyThatIsStrandedOnAMasterWithOtherSlotsFailsTheImport() throws IOException {
+    startCluster("0 16000", "16001 16383");
+    old.call("MSET {u}1 1 {u}2 2");
+    beginMigration();
+    Stream.of(old, other).forEach(each -> each.call("CLUSTER SETSLOT " + SLOT + " STABLE"));
+    other.call("ACL SETUSER ada on >secret ~* +@read +info +time +select +cluster|slots");
+
+    for (String url : List.of(old.url(), urlOfAReader())) {
+      for (String mode : List.of("--dry-run", "--overwrite-conflicts")) {
+        CommandResult result = node.run("import", "--from", url, mode);
+        assertThat(result.out() + result.err())
+            .containsAnyOf("left\t{u}1", "1 key that it does not list");
+        assertThat(result.exit()).isOne();
+      }
+    }
+  }
+
+  @Test
+  void aKeyThatExpiresWhileWritesArePausedIsNotStranded() throws IOException {
+    startCluster("0 16000", "16001 16383");
+    old.call("SET {u}1 1");
+    old.call("SET {u}2 2 PX 300");
+    old.call("CLIENT PAUSE 600000 WRITE");
+    Await.pause(400);
+
+    assertThat(node.run("import", "--from", old.url()).succeeded().err()).contains("same 1");
+  }
+
   @ParameterizedTest
   @CsvSource({"false, is migrating", "true, got another master"})
   void aMigrationDuringTheImportIsNamed(boolean ends, String verdict) throws IOException {

@@ -101,7 +101,7 @@ final class SourceChangesTest extends ImportFixture {
   }
 
   @Test
-  void aReplicaCannotTellADeleteFromAnExpiry() throws IOException {
+  void aDeleteAtAReplicaIsNoExpiry() throws IOException {
     source.call("SET job 1 EX 5000");
     RealRedis replica = replica();
 
@@ -113,8 +113,27 @@ final class SourceChangesTest extends ImportFixture {
               source.call("WAIT 1 0");
             });
 
-    assertThat(result.err()).contains("deleted or expired", "import from its master");
+    assertThat(result.err()).contains("clients wrote", "(del)");
     assertThat(result.exit()).isEqualTo(1);
+  }
+
+  @Test
+  void anExpiryAtAReplicaIsNoWrite() throws IOException {
+    source.call("SET job 1 EX 5000");
+    RealRedis replica = replica();
+    source.call("SET brief 1 PX 3000");
+    source.call("WAIT 1 0");
+
+    CommandResult result =
+        runWithAfterTheCopy(
+            replica,
+            () -> {
+              while (!replica.call("DBSIZE").equals(1L)) {
+                Await.pause(50);
+              }
+            });
+
+    assertThat(result.succeeded().err()).contains("no client wrote");
   }
 
   private RealRedis replica() {
