@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
@@ -38,6 +39,15 @@ public final class StoredValues {
       checkSample(target, load, workload.readsValues() && !transfers).ifPresent(warnings::add);
     }
     return warnings;
+  }
+
+  /** How many keys of the sample exist; empty if they cannot be read. It blocks. */
+  public static OptionalLong countSampled(Target target, LoadConfig load) {
+    try {
+      return OptionalLong.of(sample(target, load).stream().flatMap(Optional::stream).count());
+    } catch (CompletionException unreadable) {
+      return OptionalLong.empty();
+    }
   }
 
   private static Optional<String> checkSample(Target target, LoadConfig load, boolean checksSizes) {

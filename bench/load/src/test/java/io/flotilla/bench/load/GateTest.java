@@ -34,6 +34,15 @@ final class GateTest {
   }
 
   @Test
+  void aStallIsNamedEvenIfTheGatePasses() {
+    Trial stalled = withUnlimitedSlots(LOAD, due -> 4 <= due && due < 4.01 ? 7 : due + 0.01);
+
+    assertThat(STRICT.passes(stalled)).isTrue();
+    assertThat(stalled.warnings()).singleElement().asString().contains("stalled for up to 3.0 s");
+    assertThat(withUnlimitedSlots(LOAD, due -> due + 1.5).warnings()).isEmpty();
+  }
+
+  @Test
   void aServerThatIsTooSlowFailsWhateverTheLimit() {
     Trial trial = new QueueModel(second -> 450).measure(LOAD);
 

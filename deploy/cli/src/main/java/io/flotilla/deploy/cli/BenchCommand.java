@@ -34,7 +34,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -143,8 +145,13 @@ final class BenchCommand extends EndpointsCommand {
         if (!skipsPreload) {
           run.preload(loads.get(0));
         }
+        // Reads of keys that were absent from the start prove nothing, but a smaller sample does.
+        boolean isPartial = caveats.contains(StoredValues.ABSENT);
+        Supplier<OptionalLong> sampled =
+            () -> StoredValues.countSampled(targets.get(0), loads.get(0));
+        long before = isPartial ? sampled.get().orElse(0) : 0;
         Findings findings = options.measure(run, loads, caveats);
-        if (!caveats.contains(StoredValues.ABSENT)) {
+        if (!isPartial || sampled.get().orElse(before) < before) {
           keys.checkMisses(run.missedShare());
         }
         return findings;
