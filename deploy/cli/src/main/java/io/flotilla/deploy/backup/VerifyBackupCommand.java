@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Reads a backup as a restore would, without a cluster. */
@@ -33,13 +34,22 @@ import picocli.CommandLine.Parameters;
           + " ranges that it can restore. No cluster is needed.",
       "",
       "The exit code is 1 if a file is damaged or missing, the backup is incomplete, or it"
-          + " contains a broken collection."
+          + " contains a broken collection. With --strict, it is also 1 after any warning."
     })
 public final class VerifyBackupCommand extends FlotillaCommand {
   @Mixin private KeyOption key = new KeyOption();
 
+  @Option(
+      names = "--strict",
+      description = "Fail on any warning, such as an archive that is absent.")
+  private boolean isStrict;
+
   @Parameters(paramLabel = "SOURCE", description = "Directory or s3://BUCKET/PATH.")
   private String source = "";
+
+  private int warnings;
+
+  private record Verified(SavedBackup backup, BackupVerifier.Contents contents) {}
 
   public VerifyBackupCommand(Shell shell) {
     super(shell);
@@ -49,21 +59,27 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   public Integer call() {
     try {
       Place place = key.place(source, shell());
-      SavedBackup backup = BackupSeries.choose(place);
       BackupVerifier verification = new BackupVerifier(new ShellSeams(shell()));
-      BackupVerifier.Contents contents = verification.read(backup);
+      Verified newest = verification.besideRetention(place, () -> read(place, verification));
+      SavedBackup backup = newest.backup();
+      BackupVerifier.Contents contents = newest.contents();
       print(backup, contents);
       BrokenCollections.name(contents.broken(), backup, shell()::warn);
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
       List<BackupSeries.Unusable> unusable = BackupSeries.unusable(place);
-      unusable.forEach(each -> shell().warn(each.reason()));
+      unusable.forEach(each -> warn(each.reason()));
+      for (String name : BackupSeries.newerThanGood(place)) {
+        warn(place.child(name) + ": is newer, but incomplete, so restores pass over it");
+      }
       Set<ByteString> broken = new LinkedHashSet<>(contents.broken());
       if (Replay.isPossible(place)) {
         ArchiveSurvey survey = verification.survey(place);
         print(survey);
-        addBrokenAtEnd(survey, place, broken);
+        addBrokenAtEnd(survey, place, verification, broken);
+      } else {
+        reportWithoutArchive(place);
       }
       if (unusable.stream().anyMatch(BackupSeries.Unusable::isDamaged)) {
         throw CommandFailure.of(
@@ -83,16 +99,52 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     } catch (IOException failure) {
       throw Failures.ofReader(failure);
     }
+    if (isStrict && warnings > 0) {
+      throw CommandFailure.of(
+          Exit.NO, "%s: has %s, and --strict allows none", source, Plural.of(warnings, "warning"));
+    }
     return Exit.DONE;
   }
 
-  private void addBrokenAtEnd(ArchiveSurvey survey, Place series, Set<ByteString> broken)
+  private static Verified read(Place place, BackupVerifier verification) throws IOException {
+    SavedBackup backup = BackupSeries.choose(place);
+    return new Verified(backup, verification.read(backup));
+  }
+
+  /** A copy of a series may leave the archive out on purpose. */
+  private void reportWithoutArchive(Place series) throws IOException {
+    List<SavedBackup> backups = BackupSeries.good(series);
+    backups.stream()
+        .filter(backup -> backup.manifest().pieces() > 0)
+        .findFirst()
+        .ifPresent(
+            backup ->
+                warn(
+                    backup
+                        + ": was taken beside an archive, which is absent; only the backups can be"
+                        + " restored"));
+    if (backups.size() > 1) {
+      shell()
+          .say(
+              "not read: the records of %s; name a backup to verify it",
+              Plural.of(backups.size() - 1, "older backup"));
+    }
+  }
+
+  private void warn(String warning) {
+    warnings++;
+    shell().warn(warning);
+  }
+
+  private void addBrokenAtEnd(
+      ArchiveSurvey survey, Place series, BackupVerifier verification, Set<ByteString> broken)
       throws IOException {
     List<ArchiveSurvey.Span> spans = survey.spans();
     // After a clock went back, the last time may not name the end.
     if (!spans.isEmpty() && survey.stepsBack().isEmpty()) {
       RestorePoint end = new RestorePoint(spans.get(spans.size() - 1).last());
-      Set<ByteString> later = ArchivedCollections.brokenAt(end, series);
+      Set<ByteString> later =
+          verification.besideRetention(series, () -> ArchivedCollections.brokenAt(end, series));
       BrokenCollections.name(later, "the archive", shell()::warn);
       broken.addAll(later);
     }
@@ -110,7 +162,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   private void print(ArchiveSurvey survey) {
     print("archive", Plural.of(survey.pieces(), "piece"));
     survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
-    survey.stepsBack().forEach(shell()::warn);
+    survey.stepsBack().forEach(this::warn);
     List<String> problems = survey.problems();
     if (!problems.isEmpty()) {
       String more = problems.size() > 1 ? "; " + problems.size() + " pieces are lost in all" : "";

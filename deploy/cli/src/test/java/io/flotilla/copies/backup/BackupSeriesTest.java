@@ -74,6 +74,22 @@ final class BackupSeriesTest {
     assertThat(BackupSeries.names(parent)).containsExactly(third, second);
   }
 
+  @Test
+  void absentArchiveFailsOnlyAStrictVerification() throws IOException {
+    String series = temp.resolve("series").toString();
+    node.run("ctl", "backup", "--into", series).succeeded();
+    node.run("ctl", "verify-backup", series, "--strict").succeeded();
+    Path folder = Files.createDirectories(Path.of(series, "archive", "000000000"));
+    Path piece = Files.createFile(folder.resolve("000000000001.jsonl"));
+    String newer = node.run("ctl", "backup", "--into", series).succeeded().out().strip();
+    Files.delete(piece);
+
+    assertThat(node.run("ctl", "verify-backup", series).succeeded().err())
+        .contains("warning: " + newer, "which is absent", "not read: the records of 1 older");
+    assertThat(node.run("ctl", "verify-backup", series, "--strict").exit()).isOne();
+    node.run("ctl", "verify-backup", newer, "--strict").succeeded();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {Checksums.NAME, BackupIndex.NAME})
   void verificationFailsForASeriesWithADamagedBackup(String file) throws IOException {

@@ -48,6 +48,13 @@ public final class ArchiveSurvey {
       survey.starts.put(backup, pieces.startFor(backup, piecesBefore.applyAsLong(backup), last));
     }
     long first = survey.starts.values().stream().findFirst().orElse(last + 1);
+    Optional<Piece.Head> oldest = pieces.firstHead(pieces.first(), last);
+    if (oldest.isPresent() && !backups.isEmpty()) {
+      Cut base = backups.get(0);
+      if (isAfter(oldest.get().from(), base)) {
+        survey.lose(pieces, piecesBefore.applyAsLong(base) + 1, pieces.first() - 1);
+      }
+    }
     for (long number = first; number <= last; number++) {
       try {
         survey.take(pieces.read(number, Optional.empty()));
@@ -56,8 +63,31 @@ public final class ArchiveSurvey {
         survey.reached = Optional.empty();
       }
     }
+    oldest.ifPresent(
+        head -> survey.lose(pieces, last + 1, recordedEnd(head, backups, piecesBefore)));
     survey.backups.forEach(backup -> survey.advance(backup, Duration.ZERO));
     return survey;
+  }
+
+  /** Pruning keeps a piece that begins at or before the oldest backup, by its time and its data. */
+  private static boolean isAfter(Cut beginning, Cut backup) {
+    return beginning.time().isAfter(backup.time()) && !CutOrder.isAtOrBefore(beginning, backup);
+  }
+
+  /** A backup from before the archive's beginning has the numbers of an earlier archive. */
+  private static long recordedEnd(
+      Piece.Head oldest, List<Cut> backups, ToLongFunction<Cut> piecesBefore) {
+    return backups.stream()
+        .filter(backup -> oldest.from().time().isBefore(backup.time()))
+        .mapToLong(piecesBefore)
+        .max()
+        .orElse(0);
+  }
+
+  private void lose(Pieces pieces, long first, long last) {
+    for (long number = first; number <= last; number++) {
+      problems.add(Reasons.of(DamagedFile.missing(pieces.path(number))));
+    }
   }
 
   /** Oldest first. */

@@ -160,6 +160,11 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     return cut -> Objects.requireNonNull(backups.get(cut)).manifest().pieces();
   }
 
+  /** The marked backups that are newer than all good ones, so that restores pass over them. */
+  public static List<String> newerThanGood(Place parent) throws IOException {
+    return complete(parent).stream().takeWhile(name -> !isGood(name)).toList();
+  }
+
   /** The newest good backup below {@code parent}. */
   static Optional<Place> newest(Place parent) throws IOException {
     for (String name : names(parent)) {
@@ -305,7 +310,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
         .toList();
   }
 
-  private static List<String> complete(Place parent) throws IOException {
+  static List<String> complete(Place parent) throws IOException {
     List<String> complete = new ArrayList<>();
     for (String name : names(parent)) {
       if (Checksums.isIn(parent.child(name))) {

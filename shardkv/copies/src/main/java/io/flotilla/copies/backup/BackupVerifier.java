@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.ProgressCounter;
 import io.flotilla.copies.Workers;
@@ -12,12 +13,22 @@ import io.flotilla.copies.storage.Place;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Reads backups and the archive as a restore would, without a cluster. */
 public record BackupVerifier(CopySeams seams) {
+  private static final int ATTEMPTS = 3;
+
+  /** Reads files of a series. */
+  public interface Reading<T> {
+    T read() throws IOException;
+  }
+
   /**
    * What a backup holds.
    *
@@ -58,9 +69,49 @@ public record BackupVerifier(CopySeams seams) {
    * Reads the archive. Each backup is the start of some restores, so it checks the older ones too.
    */
   public ArchiveSurvey survey(Place series) throws IOException {
+    Set<String> checked = new TreeSet<>();
+    return besideRetention(
+        series, () -> survey(series, checked), survey -> survey.problems().isEmpty());
+  }
+
+  /**
+   * Reads again after a failure, if a backup has been deleted meanwhile. Retention takes its files
+   * and the pieces after it from under any reader, and that is no damage.
+   */
+  public <T> T besideRetention(Place source, Reading<T> reading) throws IOException {
+    return besideRetention(source, reading, any -> true);
+  }
+
+  private <T> T besideRetention(Place source, Reading<T> reading, Predicate<T> isWhole)
+      throws IOException {
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      List<String> before = backupsAt(source);
+      try {
+        T result = reading.read();
+        if (isWhole.test(result) || backupsAt(source).containsAll(before)) {
+          return result;
+        }
+      } catch (IOException | CopyFailure failure) {
+        if (backupsAt(source).containsAll(before)) {
+          throw failure;
+        }
+      }
+      seams.say("%s: a backup was deleted while it was read; reading what is left", source);
+    }
+    throw CopyFailure.unavailable("%s: its backups are deleted faster than they are read", source);
+  }
+
+  private static List<String> backupsAt(Place source) throws IOException {
+    return Checksums.isIn(source) ? List.of(source.toString()) : BackupSeries.complete(source);
+  }
+
+  private ArchiveSurvey survey(Place series, Set<String> checked) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
     for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
-      older.check(seams, "bytes of " + older);
+      if (!checked.contains(older.toString())) {
+        older.check(seams, "bytes of " + older);
+        checked.add(older.toString());
+      }
     }
     return ArchiveSurvey.of(
         series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));

@@ -107,7 +107,7 @@ public final class Manifest {
   }
 
   /** The number of the archive's last piece before the backup began, or 0. */
-  long pieces() {
+  public long pieces() {
     return json.path("pieces").asLong();
   }
 

@@ -332,6 +332,52 @@ class ArchiveTest {
   }
 
   @Test
+  void surveyMissesTheOldestPiecesUnlessPruningHasTakenThem() throws IOException {
+    cluster.archive(3, tick -> cluster.write());
+    cluster.backUp();
+    cluster.archive(3, tick -> cluster.write());
+    String first = files.firstKey();
+    files.remove(first);
+
+    assertThat(problems(0, 3)).containsExactly("memory/" + first + ": is missing");
+
+    cluster.backups.remove(0);
+    cluster.archive(1, tick -> cluster.write());
+    assertThat(files.firstKey()).doesNotEndWith("002.jsonl");
+    assertThat(problems(3)).isEmpty();
+    assertThat(problems(0)).as("a backup of an earlier release").isEmpty();
+  }
+
+  @Test
+  void surveyMissesTheNewestPiecesThatABackupRecords() throws IOException {
+    cluster.archive(4, tick -> cluster.write());
+    cluster.backUp();
+    assertThat(problems(0, 4)).isEmpty();
+
+    files.pollLastEntry();
+    files.pollLastEntry();
+
+    assertThat(problems(0, 4)).hasSize(2).first().asString().endsWith("003.jsonl: is missing");
+  }
+
+  @Test
+  void archiveThatWasBegunAgainLacksNoPieceOfTheEarlierOne() throws IOException {
+    cluster.archive(4, tick -> cluster.write());
+    cluster.backUp();
+    files.clear();
+    cluster.archive(2, tick -> cluster.write());
+
+    assertThat(problems(0, 4)).isEmpty();
+  }
+
+  /** The survey's problems, if the backups record these pieces. */
+  private List<String> problems(long... recorded) throws IOException {
+    return ArchiveSurvey.of(
+            cluster.series, cluster.backups, cut -> recorded[cluster.backups.indexOf(cut)])
+        .problems();
+  }
+
+  @Test
   void damagedEndIsAGapThatTheArchiverBridges() throws IOException {
     cluster.archive(2, tick -> cluster.write());
     files.put(files.lastKey(), new byte[10]);

@@ -61,6 +61,34 @@ final class SeriesRacesTest {
   }
 
   @Test
+  void backupThatIsPrunedUnderItsVerificationIsNotDamaged() {
+    scene.backUp();
+    List<SavedBackup> chosen = new ArrayList<>();
+    List<Long> records = new ArrayList<>();
+    SimProcess verification =
+        scene.start(
+            (job, series) -> {
+              BackupVerifier verifier = new BackupVerifier(job.seams());
+              BackupVerifier.Reading<Long> slowly =
+                  () -> {
+                    SavedBackup backup = BackupSeries.choose(series);
+                    chosen.add(backup);
+                    job.seams().pause(Duration.ofSeconds(20));
+                    backup.check(job.seams(), "bytes");
+                    return verifier.read(backup).records();
+                  };
+              records.add(verifier.besideRetention(series, slowly));
+            });
+    scene.until("it has chosen a backup", () -> !chosen.isEmpty());
+    scene.put("first", "changed");
+    scene.put("second", "2");
+    scene.backUp();
+    scene.finish(verification);
+
+    assertThat(records).containsExactly(2L);
+  }
+
+  @Test
   void archiverReplacesDeletedBackupsBeforeItReportsAgain() {
     Reports reports = new Reports();
     SimProcess archiver = startArchiver(reports);
