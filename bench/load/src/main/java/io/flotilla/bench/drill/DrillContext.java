@@ -2,6 +2,7 @@ package io.flotilla.bench.drill;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.text.Plural;
 import io.flotilla.bench.drill.history.RecordedLoad;
 import io.flotilla.bench.drill.report.CostMeter;
 import io.flotilla.bench.drill.report.Trend;
@@ -27,6 +28,7 @@ import java.util.random.RandomGenerator;
  * history that records its actions. One thread, but any may add to the report.
  */
 final class DrillContext {
+  private static final String WARNING = "warning: ";
 
   private final DrillSite site;
   private final AdminClient admin;
@@ -44,6 +46,7 @@ final class DrillContext {
   private final long firstMove;
   private final long begunNanos = System.nanoTime();
   private final Optional<ShardLoan> loan;
+  private final boolean isStrict;
 
   DrillContext(
       DrillSite site,
@@ -52,7 +55,9 @@ final class DrillContext {
       RecordedLoad load,
       CostMeter meter,
       long endNanos,
-      Optional<ShardLoan> loan) {
+      Optional<ShardLoan> loan,
+      boolean isStrict) {
+    this.isStrict = isStrict;
     this.loan = loan;
     this.site = site;
     this.admin = admin;
@@ -157,8 +162,26 @@ final class DrillContext {
     problems.add(what);
   }
 
+  /** The failed expectations. A strict drill also expects to have no warning. */
   List<String> problems() {
-    return problems;
+    List<String> all = new ArrayList<>(problems);
+    long warnings = notes.stream().filter(note -> note.startsWith(WARNING)).count();
+    if (isStrict && warnings > 0) {
+      all.add("the drill has " + Plural.of(warnings, "warning") + ", and --strict allows none");
+    }
+    return all;
+  }
+
+  /** Whether the drill has a problem or is over its budget so far, whatever its steps have done. */
+  boolean isFailing() {
+    return !problems().isEmpty() || meter.isExceeded(load.backlog());
+  }
+
+  /** Records something that the user may have meant, so that it fails only a strict drill. */
+  void warn(String what) {
+    if (!notes.contains(WARNING + what)) {
+      note(WARNING + what);
+    }
   }
 
   /** Records why the drill cannot pass, although nothing is known to be wrong. */

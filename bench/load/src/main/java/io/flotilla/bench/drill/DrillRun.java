@@ -64,11 +64,22 @@ public final class DrillRun {
    * @param seconds how long the script runs
    * @param seed determines the script's choices, as far as real timing allows
    * @param directory receives the history and the report; created if missing
+   * @param isStrict whether a warning fails the drill
    */
-  public record Settings(double seconds, long seed, Path directory, Plan.Load load, Budget budget) {
+  public record Settings(
+      double seconds, long seed, Path directory, Plan.Load load, Budget budget, boolean isStrict) {
+    /** A drill that may pass with warnings. */
+    public Settings(double seconds, long seed, Path directory, Plan.Load load, Budget budget) {
+      this(seconds, seed, directory, load, budget, false);
+    }
+
     /** With so many clients in a closed loop. */
     public Settings(double seconds, long seed, Path directory, int clients, Budget budget) {
       this(seconds, seed, directory, Plan.Load.of(clients), budget);
+    }
+
+    public Settings strict() {
+      return new Settings(seconds, seed, directory, load, budget, true);
     }
 
     public int clients() {
@@ -143,7 +154,9 @@ public final class DrillRun {
               load.recorded(),
               meter,
               end,
-              guest.flatMap(Guest::loan));
+              guest.flatMap(Guest::loan),
+              settings.isStrict());
+      guest.flatMap(Guest::warning).ifPresent(context::warn);
       load.start(context);
       boolean isWhole = attempt(context, () -> play(context, operator, load));
       context.load().abandon();
@@ -236,8 +249,7 @@ public final class DrillRun {
     context.settle();
     requireOwned(context);
     if (context.loan().isPresent() && context.movesSeen().isEmpty()) {
-      context.note(
-          "warning: no shard has moved; a drill leaves alone what is pinned or placed by hand");
+      context.warn("no shard has moved; a drill leaves alone what is pinned or placed by hand");
     }
     progress.accept("reading and exporting all keys");
     load.finish(context);

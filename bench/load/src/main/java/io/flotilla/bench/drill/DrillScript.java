@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -67,25 +68,31 @@ public record DrillScript(
   /**
    * Where the steps of a plan record themselves, and what they add to the report. Any thread.
    *
+   * @param warnings each fails the drill only if that is strict
    * @param problems each fails the drill
    * @param doubts each leaves it undecided, unless it fails
    * @param compared says which keys were checked besides the drill's own
+   * @param isFailing whether a problem or the budget fails the drill, as far as it has come
    */
   public record PlanLog(
       RecordedLoad load,
       Consumer<String> notes,
+      Consumer<String> warnings,
       Consumer<String> problems,
       Consumer<String> doubts,
       Consumer<String> compared,
-      Supplier<Optional<String>> excess) {
+      Supplier<Optional<String>> excess,
+      BooleanSupplier isFailing) {
     private static PlanLog of(DrillContext context) {
       return new PlanLog(
           context.load(),
           context::note,
+          context::warn,
           context::problem,
           context::doubt,
           context::compared,
-          context::exceeded);
+          context::exceeded,
+          context::isFailing);
     }
 
     /**

@@ -38,12 +38,17 @@ final class Guest implements AutoCloseable {
   /** A busy cluster gets this long. One that is down fails the scan before, which is sooner. */
   private static final Duration DELETE_MAX = Duration.ofMinutes(2);
 
+  private static final String OLD_LEVEL =
+      "below feature level 7, shards that you have placed move too, and moved shards may count as"
+          + " placed by hand until 'ctl placement enable'";
+
   private final FlotillaClient client;
   private final Consumer<String> progress;
   private final ScheduledExecutorService beats = Executors.newSingleThreadScheduledExecutor();
   private final ShardMap before;
   private final Optional<ShardLoan> loan;
   private final RunRecord record;
+  private Optional<String> warning = Optional.empty();
   private boolean isRecorded;
 
   /**
@@ -74,11 +79,15 @@ final class Guest implements AutoCloseable {
     }
     if (placement.getEnabled()
         && client.admin().status().join().getFeatureLevel() < FeatureLevel.MANUAL_SHARDS) {
-      progress.accept(
-          "warning: below feature level 7, shards that you have placed move too, and moved shards"
-              + " may count as placed by hand until 'ctl placement enable'");
+      warning = Optional.of(OLD_LEVEL);
+      progress.accept("warning: " + OLD_LEVEL);
     }
     return new ShardLoan(new RetryingAdmin(client.admin()), placement.getManualGroupsList(), seed);
+  }
+
+  /** What the drill may leave changed on this cluster. */
+  Optional<String> warning() {
+    return warning;
   }
 
   String prefix() {

@@ -50,7 +50,7 @@ final class ManualSteps {
       if (hasBudget) {
         context.doubt(EARLY);
       } else {
-        context.note("warning: " + EARLY);
+        context.warn(EARLY);
       }
     }
     Optional<RecordedLoad.Fault> step = Optional.empty();
@@ -76,9 +76,9 @@ final class ManualSteps {
   private static void warnOfFault(DrillContext context) {
     try {
       UnfitCluster.faultOf(context.admin())
-          .ifPresent(fault -> context.note("warning: at the end, " + fault));
+          .ifPresent(fault -> context.warn("at the end, " + fault));
     } catch (CompletionException silent) {
-      context.note("warning: at the end, the controller does not respond");
+      context.warn("at the end, the controller does not respond");
     }
   }
 

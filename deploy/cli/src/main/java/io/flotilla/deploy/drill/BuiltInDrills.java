@@ -62,8 +62,8 @@ record BuiltInDrills(DrillLauncher launcher) {
     double time = launcher.isTimed() ? launcher.seconds() : Soak.SECONDS_DEFAULT;
     if (time < Soak.SECONDS_MIN) {
       launcher
-          .shell()
-          .warn("a soak of less than " + Soak.SECONDS_MIN + " s can fail, but it cannot pass");
+          .warnings()
+          .accept("a soak of less than " + Soak.SECONDS_MIN + " s can fail, but it cannot pass");
     }
     Path directory = launcher.reports().open().resolve(Soak.NAME);
     DrillRun.Settings settings =

@@ -59,8 +59,8 @@ import picocli.CommandLine.Spec;
       "",
       "The exit code is 0 if the history was linearizable, every write was applied exactly"
           + " once, nothing was lost and every shard has one owner. It is 1 if not, or if a step"
-          + " failed or a budget was exceeded. It is 5 if the check was undecided or the drill"
-          + " was cancelled.",
+          + " failed or a budget was exceeded, or with --strict after any warning. It is 5 if the"
+          + " check was undecided or the drill was cancelled.",
       "",
       "With --simulate, the plan runs once as written, and then once per seed with one"
           + " extra failure. The exit code is also 1 if a single failure stops the service. It is"
@@ -94,6 +94,11 @@ public final class DrillCommand extends TlsCommand {
       names = "--check",
       description = "Only validate the plan, also against --endpoints; run and change nothing.")
   private boolean onlyChecks;
+
+  @Option(
+      names = "--strict",
+      description = "Fail on any warning, such as a node that has lost its data in a step.")
+  private boolean isStrict;
 
   @Option(
       names = "--simulate",
@@ -172,7 +177,8 @@ public final class DrillCommand extends TlsCommand {
   @Override
   public Integer call() throws IOException {
     checkName();
-    Optional<Plan> own = file.isPresent() ? Optional.of(readPlan()) : Optional.empty();
+    Warnings warnings = new Warnings(shell(), isStrict);
+    Optional<Plan> own = file.isPresent() ? Optional.of(readPlan(warnings)) : Optional.empty();
     if (own.isEmpty()) {
       for (String word : BuiltInDrills.partsOf(name)) {
         clearVerdict(word);
@@ -184,9 +190,9 @@ public final class DrillCommand extends TlsCommand {
       shell().out().print(BuiltInPlans.text(name, seconds));
       return Exit.DONE;
     }
-    DrillLauncher launcher = launcher();
+    DrillLauncher launcher = launcher(warnings);
     if (simulatedSeeds.isEmpty()) {
-      warnOfClosedLoop(own);
+      warnOfClosedLoop(own, warnings);
     }
     if (!onlyChecks && simulatedSeeds.isEmpty()) {
       return DrillRunner.exit(run(launcher, own));
@@ -215,7 +221,7 @@ public final class DrillCommand extends TlsCommand {
     };
   }
 
-  private DrillLauncher launcher() {
+  private DrillLauncher launcher(Warnings warnings) {
     return new DrillLauncher(
         shell(),
         spec,
@@ -226,6 +232,7 @@ public final class DrillCommand extends TlsCommand {
         basePort,
         new ReportFolder(report),
         budget.get(),
+        warnings,
         seconds,
         seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1));
   }
@@ -317,18 +324,17 @@ public final class DrillCommand extends TlsCommand {
     }
   }
 
-  private void warnOfClosedLoop(Optional<Plan> own) {
+  private void warnOfClosedLoop(Optional<Plan> own, Warnings warnings) {
     Budget limits = budget.get().or(own.map(Plan::budget).orElse(Budget.NONE));
     if (limits.maxP99().isPresent() && own.map(plan -> plan.load().rate().isEmpty()).orElse(true)) {
-      shell()
-          .warn(
-              "max-p99 can miss a stall, because clients that wait send no more requests; set a fixed"
-                  + " rate with load.rate in a plan, such as 'load: {rate: 500}'");
+      warnings.accept(
+          "max-p99 can miss a stall, because clients that wait send no more requests; set a fixed"
+              + " rate with load.rate in a plan, such as 'load: {rate: 500}'");
     }
   }
 
   /** A plan for a running cluster is checked against that one later. */
-  private Plan readPlan() throws IOException {
+  private Plan readPlan(Warnings warnings) throws IOException {
     InputFile input = new InputFile(file.orElseThrow());
     String beginning = "";
     Plan plan;
@@ -336,7 +342,7 @@ public final class DrillCommand extends TlsCommand {
       in.mark(BEGINNING_BYTES);
       beginning = new String(in.readNBytes(BEGINNING_BYTES), StandardCharsets.UTF_8);
       in.reset();
-      plan = PlanFile.read(input.toString(), in, shell()::warn);
+      plan = PlanFile.read(input.toString(), in, warnings);
     } catch (CommandFailure refused) {
       clearVerdict(PlanFile.apparentName(input.toString(), beginning));
       throw refused;

@@ -41,6 +41,7 @@ record DrillLauncher(
     Optional<Integer> basePort,
     ReportFolder reports,
     Budget budget,
+    Warnings warnings,
     double seconds,
     long seed) {
   private static final int PORTS_TRIED_MAX = 100;
@@ -64,7 +65,8 @@ record DrillLauncher(
   }
 
   DrillRunner runner(DrillScript drill, DrillRun.Settings settings) {
-    return new DrillRunner(shell, spec, drill, settings);
+    warnings.failIfStrict();
+    return new DrillRunner(shell, spec, drill, warnings.isStrict() ? settings.strict() : settings);
   }
 
   DrillReport onGiven(DrillScript drill, DrillRun.Settings settings) throws IOException {

@@ -32,6 +32,7 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
       var unused = onGiven(drill(Path.of(plan.name())));
       DrillRunner.requireFit(launcher.endpoints(), launcher.tls().get());
     }
+    launcher.warnings().failIfStrict();
     launcher
         .shell()
         .print(
@@ -46,6 +47,7 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
   /** Returns the exit code. */
   int simulate(long firstSeed, int count) throws IOException {
     warnOfIgnoredCluster();
+    launcher.warnings().failIfStrict();
     return new PlanSimulation(launcher.shell(), plan, simulatedSetup(), budget(), launcher.spec())
         .run(firstSeed, count, launcher.reports().create());
   }
@@ -59,6 +61,12 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
     PlanDrill drill = drill(directory);
     if (!launcher.hasOwnCluster()) {
       return launcher.onGiven(onGiven(drill), settings);
+    }
+    if (!plan.commands().isEmpty()) {
+      launcher
+          .warnings()
+          .accept(
+              "without --endpoints, the drill uses neither your cluster nor the plan's 'commands'");
     }
     Plan.Cluster cluster = plan.cluster();
     DrillLauncher.requireSpace(
@@ -90,7 +98,8 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
   }
 
   private DrillScript onGiven(PlanDrill drill) {
-    return drill.onGiven(launcher.endpoints(), launcher.tls().get(), launcher.login().get());
+    return drill.onGiven(
+        launcher.endpoints(), launcher.tls().get(), launcher.login().get(), launcher.warnings());
   }
 
   private Setup simulatedSetup() {
@@ -104,8 +113,8 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
     for (String prefix : plan.preserve()) {
       if (!DrillGround.mayHaveKeys(plan.cluster(), prefix)) {
         launcher
-            .shell()
-            .warn(
+            .warnings()
+            .accept(
                 "a local cluster has no keys below '"
                     + prefix
                     + "' to preserve, so this plan runs only with --endpoints");
@@ -116,8 +125,8 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
   private void warnOfIgnoredCluster() {
     if (!launcher.hasOwnCluster() && !plan.cluster().equals(Plan.Cluster.DEFAULT)) {
       launcher
-          .shell()
-          .warn(
+          .warnings()
+          .accept(
               "with --endpoints, the plan's 'cluster' is ignored: the running cluster keeps its"
                   + " nodes, zones and settings, and its 'data' is not written");
     }

@@ -91,8 +91,23 @@ final class ClusterProbe implements AutoCloseable {
     report(firsts.get(0), MonitorClient.TIMEOUT)
         .ifPresent(report -> timing.putAll(report.getSettingsMap()));
     timing.keySet().retainAll(List.of(Keys.HEARTBEAT.path(), Keys.ELECTION.path()));
+    Reserves now = reserves();
+    int replicas = Math.min(now.smallestGroup(), now.factor() > 0 ? now.factor() : firsts.size());
     return new PlanState.Start(
-        firsts, map.groups().keySet(), map.shardCount(), timing, Optional.of(commands));
+        firsts, map.groups().keySet(), replicas, map.shardCount(), timing, Optional.of(commands));
+  }
+
+  Reserves reserves() {
+    PlacementResponse placement = placement();
+    Set<Integer> nodes = new TreeSet<>();
+    learnNodes().stream()
+        .filter(node -> !node.getDrained())
+        .forEach(node -> nodes.add(node.getNode().getNode()));
+    return new Reserves(
+        placement.getEnabled() && !placement.getPaused() && placement.getPausedByCount() == 0,
+        placement.getEnabled() ? placement.getReplicas() : 0,
+        map().groups().values().stream().mapToInt(group -> group.nodes().size()).min().orElse(0),
+        nodes);
   }
 
   Tls tls() {

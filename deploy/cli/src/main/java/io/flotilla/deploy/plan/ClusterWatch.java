@@ -1,6 +1,8 @@
 package io.flotilla.deploy.plan;
 
+import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.drill.DrillScript;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +76,10 @@ final class ClusterWatch {
 
   private final Set<String> said = new TreeSet<>();
   private List<String> earlierHealth = List.of();
+
+  /** What the cluster had at first, less what steps have asked it to give up. */
+  private Optional<Reserves> reserves = Optional.empty();
+
   private boolean hasRunCommand;
   private boolean hasLostMajority;
 
@@ -94,6 +101,7 @@ final class ClusterWatch {
     for (String text : earlierHealth.isEmpty() ? texts(inherited) : earlierHealth) {
       log.notes().accept("before the drill: " + text);
     }
+    reserves = Optional.of(cluster.reserves());
   }
 
   /** A step is about to end the process of this node. */
@@ -103,6 +111,7 @@ final class ClusterWatch {
 
   /** A step is about to begin. */
   void expect(Step step) {
+    reserves = reserves.map(kept -> kept.after(step.action(), cluster::nodesOf));
     if (step.action() instanceof Action.Run) {
       hasRunCommand = true;
       // The command may kill any node.
@@ -160,13 +169,24 @@ final class ClusterWatch {
     if (isWhole) {
       checkRestarts(now, "at the end");
     }
-    // With a fault of the plan, health would list all of its effects.
+    reserves.ifPresent(this::warnOfLosses);
     if (faults.isEmpty()) {
       ctl.healthProblems().stream()
           .filter(text -> !earlierHealth.contains(text))
           .forEach(text -> warn("at the end, health reports: " + text));
+    } else {
+      note("ctl health was not asked at the end, because it would list the plan's own faults");
     }
     return true;
+  }
+
+  private void warnOfLosses(Reserves kept) {
+    try {
+      kept.missingIn(cluster.reserves())
+          .forEach(loss -> warn("at the end, " + loss + ", although no step says so"));
+    } catch (FlotillaException silent) {
+      warn("at the end, placement could not be checked: " + Reasons.of(silent));
+    }
   }
 
   /** Names what the steps have left of a running cluster. A drained node may be switched off. */
@@ -320,7 +340,7 @@ final class ClusterWatch {
   }
 
   private void warn(String text) {
-    note("warning: " + text);
+    log.warnings().accept(text);
   }
 
   /** A repeat would say the same in every round. */

@@ -23,10 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Runs {@code flotilla ctl} in this process, so that a step does just what the runbook does. */
-record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<String> progress) {
+record Ctl(
+    Function<Shell, Commands> commands,
+    ClusterProbe cluster,
+    Consumer<String> progress,
+    Consumer<String> warnings) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Runs a command with {@code --wait}. */
@@ -36,7 +42,8 @@ record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<St
 
   /** Runs a command that must succeed. A list stands for its items with commas between them. */
   void run(Object... words) {
-    Messages messages = new Messages(progress);
+    Messages messages =
+        new Messages(progress, said -> warnings.accept("ctl " + words[0] + ": " + said));
     if (exitOf(OutputStream.nullOutputStream(), messages, words) != Exit.DONE) {
       throw CommandFailure.of(Exit.NO, "%s", messages.failure);
     }
@@ -45,7 +52,7 @@ record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<St
   /** All that {@code ctl health} reports, except its notes. */
   List<String> healthProblems() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Messages messages = new Messages(progress);
+    Messages messages = new Messages(progress, said -> warnings.accept("ctl health: " + said));
     var unused = exitOf(out, messages, "health", "--output=json");
     if (out.size() == 0) {
       return List.of("ctl health has no result: " + messages.failure);
@@ -92,21 +99,27 @@ record Ctl(Function<Shell, Commands> commands, ClusterProbe cluster, Consumer<St
     line.getSubcommands().values().forEach(this::logIn);
   }
 
-  /** Passes a command's progress on, and keeps the cause of its failure. */
+  /** Passes a command's progress and warnings on, and keeps the cause of its failure. */
   private static final class Messages extends ByteArrayOutputStream {
     private static final String FAILURE = "flotilla: ";
+    private static final Pattern WARNING = Pattern.compile("(?:flotilla: )?warning: (.*)");
 
     private final Consumer<String> progress;
+    private final Consumer<String> warnings;
     private String failure = "";
 
-    Messages(Consumer<String> progress) {
+    Messages(Consumer<String> progress, Consumer<String> warnings) {
+      this.warnings = warnings;
       this.progress = progress;
     }
 
     @Override
     public void flush() {
       for (String line : toString(StandardCharsets.UTF_8).lines().toList()) {
-        if (line.startsWith(FAILURE)) {
+        Matcher warning = WARNING.matcher(line);
+        if (warning.matches()) {
+          warnings.accept(warning.group(1));
+        } else if (line.startsWith(FAILURE)) {
           failure = line.substring(FAILURE.length());
         } else {
           progress.accept(line);

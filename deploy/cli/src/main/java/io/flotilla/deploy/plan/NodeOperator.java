@@ -1,6 +1,7 @@
 package io.flotilla.deploy.plan;
 
 import com.google.common.collect.Maps;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.config.Keys;
@@ -10,6 +11,7 @@ import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +30,11 @@ import java.util.stream.Stream;
 final class NodeOperator {
   /** Each question of may-stop waits this long for a node that is down. */
   private static final String SHORT_TIMEOUT = "--timeout=3s";
+
+  /** Links that were cut together are reported within this time of each other. */
+  private static final Duration REPORT_SPREAD = Duration.ofSeconds(10);
+
+  private static final long POLL_MILLIS = 200;
 
   private final Machines machines;
   private final Ctl ctl;
@@ -96,8 +103,17 @@ final class NodeOperator {
     settings.putAll(change);
     changedKeys.addAll(change.keySet());
     NodeSettings effect = PlanState.effectOf(step, settings);
-    List<Integer> nodes =
-        cluster.processes().stream().filter(node -> !faults.isStopped(node)).toList();
+    List<Integer> all = cluster.processes();
+    List<Integer> nodes = all.stream().filter(node -> !faults.isStopped(node)).toList();
+    // A node of the drill's own cluster gets the settings when it starts.
+    List<Integer> omitted =
+        all.stream()
+            .filter(
+                node -> machines.isOwn() ? faults.frozen().contains(node) : !nodes.contains(node))
+            .toList();
+    if (!omitted.isEmpty()) {
+      warn.accept("leaves out nodes " + omitted + ", which do not run");
+    }
     List<Integer> changed = new ArrayList<>();
     try {
       for (int node : nodes) {
@@ -214,7 +230,9 @@ final class NodeOperator {
       broken.clear();
       before.links().stream().filter(before::isDown).forEach(broken::add);
     }
+    long begun = System.nanoTime();
     brake.act(() -> command(Verb.PARTITION, nodes));
+    Duration spread = REPORT_SPREAD.plusNanos(System.nanoTime() - begun);
     // The drill's own servers talk only through its relay, which has cut them off by now.
     for (int node : machines.isOwn() ? List.<Integer>of() : nodes) {
       cluster.waitWhile(
@@ -233,6 +251,30 @@ final class NodeOperator {
                 : "no link of node " + node + " is down";
           });
     }
+    if (!machines.isOwn()) {
+      warnOfUncutLinks(spread, warn);
+    }
+  }
+
+  /** A user's command may block only one peer or one direction, and may be meant so. */
+  private void warnOfUncutLinks(Duration patience, Consumer<String> warn) {
+    long begun = System.nanoTime();
+    List<String> uncut = uncutLinks();
+    while (!uncut.isEmpty() && System.nanoTime() - begun < patience.toNanos()) {
+      Await.pause(POLL_MILLIS);
+      uncut = uncutLinks();
+    }
+    if (!uncut.isEmpty()) {
+      warn.accept("has not cut the links " + String.join(", ", uncut));
+    }
+  }
+
+  private List<String> uncutLinks() {
+    Survey now = cluster.survey(faults);
+    return cutLinks(now).stream()
+        .filter(link -> !now.isDown(link) && !faults.isStopped(link.to()))
+        .map(link -> "from node " + link.from() + " to node " + link.to())
+        .toList();
   }
 
   private Stream<Link> linksOf(int process, Survey survey) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.plan;
 
+import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
@@ -7,7 +8,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Step;
-import io.flotilla.v1.PlacementResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,14 +24,14 @@ record Operator(
     UserShell shell,
     Faults faults,
     Brake brake,
-    Consumer<String> notes) {
+    Consumer<String> warnings) {
   /** A node that should run counts as stopped after so long a silence. */
   private static final Duration SILENCE = Duration.ofSeconds(10);
 
   void perform(Step step) throws IOException {
     Action action = step.action();
     Consumer<String> warn =
-        what -> notes.accept("warning: " + step.place() + ": '" + step.name() + "' " + what);
+        what -> warnings.accept(step.place() + ": '" + step.name() + "' " + what);
     if (action instanceof Action.AddNodes add) {
       add(cluster.nextNodes(add.count()), warn);
     } else if (action instanceof Action.Drain drain) {
@@ -151,13 +151,20 @@ record Operator(
               .findFirst()
               .orElse("");
         });
+    List<Integer> left =
+        cluster.map().groups().values().stream()
+            .filter(group -> group.nodes().size() != count)
+            .map(GroupMembers::gid)
+            .filter(cluster.placement().getManualGroupsList()::contains)
+            .toList();
+    if (!left.isEmpty()) {
+      warn.accept("has left groups " + left + " as they were, because they are placed by hand");
+    }
   }
 
   private void add(List<Integer> added, Consumer<String> warn) throws IOException {
     nodes.add(added);
-    PlacementResponse placement = cluster.placement();
-    boolean isOn =
-        placement.getEnabled() && !placement.getPaused() && placement.getPausedByCount() == 0;
+    boolean isOn = cluster.reserves().isPlacing();
     Survey now = cluster.survey(faults);
     if (isOn
         && faults.cutOff().isEmpty()

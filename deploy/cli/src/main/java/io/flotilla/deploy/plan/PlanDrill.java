@@ -53,10 +53,6 @@ public final class PlanDrill {
 
   /** The drill turns placement on, and lets it come to rest before the clients start. */
   public DrillScript onOwn(DrillGround ground) {
-    if (!plan.commands().isEmpty()) {
-      progress.accept(
-          "warning: without --endpoints, the drill uses neither your cluster nor the plan's 'commands'");
-    }
     // The user's login belongs to another cluster.
     UserShell shell = shell(ground.endpoints(), Maps.toMap(ClientVariables.ALL, name -> ""));
     Preservation keys = preservation(ground.endpoints(), Tls.NONE);
@@ -64,7 +60,8 @@ public final class PlanDrill {
         plan.name(),
         () -> {
           try (ClusterProbe cluster = new ClusterProbe(ground.endpoints(), Tls.NONE, progress)) {
-            ctl(cluster).await("placement", "enable", "--replicas", plan.cluster().replicas());
+            ctl(cluster, warning -> progress.accept("setting up: " + warning))
+                .await("placement", "enable", "--replicas", plan.cluster().replicas());
           }
           keys.remember();
         },
@@ -86,8 +83,10 @@ public final class PlanDrill {
    * Checks the plan against the running cluster at once.
    *
    * @param login the variables with which the user's commands log in there
+   * @param warnings gets those of the check
    */
-  public DrillScript onGiven(List<String> endpoints, Tls tls, Map<String, String> login) {
+  public DrillScript onGiven(
+      List<String> endpoints, Tls tls, Map<String, String> login, Consumer<String> warnings) {
     PlanState.Start start;
     try (ClusterProbe cluster = new ClusterProbe(endpoints, tls, progress)) {
       start = cluster.describe(plan.commands().keySet());
@@ -95,7 +94,7 @@ public final class PlanDrill {
     new PlanState(start).checkPlan(plan);
     Preservation keys = preservation(endpoints, tls);
     keys.requireKeys();
-    warnOfMissingUndo();
+    warnOfMissingUndo(warnings);
     UserShell shell = shell(endpoints, login);
     return DrillScript.ofPlan(
         plan.name(),
@@ -126,18 +125,18 @@ public final class PlanDrill {
       ClusterProbe cluster,
       UserShell shell,
       Preservation keys) {
-    Ctl ctl = ctl(cluster);
+    Ctl ctl = ctl(cluster, report.warnings());
     Faults faults = new Faults(cluster::processOf);
     Brake brake = new Brake(report::exceeded);
     ClusterWatch watch = new ClusterWatch(cluster, ctl, faults, report, budget.allowsOutage());
     NodeOperator nodes = new NodeOperator(machines, ctl, faults, watch, brake, start.settings());
-    Operator operator = new Operator(nodes, ctl, cluster, shell, faults, brake, report.notes());
+    Operator operator = new Operator(nodes, ctl, cluster, shell, faults, brake, report.warnings());
     new PlanRun(operator, machines, watch, budget.abort(), report, progress)
         .play(plan, () -> keys.compareBeforeFinally(report));
   }
 
   /** The plan is not refused, because it may stop a node for good. */
-  private void warnOfMissingUndo() {
+  private void warnOfMissingUndo(Consumer<String> warnings) {
     plan.allSteps().stream()
         .flatMap(
             step ->
@@ -148,8 +147,8 @@ public final class PlanDrill {
         .filter(word -> !plan.commands().containsKey(word))
         .forEach(
             word ->
-                progress.accept(
-                    "warning: after an abort, the drill cannot "
+                warnings.accept(
+                    "after an abort, the drill cannot "
                         + word
                         + " nodes, because 'commands' has no '"
                         + word
@@ -165,9 +164,9 @@ public final class PlanDrill {
     };
   }
 
-  private Ctl ctl(ClusterProbe cluster) {
+  private Ctl ctl(ClusterProbe cluster, Consumer<String> warnings) {
     var unused = cluster.learnNodes();
-    return new Ctl(commands, cluster, progress);
+    return new Ctl(commands, cluster, progress, warnings);
   }
 
   private UserShell shell(List<String> endpoints, Map<String, String> login) {

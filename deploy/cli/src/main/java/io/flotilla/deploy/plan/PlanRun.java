@@ -69,7 +69,7 @@ final class PlanRun {
     try {
       within(Step.DEFAULT_LIMIT, false, watch::begin)
           .filter(any -> !isCancelled)
-          .ifPresent(why -> log.notes().accept("warning: the first health check failed: " + why));
+          .ifPresent(why -> log.warnings().accept("the first health check failed: " + why));
       operator.brake().arm(aborts);
       isWhole = passAll(plan.steps()) && mayGoOn();
       if (isWhole && hasCommand(plan.finalSteps())) {
@@ -102,6 +102,7 @@ final class PlanRun {
 
   private void close(List<Step> finalSteps) {
     isClosing = true;
+    operator.shell().tellOutcome(outcome());
     operator.brake().arm(false);
     if (hasFailed) {
       operator.nodes().forgetSettings();
@@ -113,6 +114,14 @@ final class PlanRun {
     for (Step step : finalSteps) {
       hasFailed |= !passAll(List.of(step));
     }
+  }
+
+  /** The checks at the end come later, because the final steps may be what makes them pass. */
+  private String outcome() {
+    if (isCancelled) {
+      return "cancelled";
+    }
+    return hasFailed || log.isFailing().getAsBoolean() ? "failed" : "passed";
   }
 
   /** The faults that a plan leaves on purpose can exceed its budget, too. */

@@ -1,6 +1,8 @@
 package io.flotilla.deploy.plan;
 
+import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ConfigException;
@@ -38,6 +40,10 @@ public final class PlanState {
   private final Map<String, String> settings;
   private boolean isPartitioned;
   private int stepsChecked;
+  private int replicas;
+
+  /** Whether the steps so far prove how many nodes the groups have and can get. */
+  private boolean knowsPlacement = true;
 
   /** The final steps may begin after any step, and leave out what is so already. */
   private boolean isFinal;
@@ -53,12 +59,14 @@ public final class PlanState {
    * A cluster before the first step.
    *
    * @param nodes the first node of each process
+   * @param replicas how many nodes each group needs at least
    * @param settings those that limit the values of other settings
    * @param commands the steps that the user has commands for; empty for a drill's own cluster
    */
   record Start(
       List<Integer> nodes,
       Collection<Integer> groups,
+      int replicas,
       int shards,
       Map<String, String> settings,
       Optional<Set<String>> commands) {
@@ -66,6 +74,7 @@ public final class PlanState {
       return new Start(
           ids(1, own.nodes()),
           ids(1, own.groups()),
+          own.replicas(),
           own.shards(),
           own.settings(),
           Optional.empty());
@@ -74,6 +83,7 @@ public final class PlanState {
 
   PlanState(Start start) {
     this.start = start;
+    this.replicas = start.replicas();
     this.groups = new TreeSet<>(start.groups());
     this.settings = new TreeMap<>(start.settings());
     start.nodes().forEach(node -> nodes.put(node, Condition.RUNNING));
@@ -89,6 +99,7 @@ public final class PlanState {
   void checkPlan(Plan plan) {
     checkAll(plan.steps());
     isFinal = true;
+    knowsPlacement = false;
     checkAll(plan.finalSteps());
   }
 
@@ -112,6 +123,7 @@ public final class PlanState {
             "a repeat that adds nodes needs a count, not a time");
       } else {
         apply(step);
+        checkPlacement(step);
       }
     }
   }
@@ -130,7 +142,7 @@ public final class PlanState {
       requireNodes(step, drain.nodes());
       drained.addAll(drain.nodes());
     } else if (action instanceof Action.Replicas change) {
-      int replicas = change.count();
+      replicas = change.count();
       int left = nodes.size() - drained.size();
       require(
           step,
@@ -175,6 +187,55 @@ public final class PlanState {
       requireCommand(step, control.verb().word());
       control.nodes().forEach(node -> control(step, control.verb(), node));
     }
+  }
+
+  /** Refuses a step that the controller would refuse, or that would wait for ever. */
+  private void checkPlacement(Step step) {
+    Action action = step.action();
+    knowsPlacement &= !(action instanceof Action.Run || action instanceof Action.AddNodes);
+    if (!knowsPlacement) {
+      return;
+    }
+    int left = nodes.size() - drained.size();
+    if (action instanceof Action.Drain) {
+      require(
+          step,
+          left >= replicas,
+          "the drain would leave %s for %d replicas; add nodes or lower the replicas first",
+          Plural.of(left, "node"),
+          replicas);
+    } else if (action instanceof Action.Join join) {
+      join.nodes()
+          .forEach(id -> require(step, !drained.contains(id), "node %d is drained by then", id));
+      // The new group may have any size, and may take the place of all others.
+      knowsPlacement = false;
+    } else if (action instanceof Action.Roll) {
+      nodes.keySet().forEach(node -> requireMayStop(step, node));
+    } else if (action instanceof Action.Control control && control.verb() == Verb.RESTART) {
+      control.nodes().forEach(node -> requireMayStop(step, node));
+    }
+  }
+
+  /**
+   * A restart waits until the groups can spare the node. That is sure to be in vain only if no
+   * spare node can take over a replica, and no supervisor of the user's brings a node back.
+   */
+  private void requireMayStop(Step step, int node) {
+    Set<Integer> voters = Sets.difference(nodes.keySet(), drained);
+    List<Integer> away = voters.stream().filter(id -> nodes.get(id) != Condition.RUNNING).toList();
+    boolean waits =
+        start.commands().isEmpty()
+            && replicas > 2
+            && voters.size() == replicas
+            && voters.contains(node)
+            && !away.contains(node);
+    require(
+        step,
+        !waits || replicas - away.size() - 1 > replicas / 2,
+        "node %d would never be allowed to restart, because its groups have no majority without it"
+            + " while nodes %s do not run",
+        node,
+        away);
   }
 
   /** These settings as a node would report them. */

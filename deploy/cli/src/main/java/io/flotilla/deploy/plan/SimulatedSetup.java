@@ -102,7 +102,12 @@ public final class SimulatedSetup {
       check(
           plan,
           new PlanState.Start(
-              ids, map.groups().keySet(), map.shardCount(), settings, Optional.empty()),
+              ids,
+              map.groups().keySet(),
+              placement.getReplicas(),
+              map.shardCount(),
+              settings,
+              Optional.empty()),
           true);
       return new Setup(
           nodes.stream().map(NodeStatus::getZone).toList(),

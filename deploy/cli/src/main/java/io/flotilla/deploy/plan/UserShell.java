@@ -18,18 +18,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Runs the user's shell commands. Values reach them only as variables.
- *
- * @param cluster the variables that lead to the drill's cluster; an empty value removes one
- * @param log gets the output. A pipe would break under a server that a command leaves running.
- */
-record UserShell(Map<String, String> environment, Map<String, String> cluster, Path log) {
+/** Runs the user's shell commands. Values reach them only as variables. One thread at a time. */
+final class UserShell {
   private static final Duration GRACE = Duration.ofSeconds(2);
   private static final int OUTPUT_BYTES_MAX = 8 << 10;
   private static final int QUOTED_BYTES_MAX = 300;
+  private static final String OUTCOME = "DRILL_OUTCOME";
+
+  private final Map<String, String> environment;
+  private final Map<String, String> own;
+  private final Path log;
+
+  /**
+   * @param cluster the variables that lead to the drill's cluster; an empty value removes one
+   * @param log gets the output. A pipe would break under a server that a command leaves running.
+   */
+  UserShell(Map<String, String> environment, Map<String, String> cluster, Path log) {
+    this.environment = environment;
+    this.own = new TreeMap<>(cluster);
+    this.log = log;
+  }
+
+  /** Tells all later commands how the steps have ended. */
+  void tellOutcome(String outcome) {
+    own.put(OUTCOME, outcome);
+  }
 
   /**
    * Runs one copy of the command for each set of variables. They run together, because the start of
@@ -66,8 +82,8 @@ record UserShell(Map<String, String> environment, Map<String, String> cluster, P
 
   private void prepare(ProcessBuilder builder, Map<String, String> variables) {
     builder.environment().putAll(variables);
-    builder.environment().keySet().removeAll(cluster.keySet());
-    builder.environment().putAll(Maps.filterValues(cluster, value -> !value.isEmpty()));
+    builder.environment().keySet().removeAll(own.keySet());
+    builder.environment().putAll(Maps.filterValues(own, value -> !value.isEmpty()));
     builder
         .redirectInput(new File("/dev/null"))
         .redirectErrorStream(true)

@@ -14,7 +14,8 @@
  *   │ ├ Machines                      controls processes: OwnMachines or UserMachines
  *   │ └ UserShell                     runs the user's commands
  *   └ ClusterWatch                    checks the cluster after each step and at the end
- *     └ Survey, Faults                what the nodes report; what the plan has done on purpose
+ *     ├ Survey, Faults                what the nodes report; what the plan has done on purpose
+ *     └ Reserves                      the replicas, nodes and placement that must be left
  * PlanSimulation                      plays a plan in the simulator, seed by seed
  * ├ SimulatedSetup                    its cluster; refuses what cannot be played
  * └ SeedVerdict, SimulationReport     judges one run; prints all

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,48 @@ final class PlanDrillTest {
       assertThat(result.succeeded().out())
           .contains("before the drill: the last backup is 24 h old")
           .doesNotContain("at the end");
+    }
+  }
+
+  @Test
+  void strictDrillDoesNotStartWithAWarning() throws IOException {
+    String plan = "{budget: {max-p99: 1s}, steps: [run: touch $OUT/ran]}";
+
+    play(plan, "--check").succeeded();
+    assertThat(play(plan, "--check", "--strict").exit()).isOne();
+    CommandResult result = play(plan, "--strict", "--base-port=1");
+
+    assertThat(result.err()).contains("max-p99 can miss", "--strict allows none; nothing was run");
+    assertThat(result.exit()).isOne();
+    assertThat(temp.resolve("ran")).doesNotExist();
+  }
+
+  @Test
+  @Tag("process")
+  void clusterThatIsLeftWorseFailsAStrictDrillAndFinallyIsToldTheOutcome() throws Exception {
+    String plan =
+        "load: {clients: 2}\nfinally: [run: echo $DRILL_OUTCOME >>$OUT/outcomes]\nsteps:\n  - ";
+    try (SingleNode node = new SingleNode(temp.resolve("given"))) {
+      String given = "--endpoints=" + node.endpoint();
+      node.run("ctl", "placement", "enable", "--replicas=1", "--wait").succeeded();
+      play(plan + "wait: 1ms", given, "--strict").succeeded();
+      assertThat(play(plan + "wait: 1ms", given, "--max-pause=1ms").exit()).isOne();
+
+      String command = "touch $OUT/asked; until [ -e $OUT/done ]; do sleep 0.1; done";
+      FutureTask<CommandResult> drill =
+          new FutureTask<>(() -> play(plan + "run: " + command, given, "--strict"));
+      new Thread(drill).start();
+      while (!drill.isDone() && Files.notExists(temp.resolve("asked"))) {
+        Await.pause(50);
+      }
+      node.run("ctl", "placement", "pause");
+      Files.createFile(temp.resolve("done"));
+
+      assertThat(drill.get().out())
+          .contains("warning: at the end, placement is off or paused", "--strict allows none");
+      assertThat(drill.get().exit()).isOne();
+      assertThat(temp.resolve("reports/change/junit.xml")).content().contains("--strict allows");
+      assertThat(temp.resolve("outcomes")).hasContent("passed\nfailed\npassed");
     }
   }
 

@@ -177,6 +177,42 @@ final class PlanFileTest {
         .hasMessageStartingWith("p.yaml:" + message);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          3 | [drain: 3]                                   | leave 2 nodes for 3 replicas
+          5 | [drain: 5, drain: [3, 4]]                    | leave 2 nodes for 3 replicas
+          3 | [stop: 1, restart: 2]                        | node 2 would never be allowed
+          3 | [freeze: 1, set: {log.level: warn}]          | node 2 would never be allowed
+          4 | [drain: 4, kill: 1, restart: 2]              | node 2 would never be allowed
+          5 | [replicas: 5, stop: [1, 2], restart: 3]      | node 3 would never be allowed
+          4 | [drain: 4, join: {group: 9, nodes: [1, 4]}]  | node 4 is drained
+          """)
+  void planThatCannotEndIsRefused(int nodes, String steps, String reason) {
+    assertThatThrownBy(() -> read("cluster: {nodes: " + nodes + "}\nsteps: " + steps))
+        .hasMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          3 | [replicas: 2, drain: 3]
+          3 | [add-nodes: 1, drain: 3]
+          3 | [run: 'true', drain: 3]
+          3 | [stop: 1, run: 'true', restart: 2]
+          3 | [replicas: 2, stop: 1, restart: 2]
+          4 | [stop: 1, restart: 2]
+          4 | [drain: 4, stop: 4, restart: [1, 2, 3]]
+          5 | [replicas: 5, stop: 1, restart: 2]
+          """)
+  void planThatMayEndIsAccepted(int nodes, String steps) throws IOException {
+    assertThat(read("cluster: {nodes: " + nodes + "}\nsteps: " + steps).steps()).isNotEmpty();
+  }
+
   private static Plan read(String text) throws IOException {
     Plan plan = PlanFile.read("p.yaml", new ByteArrayInputStream(text.getBytes(UTF_8)));
     PlanState.check(plan);

@@ -70,8 +70,8 @@ final class PlanSimulationTest {
           """
       [kill: [1, 2]] | without a majority
       [freeze: [1, 2], wait: 25s, thaw: [1, 2]] | (?s)pause was 2[56].*max-failed is exceeded
-      [kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
-      [drain: 1] | was refused
+      [add-nodes: 1, kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
+      [add-nodes: 1, drain: [1, 2]] | was refused
       [{repeat: 3, steps: [kill: 1, start: 1]}, {restart: 2, timeout: 5s}] | node 2 may not stop
       """)
   void planThatFailsAsWrittenNeedsNoSeeds(String steps, String why) throws IOException {

@@ -88,9 +88,9 @@ final class SabotageTest {
               "abort",
               ABORT,
               List.of("wait: 1s"),
-              List.of("partition: 1", "kill: 2", "freeze: 3", "wait: 10m", "drain: 1"),
+              List.of("partition: 1", "kill: 2", "freeze: 3", "wait: 10m", "leave: 1"),
               "(wait: 10m) failed",
-              "'drain: 1' was skipped",
+              "'leave: 1' was skipped",
               "undo, thaw: 3",
               "undo, heal",
               "undo, start: 2"),
@@ -101,7 +101,7 @@ final class SabotageTest {
               List.of("run: " + ask("delete-order")),
               "orders/1"),
           idle("AddNodes", "add-nodes", "node 4 does not respond", "add-nodes: 1"),
-          idle("Drain", "drain", "'ctl drain" + UNDONE, "drain: 3"));
+          idle("Drain", "drain", "'ctl drain" + UNDONE, "run: 'true'", "drain: 3"));
 
   @TempDir Path temp;
 
@@ -157,7 +157,8 @@ final class SabotageTest {
                 dynamicTest("rollback", () -> rollbackHidesNoDamage(cluster)),
                 dynamicTest("crash", () -> commandExcusesNoLaterCrash(cluster)),
                 dynamicTest("lost setting", () -> restartMustKeepASetting(cluster)),
-                dynamicTest("lost data", () -> restartWithoutDataDrawsAWarning(cluster))),
+                dynamicTest("lost data", () -> restartWithoutDataDrawsAWarning(cluster)),
+                dynamicTest("part of a step", () -> partOfAnEffectDrawsAWarning(cluster))),
             Stream.of(LIMITS, ABORT, LENIENT)
                 .map(budget -> dynamicTest("twins " + budget, () -> twinsPass(cluster, budget))))
         .flatMap(Function.identity())
@@ -237,6 +238,19 @@ final class SabotageTest {
     cluster.repair();
   }
 
+  private static void partOfAnEffectDrawsAWarning(SabotagedCluster cluster) throws IOException {
+    String plan =
+        plan(LENIENT, List.of("partition: 3", "heal: all"))
+            + "\ncommands:\n  partition: "
+            + ask("cut 3,1")
+            + "\n  heal: "
+            + ask("heal 3");
+
+    assertThat(cluster.drill(plan, "", "").succeeded().out())
+        .containsPattern("warning: .*'partition: 3' has not cut the links .*node 3 to node 2");
+    cluster.repair();
+  }
+
   private static void fails(CommandResult result, String... reasons) {
     assertThat(result.out() + result.err()).contains(reasons);
     assertThat(result.exit()).as(result.out()).isOne();
@@ -254,7 +268,12 @@ final class SabotageTest {
     CommandResult result = cluster.drill(plan(budget, steps), "", "").succeeded();
 
     assertThat(result.out())
-        .doesNotContain("could not be checked", "the plan leaves node", "has no result");
+        .doesNotContain(
+            "could not be checked",
+            "has not cut",
+            "no step says so",
+            "the plan leaves node",
+            "has no result");
   }
 
   private static String plan(String budget, List<String> steps) {

@@ -195,6 +195,10 @@ final class SabotagedCluster implements AutoCloseable {
     List<Integer> nodes = Stream.of(words[1].split(",", -1)).map(Integer::valueOf).toList();
     switch (words[0]) {
       case "heal" -> machines.heal(nodes);
+      case "cut" -> {
+        ground.cut(nodes.get(0), nodes.get(1));
+        ground.cut(nodes.get(1), nodes.get(0));
+      }
       case "wipe" -> ground.wipe(nodes.get(0));
       case "add-nodes" -> machines.add(nodes);
       case "set" -> machines.set(nodes.get(0), Map.of(words[2], words[3]));

@@ -62,14 +62,22 @@ public final class CostMeter implements Request.Watcher, Closeable {
   /** If the budget asks to abort, the first limit that this or an earlier check found exceeded. */
   public synchronized Optional<String> check(Backlog backlog) {
     if (budget.abort() && excess.isEmpty()) {
-      Pause pause = Pause.longest(Stream.of(longest, pauses.longestOpen(backlog.nowNanos())));
-      excess =
-          Budgets.check(budget, pause.millis(), pause.subject(), failed, p99Millis(backlog))
-              .stream()
-              .filter(TestCase::hasFailed)
-              .findFirst();
+      excess = firstExcess(backlog);
     }
     return excess.map(TestCase::message);
+  }
+
+  /** Whether a limit is exceeded so far, also if the budget does not ask to abort. */
+  public synchronized boolean isExceeded(Backlog backlog) {
+    return excess.isPresent() || firstExcess(backlog).isPresent();
+  }
+
+  private Optional<TestCase> firstExcess(Backlog backlog) {
+    Pause pause = Pause.longest(Stream.of(longest, pauses.longestOpen(backlog.nowNanos())));
+    return Budgets.check(budget, pause.millis(), pause.subject(), failed, p99Millis(backlog))
+        .stream()
+        .filter(TestCase::hasFailed)
+        .findFirst();
   }
 
   /** What a check has found. It fails the drill, whatever the later requests do. */

@@ -88,6 +88,7 @@ public final class Preservation {
     progress.accept("comparing the keys to preserve before 'finally'");
     try (FlotillaClient client = FlotillaClient.connect(cluster)) {
       PreservedKeys.Comparison comparison = before.get().compare(client);
+      comparison.warning().ifPresent(report.warnings());
       if (comparison.differences().isPresent()) {
         report.compared().accept(comparison.scope());
         report.problems().accept("before 'finally', " + comparison.differences().get());
@@ -98,10 +99,8 @@ public final class Preservation {
       }
     } catch (IOException | FlotillaException failure) {
       report
-          .notes()
-          .accept(
-              "warning: preserve could not compare your keys before 'finally': "
-                  + Reasons.of(failure));
+          .warnings()
+          .accept("preserve could not compare your keys before 'finally': " + Reasons.of(failure));
     }
   }
 
@@ -115,6 +114,7 @@ public final class Preservation {
         FlotillaClient client = FlotillaClient.connect(cluster)) {
       PreservedKeys.Comparison comparison = keys.compare(client);
       report.compared().accept(comparison.scope());
+      comparison.warning().ifPresent(report.warnings());
       comparison.differences().ifPresent(report.problems());
     } catch (IOException | FlotillaException failure) {
       report.doubts().accept("preserve could not compare your keys: " + Reasons.of(failure));

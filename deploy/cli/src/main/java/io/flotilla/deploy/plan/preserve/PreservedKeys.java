@@ -2,6 +2,7 @@ package io.flotilla.deploy.plan.preserve;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import com.google.protobuf.ByteString;
@@ -10,6 +11,7 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.View;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.command.Await;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -28,6 +30,8 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -46,12 +50,14 @@ final class PreservedKeys implements Closeable {
   private final FileChannel before;
   private final Path list;
   private long keys;
+  private Optional<Cut> moment = Optional.empty();
 
   /**
    * @param scope which keys were compared
    * @param differences counts and names the keys that differ; empty if none does
+   * @param warning says what could not be decided
    */
-  record Comparison(String scope, Optional<String> differences) {}
+  record Comparison(String scope, Optional<String> differences, Optional<String> warning) {}
 
   private interface Reading<T> {
     T read(View view) throws IOException;
@@ -79,7 +85,7 @@ final class PreservedKeys implements Closeable {
 
   /** Reads the keys again. A key that has reached its expiry time may be gone. */
   Comparison compare(FlotillaClient client) throws IOException {
-    Comparison comparison = inSnapshot(client, this::merge);
+    Comparison comparison = inSnapshot(client, view -> merge(view, client));
     if (comparison.differences().isEmpty()) {
       Files.delete(list);
     }
@@ -128,6 +134,7 @@ final class PreservedKeys implements Closeable {
       rows.next().write(out);
     }
     out.flush();
+    moment = Optional.of(view.cut());
     return saved;
   }
 
@@ -136,13 +143,16 @@ final class PreservedKeys implements Closeable {
         Iterators.transform(prefixes.iterator(), prefix -> new SnapshotRows(view, prefix)));
   }
 
-  private Comparison merge(View view) throws IOException {
+  private Comparison merge(View view, FlotillaClient client) throws IOException {
+    Supplier<Optional<Set<ByteString>>> deleted =
+        Suppliers.memoize(() -> Deletions.since(moment.orElseThrow(), prefixes, client));
     PeekingIterator<Fingerprint> now = Iterators.peekingIterator(rows(view));
     DataInputStream in =
         new DataInputStream(new BufferedInputStream(Channels.newInputStream(before.position(0))));
     try (Writer listed = Files.newBufferedWriter(list)) {
       Differences differences = new Differences(listed);
       long expired = 0;
+      long unexplained = 0;
       for (long index = 0; index < keys; index++) {
         Fingerprint old = Fingerprint.read(in);
         while (now.hasNext() && ORDER.compare(requireNonNull(now.peek()).key(), old.key()) < 0) {
@@ -150,16 +160,20 @@ final class PreservedKeys implements Closeable {
         }
         if (now.hasNext() && requireNonNull(now.peek()).key().equals(old.key())) {
           compareKey(old, requireNonNull(now.next()), differences);
-        } else if (old.hasExpiredAt(view.cut().time().toEpochMilli())) {
-          expired++;
-        } else {
+        } else if (!old.hasExpiredAt(view.cut().time().toEpochMilli())) {
           differences.add(Differences.Kind.MISSING, old.key());
+        } else if (old.lease() != 0 && deleted.get().isEmpty()) {
+          unexplained++;
+        } else if (old.lease() != 0 && deleted.get().orElseThrow().contains(old.key())) {
+          differences.add(Differences.Kind.MISSING, old.key());
+        } else {
+          expired++;
         }
       }
       while (now.hasNext()) {
         differences.add(Differences.Kind.ADDED, requireNonNull(now.next()).key());
       }
-      return describe(differences, expired);
+      return describe(differences, expired, unexplained);
     }
   }
 
@@ -172,7 +186,14 @@ final class PreservedKeys implements Closeable {
     }
   }
 
-  private Comparison describe(Differences differences, long expired) {
+  private Comparison describe(Differences differences, long expired, long unexplained) {
+    Optional<String> warning =
+        Optional.of(
+                "preserve misses "
+                    + Plural.of(unexplained, "key")
+                    + " with a lease, and the change history cannot tell whether the lease has"
+                    + " ended; feed.history-size keeps a longer one")
+            .filter(text -> unexplained > 0);
     String scope =
         "preserve compared "
             + Plural.of(keys, "key")
@@ -180,7 +201,10 @@ final class PreservedKeys implements Closeable {
             + prefixes.stream().map(KeyText::quoted).collect(Collectors.joining(", "))
             + (expired > 0 ? ", except for " + expired + " whose TTL has ended" : "");
     if (differences.isEmpty()) {
-      return new Comparison(scope + ": no difference", Optional.empty());
+      return new Comparison(
+          scope + (unexplained > 0 ? ": no other difference" : ": no difference"),
+          Optional.empty(),
+          warning);
     }
     return new Comparison(
         scope,
@@ -189,6 +213,7 @@ final class PreservedKeys implements Closeable {
                 + differences.summary()
                 + "; "
                 + list.getFileName()
-                + " lists all"));
+                + " lists all"),
+        warning);
   }
 }

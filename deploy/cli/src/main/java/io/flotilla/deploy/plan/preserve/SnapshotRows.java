@@ -37,7 +37,7 @@ final class SnapshotRows extends AbstractIterator<Fingerprint> {
         KeyValue row = page.next();
         rest = rest.after(row.getKey());
         if (!DRILL_KEY.matcher(row.getKey().toStringUtf8()).lookingAt()) {
-          return Fingerprint.of(row);
+          return Fingerprint.of(row, view);
         }
       } else {
         ScanResponse response = Await.end(view.scan(rest.request()));

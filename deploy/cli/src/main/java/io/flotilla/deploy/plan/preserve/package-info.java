@@ -6,6 +6,7 @@
  * └ PreservedKeys   reads a snapshot before the steps and one after them, and merges the two
  *   ├ SnapshotRows  the keys of one snapshot in their order, a page at a time
  *   ├ Fingerprint   what is compared of one key
+ *   ├ Deletions     tells a deleted key from one whose lease has ended
  *   └ Differences   counts and names the keys that differ
  * </pre>
  */

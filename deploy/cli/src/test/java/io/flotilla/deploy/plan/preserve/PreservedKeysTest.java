@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 @Tag("process")
 final class PreservedKeysTest {
@@ -36,7 +40,7 @@ final class PreservedKeysTest {
 
   @BeforeAll
   static void start(@TempDir Path temp) throws IOException {
-    node = new SingleNode(temp);
+    node = SingleNode.withRedis(temp);
     client = FlotillaClient.connect(node.endpoint());
   }
 
@@ -113,6 +117,54 @@ final class PreservedKeysTest {
                 .differences()
                 .orElseThrow())
         .contains("1 missing ('carts/1')");
+  }
+
+  @Test
+  void deletedKeyOfALivingLeaseIsMissingAndThatOfAnEndedOneIsNot() throws IOException {
+    Duration ttl = Duration.ofSeconds(4);
+    Lease living = client.grantLease(copyFromUtf8("services/{a}"), ttl).join();
+    client.put(copyFromUtf8("services/{a}/host"), VALUE, PutOptions.lease(living)).join();
+    Lease ending = client.grantLease(copyFromUtf8("services/{b}"), ttl.plusSeconds(1)).join();
+    client.put(copyFromUtf8("services/{b}/host"), VALUE, PutOptions.lease(ending)).join();
+
+    PreservedKeys.Comparison comparison =
+        around(
+            List.of("services/"),
+            () -> {
+              client.delete("services/{a}/host").join();
+              while (client.get("services/{b}/host").join().isPresent()) {
+                assertThat(client.keepAlive(living).join()).isTrue();
+                Await.pause(200);
+              }
+            });
+
+    assertThat(comparison.differences().orElseThrow()).contains("1 missing ('services/{a}/host')");
+    assertThat(comparison.scope()).contains("except for 1 whose TTL has ended");
+    assertThat(comparison.warning()).isEmpty();
+  }
+
+  @Test
+  void collectionIsComparedByItsElements(@TempDir Path temp) throws IOException {
+    String backup = temp.resolve("backup").toString();
+    Map<String, String> fields = new TreeMap<>();
+    IntStream.range(0, 400).forEach(number -> fields.put("f" + number, "a".repeat(30)));
+    try (Jedis redis = new Jedis("127.0.0.1", HostPort.parse(node.redis()).port(), 60_000)) {
+      redis.hset("users/restored", fields);
+      redis.hset("users/changed", fields);
+      node.run("ctl", "backup", backup).succeeded();
+
+      PreservedKeys.Comparison comparison =
+          around(
+              List.of("users/"),
+              () -> {
+                client.delete("users/restored").join();
+                node.run("ctl", "restore", backup, "--prefix=users/", "--only-missing").succeeded();
+                redis.hset("users/changed", "f7", "b".repeat(30));
+              });
+
+      assertThat(comparison.differences().orElseThrow())
+          .contains("differ: 1 changed ('users/changed');");
+    }
   }
 
   @Test

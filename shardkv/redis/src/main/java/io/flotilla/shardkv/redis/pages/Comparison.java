@@ -3,9 +3,13 @@ package io.flotilla.shardkv.redis.pages;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -29,6 +33,25 @@ public record Comparison(Function<List<PageRef>, List<ByteString>> read) {
           && Iterables.elementsEqual(elementsOf(built.roots()), elementsOf(stored.roots()));
     } catch (PageFault damaged) {
       return false;
+    }
+  }
+
+  /**
+   * A hash of the collection with this head's row, which equal collections share. It is empty if
+   * the collection is damaged.
+   */
+  public Optional<HashCode> digest(ByteString row) {
+    try {
+      Head head = Head.decode(row);
+      Hasher hasher = Hashing.sha256().newHasher().putByte(head.kind().code);
+      head.numbers().forEach(hasher::putLong);
+      for (Element each : elementsOf(head.roots())) {
+        hasher.putInt(each.key().size()).putBytes(each.key().asReadOnlyByteBuffer());
+        hasher.putInt(each.value().size()).putBytes(each.value().asReadOnlyByteBuffer());
+      }
+      return Optional.of(hasher.hash());
+    } catch (PageFault damaged) {
+      return Optional.empty();
     }
   }
 

@@ -1,0 +1,41 @@
+package io.flotilla.deploy.drill;
+
+import io.flotilla.base.text.Plural;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import java.util.function.Consumer;
+
+/**
+ * Prints the warnings about a plan and the command line. They would fail a strict drill whatever
+ * its steps do, so that one does not touch the cluster. One thread.
+ */
+final class Warnings implements Consumer<String> {
+  private final Shell shell;
+  private final boolean isStrict;
+  private int count;
+
+  Warnings(Shell shell, boolean isStrict) {
+    this.shell = shell;
+    this.isStrict = isStrict;
+  }
+
+  @Override
+  public void accept(String warning) {
+    count++;
+    shell.warn(warning);
+  }
+
+  boolean isStrict() {
+    return isStrict;
+  }
+
+  void failIfStrict() {
+    if (isStrict && count > 0) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "the drill has %s, and --strict allows none; nothing was run",
+          Plural.of(count, "warning"));
+    }
+  }
+}
