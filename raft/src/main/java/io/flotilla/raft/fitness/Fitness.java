@@ -7,6 +7,7 @@ import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.raft.GroupId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,9 +17,10 @@ import java.util.TreeMap;
  *
  * <p>A replica is fit if its group could rely on it after the next failure. It is not enough that
  * its node responds: a voter that is a minute behind stops all writes for that minute once the
- * majority needs it, and a node that has crashed three times in a row will probably crash again.
+ * majority needs it, one whose disk hangs stops them for good, and a node that has crashed three
+ * times in a row will probably crash again.
  *
- * <p>Nodes up to release 0.7.3 report neither lags nor restarts, and count as having none.
+ * <p>What a node of an older release does not report counts as fit.
  */
 public final class Fitness {
   /** A voter that is further behind is lagging. */
@@ -26,6 +28,12 @@ public final class Fitness {
 
   /** A voter that is further behind gets no leadership, because writes would wait for it. */
   public static final Duration CAUGHT_UP = Duration.ofSeconds(2);
+
+  /**
+   * A log whose writes keep waiting longer is stalled. An election and a write need several in a
+   * row, and clients give up after ten seconds.
+   */
+  public static final Duration LOG_WAIT_MAX = Duration.ofSeconds(2);
 
   /** So many unplanned restarts make a node unstable. */
   public static final int RESTARTS_UNSTABLE = 3;
@@ -38,6 +46,8 @@ public final class Fitness {
     FIT,
     /** Its node keeps crashing. */
     UNSTABLE,
+    /** Its node has another {@link NodeFault}. */
+    IMPAIRED,
     /** It is more than {@link #LAG_MAX} behind. */
     LAGGING,
     /** It is damaged, or has no disk space. */
@@ -104,6 +114,9 @@ public final class Fitness {
     if (lag(group, node).compareTo(LAG_MAX) > 0) {
       return Verdict.LAGGING;
     }
+    if (faults(node).stream().anyMatch(fault -> fault != NodeFault.CRASHES)) {
+      return Verdict.IMPAIRED;
+    }
     return isUnstable(node) ? Verdict.UNSTABLE : Verdict.FIT;
   }
 
@@ -118,9 +131,14 @@ public final class Fitness {
     return lag(group, node).compareTo(CAUGHT_UP) <= 0;
   }
 
-  /** Whether the node keeps crashing. It then hands its groups to other voters by itself. */
+  /** The faults of the node. With any of them, it hands its groups to fit voters by itself. */
+  public Set<NodeFault> faults(int node) {
+    return NodeFault.of(reportOf(node).getFitness());
+  }
+
+  /** Whether the node keeps crashing. */
   public boolean isUnstable(int node) {
-    return reportOf(node).getFitness().getUnplannedRestarts() >= RESTARTS_UNSTABLE;
+    return faults(node).contains(NodeFault.CRASHES);
   }
 
   private LinksResponse reportOf(int node) {

@@ -29,16 +29,20 @@ public final class FitnessWatch {
   private record Watched(GroupRunner<?> replica, CommitTimes commits) {}
 
   private final EventLoop loop;
+  private final LogWatch log;
   private long stableNanos;
   private Map<GroupId, Watched> groups = new LinkedHashMap<>();
   private long sampledNanos;
   private long millis;
   private int restarts;
+  private boolean areCheckpointsFailing;
+  private boolean isPortClosed;
   private Runnable onStable = () -> {};
 
   /** The node's restarts are forgotten when it has run for {@code stableAfterNanos}. */
-  public FitnessWatch(EventLoop loop, long stableAfterNanos) {
+  public FitnessWatch(EventLoop loop, LogWatch log, long stableAfterNanos) {
     this.loop = loop;
+    this.log = log;
     this.sampledNanos = loop.nanoTime();
     this.stableNanos = sampledNanos + stableAfterNanos;
   }
@@ -53,8 +57,16 @@ public final class FitnessWatch {
     onStable = then;
   }
 
-  /** Called each second, with the replicas that are not quiescent. */
-  public void sample(Collection<GroupRunner<?>> active) {
+  /**
+   * Called each second.
+   *
+   * @param active the replicas that are not quiescent, which include all that repeat a checkpoint
+   * @param isPortClosed whether all peers say that this node's client port does not answer them
+   */
+  public void sample(Collection<GroupRunner<?>> active, boolean isPortClosed) {
+    this.isPortClosed = isPortClosed;
+    areCheckpointsFailing = active.stream().anyMatch(GroupRunner::areCheckpointsFailing);
+    log.sample();
     long now = loop.nanoTime();
     millis += Math.min(STEP_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(now - sampledNanos));
     sampledNanos = now;
@@ -77,6 +89,15 @@ public final class FitnessWatch {
     return restarts >= Fitness.RESTARTS_UNSTABLE;
   }
 
+  /** Whether this node has a {@link NodeFault}. */
+  public boolean isUnfit() {
+    return !NodeFault.of(ofNode().build()).isEmpty();
+  }
+
+  public LogWatch log() {
+    return log;
+  }
+
   /** Whether the voter on {@code node} could take over a group that this node leads. */
   public boolean hasCaughtUp(GroupId group, int node) {
     Watched watched = groups.get(group);
@@ -87,13 +108,22 @@ public final class FitnessWatch {
 
   /** The report for the controller and for health checks. */
   public FitnessReport report() {
-    FitnessReport.Builder report = FitnessReport.newBuilder();
+    FitnessReport.Builder report = ofNode();
     groups.forEach((id, watched) -> addLags(report, id, watched));
+    return report.build();
+  }
+
+  private FitnessReport.Builder ofNode() {
+    FitnessReport.Builder report =
+        FitnessReport.newBuilder()
+            .setLogStalled(log.isStalled())
+            .setCheckpointsFailing(areCheckpointsFailing)
+            .setPortClosed(isPortClosed);
     if (restarts > 0) {
       long leftNanos = Math.max(0, stableNanos - loop.nanoTime());
       report.setUnplannedRestarts(restarts).setStableInMs(TimeUnit.NANOSECONDS.toMillis(leftNanos));
     }
-    return report.build();
+    return report;
   }
 
   private void addLags(FitnessReport.Builder report, GroupId id, Watched watched) {

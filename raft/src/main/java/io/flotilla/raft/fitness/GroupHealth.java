@@ -158,7 +158,8 @@ public final class GroupHealth {
    */
   public boolean needs(Set<Integer> stopping, long commit) {
     Predicate<Integer> stays =
-        voter -> !stopping.contains(ReplicaNumber.node(voter)) && isPrepared(voter, commit);
+        voter ->
+            !stopping.contains(ReplicaNumber.node(voter)) && isPrepared(voter, stopping, commit);
     Membership members = members();
     return nodesOf(voter -> true).stream().anyMatch(stopping::contains)
         && members.electorate().stream()
@@ -167,9 +168,11 @@ public final class GroupHealth {
                 next -> members.hasQuorum(each -> stays.test(each) && areLinked(next, each)));
   }
 
-  /** The nodes whose voters are not fit, are not ready, or lack the entry at {@code commit}. */
-  public List<Integer> unprepared(long commit) {
-    return nodesOf(voter -> !isPrepared(voter, commit));
+  /**
+   * The nodes whose voters could not stand in for the {@code stopping} ones; see {@link #needs}.
+   */
+  public List<Integer> unprepared(Set<Integer> stopping, long commit) {
+    return nodesOf(voter -> !isPrepared(voter, stopping, commit));
   }
 
   public List<Integer> diverged() {
@@ -196,11 +199,15 @@ public final class GroupHealth {
   }
 
   /** A planned stop can wait, so it asks for more than fitness. */
-  private boolean isPrepared(int voter, long commit) {
+  private boolean isPrepared(int voter, Set<Integer> stopping, long commit) {
     int node = ReplicaNumber.node(voter);
     ReplicaStatus replica = replicas.get(node);
     return replica != null
-        && verdict(voter) == Verdict.FIT
+        && works(voter)
+        && verdict(voter) != Verdict.LAGGING
+        && voters().stream()
+            .filter(stopping::contains)
+            .allMatch(other -> StandIn.obstacle(reportOf(node), reportOf(other)).isEmpty())
         && reportOf(node).getNotReady().isEmpty()
         && replica.getLastIndex() >= commit;
   }

@@ -65,6 +65,11 @@ final class LinkHealth {
     return true;
   }
 
+  /** Whether a ping was answered since the last round. */
+  boolean hasAnswered() {
+    return unanswered == 0;
+  }
+
   boolean isDown() {
     return unanswered >= DOWN_ROUNDS;
   }

@@ -1,15 +1,18 @@
 package io.flotilla.raft.host;
 
+import com.google.common.collect.Maps;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.raft.transport.LinkObserver;
 import io.flotilla.raft.transport.LinkProbe;
 import io.flotilla.raft.transport.PeerLinks;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,7 +20,7 @@ import java.util.TreeSet;
 
 /**
  * Pings every node that shares a group with this one, reports links that are down, and replaces
- * silent connections. Owned by the loop.
+ * silent connections. Now and then it also calls their client ports. Owned by the loop.
  *
  * <p>Raft sends nothing between two followers. Without pings their connection would be opened, or
  * found dead, only when the leader is gone and the group depends on it.
@@ -28,21 +31,24 @@ final class LinkMonitor implements LinkObserver {
   private final NodeAccess node;
   private final Seams seams;
   private final PeerLinks links;
+  private final Caller direct;
   private final TreeMap<Integer, LinkHealth> watched = new TreeMap<>();
+  private final TreeMap<Integer, PortHealth> ports = new TreeMap<>();
   private final TreeSet<Integer> down = new TreeSet<>();
 
   /** The peers behind a dead link that have answered the last call. */
   private final TreeSet<Integer> running = new TreeSet<>();
 
-  private LinkMonitor(NodeAccess node, PeerLinks links) {
+  private LinkMonitor(NodeAccess node, PeerLinks links, Rpc direct) {
     this.node = node;
     this.seams = node.seams();
     this.links = links;
+    this.direct = Caller.on(seams.loop(), direct).whenConnected();
   }
 
-  /** Watches until the node's host stops. */
-  static void start(NodeAccess node, PeerLinks links) {
-    LinkMonitor monitor = new LinkMonitor(node, links);
+  /** Watches until the node's host stops. The calls of {@code direct} take no detours. */
+  static void start(NodeAccess node, PeerLinks links, Rpc direct) {
+    LinkMonitor monitor = new LinkMonitor(node, links, direct);
     links.observeWith(monitor);
     new LoopServer(node.seams().loop(), node.seams().server())
         .answer(InternalApi.Node.LINKS, request -> monitor.status());
@@ -52,6 +58,9 @@ final class LinkMonitor implements LinkObserver {
   @Override
   public void onFrame(int from, boolean isOfNewLife) {
     linkTo(from).ifPresent(link -> link.heard(isOfNewLife));
+    if (isOfNewLife) {
+      ports.remove(from);
+    }
   }
 
   @Override
@@ -92,10 +101,14 @@ final class LinkMonitor implements LinkObserver {
     SortedSet<Integer> peers = node.host().peers();
     watched.keySet().retainAll(peers);
     down.retainAll(peers);
+    ports.keySet().retainAll(peers);
     for (int peer : peers) {
       LinkHealth link = watched.computeIfAbsent(peer, any -> new LinkHealth());
       if (node.level().value() >= FeatureLevel.LINK_PROBES) {
         link.expectAnswers();
+      }
+      if (link.hasAnswered()) {
+        checkPort(peer);
       }
       if (link.nextRound()) {
         links.reconnect(peer);
@@ -105,9 +118,26 @@ final class LinkMonitor implements LinkObserver {
     }
     running.retainAll(down);
     down.forEach(this::askWhetherRunning);
-    node.host().setLinksDown(down, running);
+    ports.keySet().removeAll(down);
+    List<Integer> closed = List.copyOf(Maps.filterValues(ports, PortHealth::isClosed).keySet());
+    node.host().setLinksDown(down, running, closed);
     seams.meter().gauge("flotilla_raft_peers_unreachable", down.size());
     seams.loop().schedule(node.config().raft().electionMaxNanos(), this::round);
+  }
+
+  private void checkPort(int peer) {
+    PortHealth port =
+        ports.computeIfAbsent(peer, any -> new PortHealth(node.config().raft().electionMaxNanos()));
+    Optional<NodeAddress> found = node.find(peer);
+    if (found.isPresent() && port.nextRound()) {
+      direct.ask(
+          found.get().client(),
+          InternalApi.Node.HELLO,
+          HelloRequest.getDefaultInstance(),
+          PortHealth.SILENCE_NANOS,
+          hello -> port.answered(),
+          failure -> {});
+    }
   }
 
   /** The call also finds a detour to the peer, before a client needs one. */

@@ -332,7 +332,7 @@ public final class Node {
             listener);
     CompactService.bind(seams, started.reclaimer(), boot);
     if (config.featureLevel() >= FeatureLevel.LINK_PROBES) {
-      LinkMonitor.start(access, links);
+      LinkMonitor.start(access, links, seams.rpc());
     }
     new ReleaseCheck(access, links, life).start();
     try {

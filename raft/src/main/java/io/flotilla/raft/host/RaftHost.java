@@ -16,6 +16,7 @@ import io.flotilla.raft.Slowness;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.fitness.FitnessWatch;
+import io.flotilla.raft.fitness.LogWatch;
 import io.flotilla.raft.leadership.LeaderMover;
 import io.flotilla.raft.leadership.SlownessDetector;
 import io.flotilla.raft.loop.LoopTurn;
@@ -83,6 +84,7 @@ public final class RaftHost {
   private HostObserver observer = HostObserver.NONE;
   private SortedSet<Integer> linksDown = Collections.emptySortedSet();
   private SortedSet<Integer> cutOff = Collections.emptySortedSet();
+  private List<Integer> unreached = List.of();
   private long sampledNanos;
   private boolean isLatched;
 
@@ -110,9 +112,10 @@ public final class RaftHost {
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.reclaimer = new SpaceReclaimer(seams.loop(), wal, runners.values());
     long freshNanos = LinkHealth.DOWN_ROUNDS * config.electionMaxNanos();
-    this.fitness = new FitnessWatch(seams.loop(), settings.stableAfterNanos());
+    LogWatch log = new LogWatch(seams.loop(), wal, delay, () -> links.diskOf(node));
+    this.fitness = new FitnessWatch(seams.loop(), log, settings.stableAfterNanos());
     this.slow =
-        new SlownessDetector(node, settings.zone(), freshNanos, seams.loop(), wal, delay, links);
+        new SlownessDetector(node, settings.zone(), freshNanos, seams.loop(), log, delay, links);
     this.sampledNanos = seams.loop().nanoTime();
     long tickNanos = config.heartbeatNanos() / 2;
     this.leaders = new LeaderMover(node, tickNanos, links, slow, fitness, space::disksOf);
@@ -282,7 +285,14 @@ public final class RaftHost {
     return cutOff;
   }
 
-  void setLinksDown(SortedSet<Integer> peers, SortedSet<Integer> running) {
+  /** The peers whose link works, but whose client port does not answer this node. */
+  List<Integer> unreachedPeers() {
+    return unreached;
+  }
+
+  void setLinksDown(
+      SortedSet<Integer> peers, SortedSet<Integer> running, List<Integer> closedPorts) {
+    unreached = closedPorts;
     cutOff = Collections.unmodifiableSortedSet(new TreeSet<>(running));
     linksDown = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
   }
@@ -311,7 +321,7 @@ public final class RaftHost {
     return slow.slowness();
   }
 
-  /** The lag of this node's followers, and its own unplanned restarts. */
+  /** The lag of this node's followers, and its own faults. */
   public FitnessWatch fitness() {
     return fitness;
   }
@@ -481,10 +491,9 @@ public final class RaftHost {
     // A late second counts once, so that a pause makes nobody slow.
     if (seams.loop().nanoTime() - sampledNanos >= SECOND) {
       sampledNanos = seams.loop().nanoTime();
-      fitness.sample(quiescent.active());
-      slow.sample(
-          peers().stream().filter(peer -> !linksDown.contains(peer)).toList(),
-          fitness.isUnstable());
+      List<Integer> linked = peers().stream().filter(peer -> !linksDown.contains(peer)).toList();
+      fitness.sample(quiescent.active(), slow.isUnreachedBy(linked));
+      slow.sample(linked, fitness.isUnfit(), unreached);
       leaders.check();
     }
     quiescent.tick(nowNanos);

@@ -15,14 +15,20 @@ import java.util.TreeSet;
 public final class ReplicaReports {
   private ReplicaReports() {}
 
-  /** What a health report says about the replicas and links of a node. On the loop. */
+  /**
+   * What a health report says about the replicas and links of a node. It also probes an idle disk,
+   * so that the next report shows whether that works. On the loop.
+   */
   public static NodeHealth.Builder health(RaftHost host) {
     NodeHealth.Builder report =
         NodeHealth.newBuilder()
             .addAllLinksDown(host.linksDown())
             .setDiskFull(host.isDiskFull())
             .setNoSpace(host.space().shortage().orElse(""))
+            .addAllUnreached(host.unreachedPeers())
+            .setLogWaitMs(host.fitness().log().waitMillis())
             .setFitness(host.fitness().report());
+    host.fitness().log().probe();
     Set<GroupId> damaged = new TreeSet<>(host.suspects());
     for (GroupId group : host.groups()) {
       report.addReplicas(status(host, group).setDamaged(damaged.contains(group)));

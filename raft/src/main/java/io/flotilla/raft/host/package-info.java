@@ -14,6 +14,7 @@
  * ├ ReleaseCheck                refuses nodes that are more than one release older
  * ├ PeerDiscovery               finds controller nodes at new addresses
  * ├ LinkMonitor, LinkHealth     ping peers and report dead links
+ * ├ PortHealth                  finds a peer's client port closed
  * └ GuardedNode                 the node's side of the rollback check
  * RaftHost                      opens, runs and removes replicas
  * ├ GroupSpec, GroupListener    a replica to open; its status changes

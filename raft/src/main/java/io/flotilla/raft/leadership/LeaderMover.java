@@ -81,10 +81,7 @@ public final class LeaderMover {
     second++;
     Voter self = voter(node, 0);
     boolean isIdeal =
-        self.disk() == DiskState.ROOM
-            && !self.isUnstable()
-            && !self.isSlow()
-            && self.zoneRank() == 0;
+        self.disk() == DiskState.ROOM && !self.isUnfit() && !self.isSlow() && self.zoneRank() == 0;
     for (Group group : groups.values()) {
       GroupRunner<?> replica = group.replica;
       boolean mayGoHome = mayGoHome(group);
@@ -142,11 +139,11 @@ public final class LeaderMover {
   }
 
   private Voter voter(int id, int home) {
-    boolean isUnstable = id == node ? fitness.isUnstable() : slow.isUnstable(id);
+    boolean isUnfit = id == node ? fitness.isUnfit() : slow.isUnfit(id);
     return new Voter(
         id,
         links.diskOf(id).state(),
-        isUnstable,
+        isUnfit,
         slow.isSlow(id),
         zones.rank(slow.zoneOf(id)),
         id == home);

@@ -21,7 +21,7 @@ final class LeaderPolicy {
 
   private static final Comparator<Voter> BETTER_FIRST =
       Comparator.comparing(Voter::disk)
-          .thenComparing(Voter::isUnstable)
+          .thenComparing(Voter::isUnfit)
           .thenComparing(Voter::isSlow)
           .thenComparingInt(Voter::zoneRank)
           .thenComparing(voter -> !voter.isHome());
@@ -32,10 +32,8 @@ final class LeaderPolicy {
     FULL_DISK(2, 2),
     /** Trimming the log often ends the shortage meanwhile. */
     ABOVE_QUOTA(6, 6),
-    /**
-     * Its next crash would cost an election. Peers that have just started report within the wait.
-     */
-    UNSTABLE(2, 10),
+    /** It has a {@code NodeFault}. Peers that have just started report theirs within the wait. */
+    UNFIT(2, 10),
     /** The {@link SlownessVerdict} has waited already. */
     SLOW(1, 10),
     /** A graceful shutdown takes less time, so no group goes back to a node that stops. */
@@ -53,13 +51,13 @@ final class LeaderPolicy {
 
     /** Whether writers suffer, so that the transfer cannot wait for the copy to a new replica. */
     boolean isUrgent() {
-      return this == FULL_DISK || this == UNSTABLE || this == SLOW;
+      return this == FULL_DISK || this == UNFIT || this == SLOW;
     }
   }
 
   /** The leader, or a live voter that keeps up with its log. The best zone has rank 0. */
   record Voter(
-      int node, DiskState disk, boolean isUnstable, boolean isSlow, int zoneRank, boolean isHome) {}
+      int node, DiskState disk, boolean isUnfit, boolean isSlow, int zoneRank, boolean isHome) {}
 
   record Transfer(Reason reason, int target) {}
 
@@ -104,17 +102,18 @@ final class LeaderPolicy {
 
   /** A voter with a fault of its own takes over only from a leader with a worse one. */
   private static boolean isWorthAnElection(Voter leader, Voter better) {
-    return !better.isUnstable() && (!better.isSlow() || leader.isUnstable());
+    return !better.isUnfit() && (!better.isSlow() || leader.isUnfit());
   }
 
   private static Reason reason(Voter leader, Voter better) {
     if (better.disk() != leader.disk()) {
       return leader.disk().canWrite() ? Reason.ABOVE_QUOTA : Reason.FULL_DISK;
     }
-    if (leader.isUnstable()) {
-      return Reason.UNSTABLE;
+    // A fault that both have is no reason, and must not make another one urgent.
+    if (leader.isUnfit() && !better.isUnfit()) {
+      return Reason.UNFIT;
     }
-    if (leader.isSlow()) {
+    if (leader.isSlow() && !better.isSlow()) {
       return Reason.SLOW;
     }
     return better.zoneRank() < leader.zoneRank() ? Reason.ZONE : Reason.HOME;

@@ -5,10 +5,12 @@ import io.flotilla.internal.v1.SpeedReport;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.Slowness.Part;
+import io.flotilla.raft.fitness.Fitness;
+import io.flotilla.raft.fitness.LogWatch;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.PeerSpeeds;
-import io.flotilla.raft.wal.Wal;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,10 +24,9 @@ import java.util.Optional;
 public final class SlownessDetector {
   private static final int SLOW_LINK_MILLIS = 100;
 
-  private final EventLoop loop;
   private final String zone;
   private final int node;
-  private final Wal wal;
+  private final LogWatch log;
   private final WriteDelay delay;
   private final PeerLinks links;
   private final PeerSpeeds speeds;
@@ -41,17 +42,17 @@ public final class SlownessDetector {
       String zone,
       long freshNanos,
       EventLoop loop,
-      Wal wal,
+      LogWatch log,
       WriteDelay delay,
       PeerLinks links) {
-    this.loop = loop;
+
     this.zone = zone;
     this.node = node;
-    this.wal = wal;
+    this.log = log;
     this.delay = delay;
     this.links = links;
     this.speeds = links.carrySpeeds(loop, freshNanos);
-    report(0, 0, false);
+    report(SpeedReport.newBuilder());
   }
 
   public Optional<Slowness> slowness() {
@@ -85,18 +86,37 @@ public final class SlownessDetector {
     return peer == node ? zone : speeds.of(peer).map(SpeedReport::getZone).orElse("");
   }
 
-  /** Whether a peer reports that it keeps crashing. */
-  boolean isUnstable(int peer) {
-    return speeds.of(peer).filter(SpeedReport::getUnstable).isPresent();
+  /**
+   * Whether a peer reports that it is unfit, or is about to. When all disks stall together, the
+   * first node to notice must not hand its groups to the second.
+   */
+  boolean isUnfit(int peer) {
+    return speeds.of(peer).filter(SpeedReport::getUnstable).isPresent()
+        || diskMillisOf(peer) > Fitness.LOG_WAIT_MAX.toMillis();
+  }
+
+  /** Whether each of these peers says that this node's client port does not answer it. */
+  public boolean isUnreachedBy(List<Integer> peers) {
+    return !peers.isEmpty()
+        && peers.stream()
+            .allMatch(
+                peer ->
+                    speeds.of(peer).filter(it -> it.getUnreachedList().contains(node)).isPresent());
   }
 
   /**
    * Called each second, with the peers that answer.
    *
-   * @param isUnstable whether this node keeps crashing, which the peers learn from the same report
+   * @param isUnfit whether this node is unfit, which the peers learn from the same report
+   * @param unreached the peers whose client port does not answer this node, likewise
    */
-  public void sample(List<Integer> peers, boolean isUnstable) {
-    report(sampleDisk(peers), sampleLink(peers), isUnstable);
+  public void sample(List<Integer> peers, boolean isUnfit, Collection<Integer> unreached) {
+    report(
+        SpeedReport.newBuilder()
+            .setDiskMs(sampleDisk(peers))
+            .setLinkMs(sampleLink(peers))
+            .setUnstable(isUnfit)
+            .addAllUnreached(unreached));
   }
 
   private int sampleDisk(List<Integer> peers) {
@@ -108,9 +128,8 @@ public final class SlownessDetector {
         disk.slowness().isPresent()
             || millis >= WriteDelay.SLOW_MILLIS
             || others.stream().anyMatch(other -> other >= WriteDelay.SLOW_MILLIS);
-    if (isInDoubt && delay.isIdle() && links.diskOf(node).state() == DiskState.ROOM) {
-      delay.begun(loop.nanoTime());
-      wal.probe(loop, () -> delay.ended(loop.nanoTime()));
+    if (isInDoubt) {
+      log.probe();
     }
     return millis;
   }
@@ -146,13 +165,10 @@ public final class SlownessDetector {
     return millis;
   }
 
-  private void report(int diskMillis, int linkMillis, boolean isUnstable) {
+  private void report(SpeedReport.Builder report) {
     speeds.report(
-        SpeedReport.newBuilder()
+        report
             .setZone(zone)
-            .setUnstable(isUnstable)
-            .setDiskMs(diskMillis)
-            .setLinkMs(linkMillis)
             .setDiskSlow(disk.slowness().isPresent())
             .setLinkSlow(link.slowness().isPresent())
             .build());

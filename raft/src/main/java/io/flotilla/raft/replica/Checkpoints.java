@@ -49,6 +49,10 @@ final class Checkpoints {
   private long bytesAtQuiet;
   private int ticksQuiet;
   private int ticksToRetry;
+
+  /** The failures since the last success, apart from those for lack of space. */
+  private int failuresInRow;
+
   private Optional<DiskException> failure = Optional.empty();
 
   /** A checkpoint that is being written, and those who wait for its end. */
@@ -137,6 +141,11 @@ final class Checkpoints {
     return failure.isPresent();
   }
 
+  /** Whether a retry has failed too. A full disk is another fault. */
+  boolean keepsFailing() {
+    return failure.isPresent() && failuresInRow > 1;
+  }
+
   /** Starts a checkpoint with the shorter backoff, because writes wait for it or soon will. */
   void hurry() {
     if (ticksToRetry <= TICKS_BEFORE_RETRY - TICKS_BEFORE_HURRY) {
@@ -192,6 +201,8 @@ final class Checkpoints {
               ended(run);
             },
             cause -> {
+              int earlier = failure.isPresent() ? failuresInRow : 0;
+              failuresInRow = cause instanceof DiskException.Full ? 0 : earlier + 1;
               failure = Optional.of(cause);
               ticksToRetry = TICKS_BEFORE_RETRY;
               ended(run);

@@ -181,6 +181,11 @@ public final class GroupRunner<R>
         });
   }
 
+  /** Whether its last checkpoint has failed, and also the retry. */
+  public boolean areCheckpointsFailing() {
+    return !isClosed() && checkpoints.keepsFailing();
+  }
+
   /** Writes a checkpoint now, if there is anything new. */
   @Override
   public void checkpoint() {

@@ -49,6 +49,11 @@ public final class WriteDelay {
     return (int) Math.min(lastNanos / MILLI, MILLIS_MAX);
   }
 
+  /** How long the oldest unfinished write has waited; 0 if there is none. */
+  public int unfinishedMillis(long nowNanos) {
+    return isIdle() ? 0 : (int) Math.min((nowNanos - underWay.element()) / MILLI, MILLIS_MAX);
+  }
+
   /** The current average, capped at one minute. */
   public int millis() {
     return (int) Math.min(averageNanos / MILLI, MILLIS_MAX);

@@ -9,6 +9,7 @@ import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.fitness.Fitness;
+import io.flotilla.raft.fitness.NodeFault;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.LoadFacts;
@@ -25,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Builds the planner's input from the controller's state and one survey. Pure. */
@@ -143,7 +146,18 @@ final class FactsBuilder {
         history.map(known -> known.backoff(id)).orElse(""),
         history.filter(known -> known.hasFailedCopy(id)).isPresent(),
         reports.links().getOrDefault(id, LinksResponse.getDefaultInstance()).getSlow(),
-        fitness.isUnstable(id));
+        isUnfit(id));
+  }
+
+  /** If load stalls the logs of many nodes, the cure is to move replicas to new ones. */
+  private boolean isUnfit(int node) {
+    Predicate<Integer> isStalled = id -> fitness.faults(id).contains(NodeFault.STALLED_LOG);
+    Set<Integer> nodes = reports.links().keySet();
+    return fitness.faults(node).stream()
+        .anyMatch(
+            fault ->
+                fault != NodeFault.STALLED_LOG
+                    || 2 * nodes.stream().filter(isStalled).count() < nodes.size());
   }
 
   private Health health(NodeAddress node) {

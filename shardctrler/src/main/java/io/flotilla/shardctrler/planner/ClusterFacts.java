@@ -118,7 +118,7 @@ public record ClusterFacts(
 
   /** Whether the group could rely on this replica after the loss of another. */
   boolean isFit(GroupFacts group, int id) {
-    return group.isLive(id) && !group.lagging().contains(id) && !node(id).isUnstable();
+    return group.isLive(id) && !group.lagging().contains(id) && !node(id).isUnfit();
   }
 
   /** The placement that serves now: no running copy has taken effect yet. */

@@ -10,7 +10,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
  * @param backoff why balancing gives it nothing for now; empty if no step to it has failed recently
  * @param hasFailedCopy whether such a step was the copy of a replica
  * @param slowPart names its slow disk or link; empty if it is well
- * @param isUnstable whether it keeps crashing
+ * @param isUnfit whether it keeps crashing, or has another {@code NodeFault}
  */
 public record NodeFacts(
     int id,
@@ -23,7 +23,7 @@ public record NodeFacts(
     String backoff,
     boolean hasFailedCopy,
     String slowPart,
-    boolean isUnstable) {
+    boolean isUnfit) {
   /** One shared process outweighs the hosts and zones of all other replicas. */
   private static final int PROCESS_WEIGHT = 1_000;
 
@@ -55,7 +55,7 @@ public record NodeFacts(
     return responds() && !isDrained && !hasFailedCopy;
   }
 
-  /** Whether balancing may give it replicas and leaders, provided that it is not unstable. */
+  /** Whether balancing may give it replicas and leaders, provided that it is not unfit. */
   boolean isAvailable() {
     return responds() && !isDrained && backoff.isEmpty();
   }

@@ -56,8 +56,8 @@ final class Pacing {
         lines.add(name + " is being drained");
       } else if (node.responds() && !node.isDrained() && !node.backoff().isEmpty()) {
         lines.add(name + " will be tried again");
-      } else if (node.isUnstable() && !node.isDrained() && hasUnevenCounts(facts)) {
-        lines.add(name + " keeps crashing, which holds up balancing until it has stayed up");
+      } else if (node.isUnfit() && !node.isDrained() && hasUnevenCounts(facts)) {
+        lines.add(name + " is unfit, which holds up balancing; see 'ctl health'");
       }
     }
     facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is unresponsive"));

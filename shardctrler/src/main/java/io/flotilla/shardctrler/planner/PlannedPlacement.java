@@ -136,7 +136,7 @@ final class PlannedPlacement {
     List<Integer> members = nodesOf(group);
     return !members.contains(to)
         && facts.isSound(group)
-        && !facts.node(to).isUnstable()
+        && !facts.node(to).isUnfit()
         && !(group.isLeaderManual() && group.leader() == from)
         && fitsEasily(group, to)
         && overlap(members, from, to) <= overlap(members, from, from);
@@ -152,13 +152,13 @@ final class PlannedPlacement {
     return loads.get().stream().allMatch(load -> load.allows(forCount, facts.load().isSpreading()));
   }
 
-  /** A full, slow or unstable node would hand its leaderships back. */
+  /** A full, slow or unfit node would hand its leaderships back. */
   boolean canLead(int node) {
     NodeFacts own = facts.node(node);
     return own.isAvailable()
         && own.holdsData()
         && !own.isSlow()
-        && !own.isUnstable()
+        && !own.isUnfit()
         && !isAboveQuota(node);
   }
 
@@ -235,7 +235,7 @@ final class PlannedPlacement {
   /** Orders the nodes that could join {@code others} in place of {@code leaving}, best first. */
   Comparator<Integer> preference(List<Integer> others, int leaving) {
     return Comparator.<Integer>comparingInt(node -> overlap(others, leaving, node))
-        .thenComparing(node -> facts.node(node).isUnstable())
+        .thenComparing(node -> facts.node(node).isUnfit())
         .thenComparing(this::isLowOnDisk)
         .thenComparing(node -> !facts.node(node).isAvailable())
         .thenComparingInt(this::replicasOn)

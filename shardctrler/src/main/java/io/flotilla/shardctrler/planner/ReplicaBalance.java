@@ -41,7 +41,7 @@ final class ReplicaBalance {
       if (overlap > 0 && !layout.isFull()) {
         layout
             .candidates(group, from)
-            .filter(to -> facts.node(to).isAvailable() && !facts.node(to).isUnstable())
+            .filter(to -> facts.node(to).isAvailable() && !facts.node(to).isUnfit())
             .filter(
                 to -> layout.overlap(members, from, to) < overlap && layout.fitsEasily(group, to))
             .min(layout.preference(members, from))

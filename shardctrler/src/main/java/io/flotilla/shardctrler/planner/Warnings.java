@@ -322,7 +322,7 @@ public final class Warnings {
   private boolean willEvenOut(Supplier<Plan> plan) {
     return isAutomatic
         && (!facts.isHealthy()
-            || facts.nodes().values().stream().anyMatch(NodeFacts::isUnstable)
+            || facts.nodes().values().stream().anyMatch(NodeFacts::isUnfit)
             || !plan.get().steps().isEmpty());
   }
 

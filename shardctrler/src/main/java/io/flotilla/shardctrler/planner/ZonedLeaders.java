@@ -51,6 +51,6 @@ final class ZonedLeaders {
   }
 
   private static boolean isWell(NodeFacts node) {
-    return node.responds() && !node.isSlow() && !node.isUnstable() && node.freeBytes() > 0;
+    return node.responds() && !node.isSlow() && !node.isUnfit() && node.freeBytes() > 0;
   }
 }

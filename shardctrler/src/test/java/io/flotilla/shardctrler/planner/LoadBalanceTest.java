@@ -311,14 +311,14 @@ final class LoadBalanceTest {
   void anUnfitReplicaGetsNoLeadershipUntilItIsFit() {
     LoadModel model = new LoadModel(3, 1).withTwelveGroups();
     model.heat(3, 5_000, group -> group.leader == 1);
-    model.cluster.machines.get(2).isUnstable = true;
+    model.cluster.machines.get(2).isUnfit = true;
     model.cluster.groups.values().stream()
         .filter(group -> group.leader != 3)
         .forEach(group -> group.lagging.add(3));
     assertThat(model.run(300)).isEmpty();
     assertThat(model.skew()).contains("unfit replicas");
 
-    model.cluster.machines.get(2).isUnstable = false;
+    model.cluster.machines.get(2).isUnfit = false;
     assertThat(model.run(60))
         .filteredOn(step -> step.from() == 1)
         .isNotEmpty()

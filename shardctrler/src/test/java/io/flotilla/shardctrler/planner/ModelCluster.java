@@ -50,7 +50,7 @@ final class ModelCluster {
     String backoff = "";
     boolean hasFailedCopy;
     String slowPart = "";
-    boolean isUnstable;
+    boolean isUnfit;
     long diskBytes = 1_000_000;
 
     boolean responds() {
@@ -162,7 +162,7 @@ final class ModelCluster {
                     each.backoff,
                     each.hasFailedCopy,
                     each.slowPart,
-                    each.isUnstable)));
+                    each.isUnfit)));
     List<GroupFacts> all = new ArrayList<>();
     groups.forEach(
         (gid, group) -> {

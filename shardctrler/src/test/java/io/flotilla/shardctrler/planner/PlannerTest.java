@@ -202,7 +202,7 @@ final class PlannerTest {
   @Test
   void aNodeThatKeepsCrashingGetsAReplicaOnlyIfARepairNeedsIt() {
     ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
-    cluster.add("", "crashing").isUnstable = true;
+    cluster.add("", "crashing").isUnfit = true;
     assertThat(Planner.plan(cluster.facts()).steps()).isEmpty();
     assertThat(Planner.plan(cluster.facts()).waiting())
         .singleElement()

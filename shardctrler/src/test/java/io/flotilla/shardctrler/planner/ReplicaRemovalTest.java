@@ -47,7 +47,7 @@ final class ReplicaRemovalTest {
   @Test
   void shrinkKeepsTheFitReplicas() {
     shrink("abcde");
-    cluster.machines.get(1).isUnstable = true;
+    cluster.machines.get(1).isUnfit = true;
     cluster.groups.values().forEach(group -> group.lagging.add(2));
 
     assertThat(cluster.converge())
@@ -63,8 +63,8 @@ final class ReplicaRemovalTest {
     shrink("abcde");
     cluster.machines.get(dead).health = Health.SILENT;
     cluster.groups.values().forEach(group -> group.lagging.add(lagging));
-    cluster.machines.get(4).isUnstable = true;
-    cluster.machines.get(5).isUnstable = true;
+    cluster.machines.get(4).isUnfit = true;
+    cluster.machines.get(5).isUnfit = true;
 
     cluster.converge();
 
@@ -76,7 +76,7 @@ final class ReplicaRemovalTest {
   void shrinkRemovesNoWorkingReplicaBesideADeadOneThatMustStay() {
     shrink("aabbc");
     cluster.machines.get(5).health = Health.SILENT;
-    cluster.machines.get(1).isUnstable = true;
+    cluster.machines.get(1).isUnfit = true;
 
     assertThat(cluster.converge()).noneMatch(step -> step.cause() == PlacementStep.Cause.SURPLUS);
   }

@@ -13,6 +13,7 @@ import io.flotilla.raft.Slowness.Part;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
+import io.flotilla.raft.fitness.NodeFault;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +113,7 @@ public final class ClusterHealth implements JsonText {
     addStoreProblems();
     addClashes();
     unstable.forEach(this::addCrashes);
+    addUnreached(reports.addresses());
     lagging.forEach(this::addLag);
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
@@ -145,6 +147,28 @@ public final class ClusterHealth implements JsonText {
   /** Whether the controller can answer. */
   public boolean hasController() {
     return groups.stream().anyMatch(group -> group.gid() == 0 && group.isAvailable());
+  }
+
+  /** Whether the cluster is unavailable only until groups that have a majority elect a leader. */
+  public boolean isElecting() {
+    List<GroupHealth> out = groups.stream().filter(GroupHealth::causesOutage).toList();
+    return !out.isEmpty()
+        && out.stream().allMatch(group -> group.hasMajority() && !group.isStalled());
+  }
+
+  /**
+   * Whether a voter or a link is unfit now, so that the next failure may stop a group. Earlier
+   * crashes do not count, because a drill causes them.
+   */
+  public boolean isWeakened() {
+    return nodes.values().stream().anyMatch(node -> node.getLinksDownCount() > 0)
+        || groups.stream()
+            .anyMatch(
+                group ->
+                    !group.isAvailable()
+                        || group.votersThatAre(Verdict.FIT).size()
+                                + group.votersThatAre(Verdict.UNSTABLE).size()
+                            < group.voters().size());
   }
 
   /** Whether a data group has no majority. */
@@ -263,7 +287,10 @@ public final class ClusterHealth implements JsonText {
         "a replica has failed or could not be opened in the last five minutes",
         REMOVE_CAUSE);
     addForNodes(
-        nodesWhere(node -> node.getCheckpointsFailing() && !node.getDiskFull()),
+        nodesWhere(
+            node ->
+                node.getFitness().getCheckpointsFailing()
+                    || (node.getCheckpointsFailing() && !node.getDiskFull())),
         "checkpoints cannot be written",
         "flotilla ctl compact --wait reports the cause");
   }
@@ -350,6 +377,23 @@ public final class ClusterHealth implements JsonText {
     addSlowness(report);
   }
 
+  private void addUnreached(Map<Integer, String> addresses) {
+    for (int node : nodes.keySet()) {
+      List<Integer> callers = nodesWhere(other -> other.getUnreachedList().contains(node));
+      if (!callers.isEmpty()) {
+        add(
+            Urgency.WARNING,
+            "the client port of node "
+                + node
+                + " ("
+                + addresses.get(node)
+                + ") does not answer nodes "
+                + callers,
+            "open it for them in the firewall, and check its advertise.client");
+      }
+    }
+  }
+
   private void addCrashes(int node) {
     FitnessReport report = Objects.requireNonNull(nodes.get(node)).getFitness();
     add(
@@ -376,7 +420,12 @@ public final class ClusterHealth implements JsonText {
   private void addSlowness(NodeHealth report) {
     int node = report.getNode();
     String drain = adviseDrain(", or", node);
-    if (report.getDiskSlow()) {
+    if (report.getFitness().getLogStalled()) {
+      add(
+          Urgency.WARNING,
+          "node " + node + " " + NodeFault.STALLED_LOG.text(),
+          "check the disk and the kernel's log, or write less" + drain);
+    } else if (report.getDiskSlow()) {
       add(Urgency.WARNING, Part.DISK.of(node) + " is slow", "check the disk" + drain);
     }
     if (report.getLinkSlow()) {
@@ -502,6 +551,7 @@ public final class ClusterHealth implements JsonText {
     add.accept("no working replica", group.missing());
     add.accept("a lagging replica", group.votersThatAre(Verdict.LAGGING));
     add.accept("repeated crashes", group.votersThatAre(Verdict.UNSTABLE));
+    add.accept("a failing disk or port", group.votersThatAre(Verdict.IMPAIRED));
     return ": " + String.join(", ", faults);
   }
 

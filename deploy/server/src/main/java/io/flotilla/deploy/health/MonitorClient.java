@@ -1,7 +1,6 @@
 package io.flotilla.deploy.health;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.Caller;
@@ -73,6 +72,12 @@ public final class MonitorClient {
                 found.byAddress().isEmpty() && !others.isEmpty()
                     ? reports(others)
                     : CompletableFuture.completedFuture(found));
+  }
+
+  /** Asks those again that have answered. The silent ones would cost another timeout. */
+  public CompletableFuture<NodeReports> again(NodeReports earlier) {
+    return new Search(earlier, earlier.addresses().values())
+        .run(List.copyOf(earlier.byAddress().keySet()), SEARCHES_MAX);
   }
 
   /** The report of one node, if it answers. Never fails. */
@@ -170,6 +175,16 @@ public final class MonitorClient {
     private String cluster = "";
     private long mapVersion;
 
+    Search() {}
+
+    /** Leaves out those of {@code tried} that gave no report. */
+    Search(NodeReports earlier, Collection<String> tried) {
+      asked.addAll(tried);
+      asked.removeAll(earlier.byAddress().keySet());
+      tlsFailures.putAll(earlier.tlsFailures());
+      strangers.putAll(earlier.strangers());
+    }
+
     CompletableFuture<NodeReports> run(List<String> seeds, int searches) {
       return askAll(seeds).thenCompose(done -> confirm(seeds, searches - 1));
     }
@@ -183,11 +198,7 @@ public final class MonitorClient {
       if (searches == 0 || new ClusterHealth(found).groupsUnavailable() == 0) {
         return CompletableFuture.completedFuture(found);
       }
-      Search next = new Search();
-      next.asked.addAll(Sets.difference(asked, reports.keySet()));
-      next.tlsFailures.putAll(tlsFailures);
-      next.strangers.putAll(strangers);
-      return next.run(seeds, searches);
+      return new Search(found, asked).run(seeds, searches);
     }
 
     private CompletableFuture<Void> askAll(Collection<String> addresses) {

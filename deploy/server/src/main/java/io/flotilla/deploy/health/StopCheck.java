@@ -2,13 +2,15 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.GroupHealth;
+import io.flotilla.raft.fitness.NodeFault;
+import io.flotilla.raft.fitness.StandIn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -64,7 +66,7 @@ public final class StopCheck {
       long commit = committed.getOrDefault(group.gid(), group.commit());
       if (group.needs(stopping, commit)) {
         needing.add(group);
-        absent.addAll(group.unprepared(commit));
+        absent.addAll(group.unprepared(stopping, commit));
       }
     }
     if (needing.isEmpty()) {
@@ -73,7 +75,7 @@ public final class StopCheck {
     absent.removeAll(stopping);
     List<String> parts = new ArrayList<>();
     parts.add(names(needing) + " would have no majority");
-    absent.forEach(other -> parts.add("node " + other + " " + faultOf(other, now)));
+    absent.forEach(other -> parts.add("node " + other + " " + faultOf(other, stopping, now)));
     if (absent.isEmpty()) {
       parts.add("the other replicas are too few, or do not reach each other");
     }
@@ -86,7 +88,7 @@ public final class StopCheck {
     return others == 0 ? first : first + " and " + others + " more group" + (others > 1 ? "s" : "");
   }
 
-  private static String faultOf(int node, NodeReports reports) {
+  private static String faultOf(int node, Set<Integer> stopping, NodeReports reports) {
     NodeHealth report = reports.byNode().get(node);
     if (report == null) {
       return "does not respond";
@@ -94,8 +96,12 @@ public final class StopCheck {
     if (!report.getNotReady().isEmpty()) {
       return "is not ready: " + report.getNotReady();
     }
-    if (Fitness.ofHealth(reports.byNode()).isUnstable(node)) {
-      return "keeps crashing";
+    for (int other : stopping) {
+      NodeHealth stops = reports.byNode().getOrDefault(other, NodeHealth.getDefaultInstance());
+      Optional<NodeFault> fault = StandIn.obstacle(report, stops);
+      if (fault.isPresent()) {
+        return fault.get().text();
+      }
     }
     return report.getDiskFull()
         ? "has a full disk"

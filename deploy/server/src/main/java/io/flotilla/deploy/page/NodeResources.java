@@ -5,6 +5,7 @@ import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.raft.fitness.NodeFault;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
@@ -28,6 +29,7 @@ record NodeResources(Collection<NodeHealth> nodes, ClusterHealth health, long no
       json.writeBooleanField("slow", node.getDiskSlow() || node.getLinkSlow());
       json.writeBooleanField("lagging", health.nodesLagging().contains(node.getNode()));
       json.writeBooleanField("unstable", health.nodesUnstable().contains(node.getNode()));
+      json.writeBooleanField("unfit", !NodeFault.of(node.getFitness()).isEmpty());
       if (nodes.stream().anyMatch(NodeHealth::hasFitness)) {
         json.writeNumberField("lag_seconds", health.lag(node.getNode()).toSeconds());
       }

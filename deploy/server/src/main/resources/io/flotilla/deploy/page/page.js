@@ -231,7 +231,7 @@ function drainOf({drained, draining} = {}) {
 
 function nodeCells(node, drain) {
   const state = node.ready === false ? 'not ready' : node.unstable ? 'keeps crashing'
-    : node.lagging ? 'lagging' : node.slow ? 'slow' : 'up';
+    : node.unfit ? 'half-broken' : node.lagging ? 'lagging' : node.slow ? 'slow' : 'up';
   return [
     verdict(drain ? `${state}, ${drain}` : state, state !== 'up'), loadCell(loadPercents.get(node.node)),
     verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),

@@ -34,6 +34,29 @@ final class StopCheckTest {
   }
 
   @Test
+  void aNodeWhoseLogDoesNotBecomeDurableIsNotReliedOn() {
+    group(3);
+    nodes.get(3).setLogWaitMs(1_900);
+    assertThat(mayStop()).containsExactly(1, 2, 3, 9);
+
+    nodes.get(3).setLogWaitMs(12_000);
+    assertThat(mayStop()).containsExactly(3, 9);
+    assertThat(StopCheck.obstacle(1, reports(), reports()))
+        .isEqualTo("group 1 would have no majority; node 3 has a disk that hangs or crawls");
+  }
+
+  @Test
+  void theOthersMayHaveTheFaultOfTheNodeThatStopsButNoOther() {
+    group(3);
+    nodes.values().forEach(node -> node.getFitnessBuilder().setUnplannedRestarts(3));
+    assertThat(mayStop()).containsExactly(1, 2, 3, 9);
+
+    nodes.get(3).getFitnessBuilder().setCheckpointsFailing(true);
+    assertThat(mayStop()).containsExactly(3, 9);
+    assertThat(StopCheck.obstacle(1, reports(), reports())).endsWith("3 cannot write checkpoints");
+  }
+
+  @Test
   void fiveVotersSpareASecondNodeButNoThird() {
     group(5);
     nodes.remove(5);

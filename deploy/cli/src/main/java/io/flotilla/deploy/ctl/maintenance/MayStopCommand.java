@@ -15,6 +15,7 @@ import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.health.StopCheck;
 import io.flotilla.internal.v1.ReserveStopResponse;
+import io.flotilla.raft.fitness.StandIn;
 import java.security.SecureRandom;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
           + " restarts, or for at most 60 s."
     })
 public final class MayStopCommand extends ClientCommand {
-  private static final long PAUSE_MILLIS = 500;
+  private static final long PAUSE_MILLIS = StandIn.PAUSE.toMillis();
 
   private final SecureRandom random = new SecureRandom();
   private final long holder = random.nextLong() | 1;
@@ -91,8 +92,7 @@ public final class MayStopCommand extends ClientCommand {
 
   private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {
     NodeReports earlier = askReports(monitor);
-    Await.pause(PAUSE_MILLIS);
-    NodeReports now = earlier.byAddress().isEmpty() ? earlier : askReports(monitor);
+    NodeReports now = laterRound(earlier, monitor);
     if (now.byAddress().isEmpty()) {
       String silence = MissingReports.explain(endpoints(), client);
       if (!wait) {
@@ -109,6 +109,17 @@ public final class MayStopCommand extends ClientCommand {
     }
     requireKnown(now, client);
     return wait ? keeper(now).map(address -> reserve(address, now, monitor, stops)).orElse("") : "";
+  }
+
+  /** See {@link StandIn}. */
+  private static NodeReports laterRound(NodeReports first, MonitorClient monitor) {
+    NodeReports latest = first;
+    int rounds = 1;
+    do {
+      Await.pause(PAUSE_MILLIS);
+      latest = Await.end(monitor.again(latest));
+    } while (StandIn.needsAnotherRound(++rounds, latest.byAddress().values()));
+    return latest;
   }
 
   /**
