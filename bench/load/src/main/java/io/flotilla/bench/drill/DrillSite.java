@@ -4,6 +4,8 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.v1.JoinGroup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The cluster that a drill runs on. Called by one thread. */
 public interface DrillSite {
@@ -22,6 +24,11 @@ public interface DrillSite {
 
   /** Ids of the nodes that the drill may stop and start; empty for an external cluster. */
   List<Integer> nodes();
+
+  /** What health finds unfit in a user's cluster. {@code unseen} learns what it cannot check. */
+  default Optional<String> fault(Consumer<String> unseen) {
+    return Optional.empty();
+  }
 
   /** A group that could join under {@code gid}. */
   JoinGroup group(int gid);

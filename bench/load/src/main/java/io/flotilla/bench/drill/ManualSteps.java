@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /**
  * The steps of {@code drill manual}, which only names what its input says and executes nothing. A
@@ -75,8 +76,8 @@ final class ManualSteps {
   /** Clients do not notice a dead node. It is no failure, because the operator may intend it. */
   private static void warnOfFault(DrillContext context) {
     try {
-      UnfitCluster.faultOf(context.admin())
-          .ifPresent(fault -> context.warn("at the end, " + fault));
+      Consumer<String> warn = text -> context.warn("at the end, " + text);
+      context.site().fault(warn).ifPresent(warn);
     } catch (CompletionException silent) {
       context.warn("at the end, the controller does not respond");
     }

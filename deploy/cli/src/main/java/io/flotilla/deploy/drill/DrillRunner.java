@@ -28,9 +28,11 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,7 +106,7 @@ final class DrillRunner {
         SignalStop stop = new SignalStop(shell, cleanUp, Exit.UNDECIDED)) {
       claim(lock);
       stop.arm();
-      DrillSite site = given(endpoints, tls);
+      DrillSite site = given(endpoints, tls, shell::warn);
       DrillRun run = new DrillRun(drill, site, settings, this::say);
       var unused = cancelled.thenRun(run::cancel);
       return hold(run, site);
@@ -114,19 +116,27 @@ final class DrillRunner {
   }
 
   /** Refuses a running cluster on which no drill would start. */
-  static void requireFit(List<String> endpoints, Tls tls) {
+  static void requireFit(List<String> endpoints, Tls tls, Consumer<String> warnings) {
     try {
-      var unused = given(endpoints, tls);
+      var unused = given(endpoints, tls, warnings);
     } catch (UnfitCluster unfit) {
       throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Reasons.of(unfit));
     }
   }
 
-  private static DrillSite given(List<String> endpoints, Tls tls) {
+  private static DrillSite given(List<String> endpoints, Tls tls, Consumer<String> warnings) {
     try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(endpoints).withTls(tls))) {
-      UnfitCluster.requireHealth(client.admin());
+
       ShardMap map = client.admin().query(-1).join();
-      return new GivenCluster(endpoints, tls, map.groups().values().iterator().next());
+      if (map.groups().isEmpty()) {
+        throw new UnfitCluster("it has no groups");
+      }
+      DrillSite site = new GivenCluster(endpoints, tls, map.groups().values().iterator().next());
+      Optional<String> fault = site.fault(warnings);
+      if (fault.isPresent()) {
+        throw new UnfitCluster(fault.get());
+      }
+      return site;
     } catch (CompletionException failure) {
       throw failure.getCause() instanceof FlotillaException known ? known : failure;
     }

@@ -30,7 +30,7 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
       warnOfMissingKeys();
     } else {
       var unused = onGiven(drill(Path.of(plan.name())));
-      DrillRunner.requireFit(launcher.endpoints(), launcher.tls().get());
+      DrillRunner.requireFit(launcher.endpoints(), launcher.tls().get(), launcher.warnings());
     }
     launcher.warnings().failIfStrict();
     launcher

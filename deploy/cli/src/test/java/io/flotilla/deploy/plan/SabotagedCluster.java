@@ -2,7 +2,9 @@ package io.flotilla.deploy.plan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.flotilla.bench.drill.UnfitCluster;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
@@ -12,6 +14,8 @@ import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.drill.DrillCommand;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.playground.Ports;
 import io.flotilla.sim.plan.Action.Verb;
@@ -29,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,18 +139,17 @@ final class SabotagedCluster implements AutoCloseable {
         FlotillaClient.connect(
             ClientConfig.of(ground.endpoints()).withDeadline(Duration.ofMinutes(2)))) {
       client.put(ORDER, "paid").join();
-      for (int tries = 0; tries < TRIES_MAX && !isFit(client); tries++) {
+      for (int tries = 0; tries < TRIES_MAX && !isFit(); tries++) {
         Await.pause(200);
       }
     }
   }
 
-  private static boolean isFit(FlotillaClient client) {
-    try {
-      UnfitCluster.requireHealth(client.admin());
-      return true;
-    } catch (UnfitCluster | CompletionException notYet) {
-      return false;
+  private boolean isFit() {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.NONE)) {
+      MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
+      ClusterHealth health = new ClusterHealth(monitor.reports(ground.endpoints()).join());
+      return health.nodesDown() == 0 && !health.isWeakened();
     }
   }
 

@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.SettledReports;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.Checkup;
 import io.flotilla.deploy.health.ClusterHealth;
@@ -53,7 +54,9 @@ public final class HealthCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     Checkup checkup;
     try (GrpcRpc rpc = openRpc()) {
-      NodeReports reports = reports(new MonitorClient(rpc, timeout().dividedBy(2)));
+      MonitorClient monitor = new MonitorClient(rpc, timeout().dividedBy(2));
+      NodeReports reports =
+          SettledReports.await(monitor, reports(monitor), ClusterHealth::isElecting);
       checkup = examine(client, reports, new MonitorClient(rpc, MonitorClient.TIMEOUT));
     }
     if (isJson()) {
