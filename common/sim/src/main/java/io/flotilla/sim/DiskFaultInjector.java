@@ -15,6 +15,8 @@ final class DiskFaultInjector {
   private DiskOutage outage = DiskOutage.NONE;
   private boolean hasFailedRead;
   private long slowFactor = 1;
+  private long syncDelayNanos;
+  private long syncDelayEndNanos;
   private long mutations;
   private long crashAtMutation = Long.MAX_VALUE;
   private boolean crashLosesPower;
@@ -31,6 +33,11 @@ final class DiskFaultInjector {
 
   void slow(long factor) {
     slowFactor = factor;
+  }
+
+  void delaySyncs(long eachNanos, long endNanos) {
+    syncDelayNanos = eachNanos;
+    syncDelayEndNanos = endNanos;
   }
 
   /** The {@code n}-th call of {@code kind} from now on fails. */
@@ -133,10 +140,11 @@ final class DiskFaultInjector {
     FaultPlan.Io io = simulation.faults().io();
     boolean syncs = kind == IoKind.SYNC || kind == IoKind.DIR_SYNC;
     long nanos = syncs ? timing.syncNanos(random) : timing.callNanos(random, bytes);
-    long stuck = 0;
+    long stuck =
+        syncs ? Math.max(0, Math.min(syncDelayNanos, syncDelayEndNanos - simulation.now())) : 0;
     if (io.slow() > 0 && random.nextDouble() < io.slow()) {
       simulation.meter().count("flotilla_sim_slow_io_total", 1);
-      stuck = random.nextLong(io.slowNanosMax());
+      stuck += random.nextLong(io.slowNanosMax());
     }
     // The slow factor does not apply to a stall; one call would otherwise outlast the faults by
     // many elections.

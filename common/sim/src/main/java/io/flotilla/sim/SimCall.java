@@ -162,7 +162,8 @@ final class SimCall {
       return;
     }
     SimRpcServer server = network.serverAt(address).get();
-    if (network.isCut(caller.ordinal(), server.node().ordinal())) {
+    if (network.isCut(caller.ordinal(), server.node().ordinal())
+        || network.isClosed(address, caller)) {
       return;
     }
     if (!server.isOpen()) {

@@ -184,6 +184,11 @@ public final class SimDisk implements Disk {
     calls.slow(factor);
   }
 
+  /** For {@code forNanos}, each sync takes {@code eachNanos} longer. None outlasts that time. */
+  public void delaySyncs(long eachNanos, long forNanos) {
+    calls.delaySyncs(eachNanos, simulation.now() + forNanos);
+  }
+
   /** Sets the capacity. If it is below the used space, nothing more can be allocated. */
   public void capacity(long bytes) {
     simulation.note(node, "disk capacity", bytes);

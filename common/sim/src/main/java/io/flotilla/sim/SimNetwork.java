@@ -31,6 +31,7 @@ public final class SimNetwork {
   private final Map<String, SimRpcServer> servers = new TreeMap<>();
   private final Map<String, SimWire> wires = new TreeMap<>();
   private final List<ThinLink> thinLinks = new ArrayList<>();
+  private final Map<String, Predicate<SimNode>> closedPorts = new TreeMap<>();
   private NetworkTiming timing = NetworkTiming.RACK;
   private long callJitterNanosMax;
   private long longDelaysEndNanos;
@@ -150,6 +151,13 @@ public final class SimNetwork {
     node.life().shared.replace();
   }
 
+  /**
+   * A firewall drops all that the {@code callers} send to {@code address}, until all links heal.
+   */
+  public void closePort(String address, Predicate<SimNode> callers) {
+    closedPorts.put(address, callers);
+  }
+
   /** Restores the link between {@code one} and {@code other} in both directions. */
   public void heal(SimNode one, SimNode other) {
     simulation.note(one, "healed", other.ordinal());
@@ -161,6 +169,7 @@ public final class SimNetwork {
   public void heal() {
     simulation.note("network healed");
     links.healAll();
+    closedPorts.clear();
     wires.values().forEach(SimWire::heal);
   }
 
@@ -176,6 +185,11 @@ public final class SimNetwork {
 
   boolean isCut(int from, int to) {
     return links.isCut(from, to);
+  }
+
+  boolean isClosed(String address, SimNode caller) {
+    Predicate<SimNode> callers = closedPorts.get(address);
+    return callers != null && callers.test(caller);
   }
 
   Optional<SimRpcServer> serverAt(String address) {

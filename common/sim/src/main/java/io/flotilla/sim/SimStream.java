@@ -227,7 +227,7 @@ final class SimStream {
       return;
     }
     SimRpcServer server = network.serverAt(address).get();
-    if (isCut(client.node, server.node())) {
+    if (isCut(client.node, server.node()) || network.isClosed(address, client.node)) {
       giveUp(client);
     } else if (server.isSilent()) {
       giveUp(client);
@@ -259,7 +259,10 @@ final class SimStream {
   /** Breaks the stream if its nodes cannot talk, in either direction; nothing arrives after. */
   private boolean breaks() {
     End server = client.peer;
-    boolean cut = isCut(client.node, server.node) || isCut(server.node, client.node);
+    boolean cut =
+        isCut(client.node, server.node)
+            || isCut(server.node, client.node)
+            || network.isClosed(address, client.node);
     if (cut && !doomed) {
       doomed = true;
       giveUp(client);

@@ -158,7 +158,7 @@ final class SimWire implements Wire {
     }
 
     private boolean isCutTo(SimNode target) {
-      return network.isCut(node.ordinal(), target.ordinal());
+      return network.isCut(node.ordinal(), target.ordinal()) || network.isClosed(address, node);
     }
   }
 

@@ -110,6 +110,10 @@ public final class ClusterNode {
     return "node" + id + ":7100";
   }
 
+  public static String peerAddress(int id) {
+    return "node" + id + ":7300";
+  }
+
   /** The address of one face of a node's Redis port. */
   public static String redisAddress(int id, boolean isCluster) {
     return "node" + id + (isCluster ? ":7500" : ":7400");
@@ -399,7 +403,7 @@ public final class ClusterNode {
         new NodeConfig(
             id,
             site + clientAddress(id),
-            site + "node" + id + ":7300",
+            site + peerAddress(id),
             controllers,
             id <= config.controllers(),
             raft,

@@ -16,6 +16,7 @@
  * RelaySwitch                          turns the detours through a node off
  * FailingNetwork                       lets what a node sends fail within its process
  * FramedBatches                        runs the batch streams as frames
+ * HealthRounds                         asks the nodes as health and may-stop do
  * Liveness                             waits until the cluster has recovered
  * </pre>
  */

@@ -2,9 +2,13 @@ package io.flotilla.bench.simulation.fault;
 
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
+import io.flotilla.sim.DiskCall;
+import io.flotilla.sim.DiskOutage;
 import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
+import java.util.List;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /** Disk faults that lose no stored data. */
@@ -12,8 +16,17 @@ public final class DiskFaults {
   private static final long MILLI = 1_000_000L;
   private static final long ENDLESS = 1L << 40;
 
+  /** The folder of the checkpoints is read-only. */
+  public static final DiskOutage READ_ONLY =
+      new DiskOutage(
+          new TreeSet<>(List.of(DiskCall.CREATE, DiskCall.RENAME, DiskCall.DELETE)),
+          DiskOutage.Cause.REFUSED,
+          "groups.*",
+          1);
+
   private final Simulation simulation;
   private final Multiset<SimDisk> repairs = LinkedHashMultiset.create();
+  private boolean isHolding;
 
   public DiskFaults(Simulation simulation) {
     this.simulation = simulation;
@@ -36,6 +49,14 @@ public final class DiskFaults {
         endLater(
             disk, random.nextLong(4_000 * MILLI), "space returns", () -> disk.capacity(ENDLESS));
       }
+      case READ_ONLY_CHECKPOINTS -> {
+        disk.outage(READ_ONLY);
+        endLater(
+            disk,
+            random.nextLong(4_000 * MILLI),
+            "disk recovers",
+            () -> disk.outage(DiskOutage.NONE));
+      }
       case SYNC_ERROR ->
           disk.fail(random.nextInt(4) == 0 ? IoKind.DIR_SYNC : IoKind.SYNC, soon(random));
       case WRITE_ERROR -> disk.fail(IoKind.WRITE, soon(random));
@@ -45,6 +66,11 @@ public final class DiskFaults {
     }
   }
 
+  /** From now on, no fault ends by itself. */
+  void hold() {
+    isHolding = true;
+  }
+
   /** After a repair, this end would belong to another fault. */
   private void endLater(SimDisk disk, long nanos, String label, Runnable end) {
     int known = repairs.count(disk);
@@ -52,7 +78,7 @@ public final class DiskFaults {
         nanos,
         label,
         () -> {
-          if (repairs.count(disk) == known) {
+          if (repairs.count(disk) == known && !isHolding) {
             end.run();
           }
         });
@@ -63,6 +89,12 @@ public final class DiskFaults {
     repairs.add(disk);
     disk.slow(1);
     disk.capacity(ENDLESS);
+    disk.outage(DiskOutage.NONE);
+    cancelPending(disk);
+  }
+
+  /** Cancels the errors and crashes that have not happened yet. */
+  static void cancelPending(SimDisk disk) {
     for (IoKind kind : IoKind.values()) {
       disk.fail(kind, 0);
     }

@@ -42,6 +42,14 @@ public enum FaultKind {
   STARVED_LOOPS(true),
   /** A disk becomes slow. */
   SLOW_DISK(true),
+  /** No fsync of a disk returns. */
+  HUNG_DISK(true),
+  /** Each fsync of a disk takes up to 16 s. */
+  CRAWLING_DISK(true),
+  /** The folder of the checkpoints is read-only, while the log works. */
+  READ_ONLY_CHECKPOINTS(true),
+  /** A firewall closes the client port or the peer port of one server to the others. */
+  CLOSED_PORT(true),
   /** Some or all reads of rows from files stall, while the log and checkpoints go on. */
   STALLED_READS(true),
   /** Checkpoints stall while writes go on; then the next change of a file name fails. */
@@ -80,6 +88,8 @@ public enum FaultKind {
   LASTING_FAULT(false),
   /** The run ends with a {@link SlowNode}. */
   SLOW_NODE(false),
+  /** The run ends with an {@link AgreedStop}. */
+  AGREED_STOP(false),
   /** The run ends with a cluster whose disks are all put back from a copy. */
   DISKS_GO_BACK(false),
   /** The run ends with a cluster whose server rewrites keys. */

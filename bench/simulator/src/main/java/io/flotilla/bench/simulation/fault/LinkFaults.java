@@ -48,6 +48,15 @@ final class LinkFaults {
     return () -> network.heal(others.get(0), others.get(1));
   }
 
+  /** Closes one of the two ports of {@code node} to the other servers. */
+  void closePort(ClusterNode node, RandomGenerator random) {
+    network.closePort(
+        random.nextInt(4) == 0
+            ? ClusterNode.peerAddress(node.id())
+            : ClusterNode.clientAddress(node.id()),
+        caller -> caller != node.process() && servers.contains(caller));
+  }
+
   void heal() {
     network.heal();
   }

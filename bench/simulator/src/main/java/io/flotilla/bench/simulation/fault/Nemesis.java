@@ -21,6 +21,10 @@ import java.util.random.RandomGenerator;
  */
 public final class Nemesis {
   private static final long MILLI = 1_000_000L;
+
+  /** A fault has taken its last step after so long. */
+  static final long DELAY_NANOS_MAX = 8_000 * MILLI;
+
   private static final long POLL_NANOS = 100 * MILLI;
   private static final long PAUSE_NANOS_MAX = 3_000 * MILLI;
   private static final long LONG_PAUSE_NANOS_MAX = 12_000 * MILLI;
@@ -38,6 +42,7 @@ public final class Nemesis {
   private long strikes;
   private long endNanos;
   private boolean isOver;
+  private boolean isHolding;
   private boolean isRestarting = true;
   private boolean hasWiped;
 
@@ -58,6 +63,20 @@ public final class Nemesis {
     simulation.faults(swarm.plan());
     later();
     watch();
+  }
+
+  /**
+   * Injects one fault, and repairs neither it nor any other within {@code nanos}. A node that dies
+   * stays down, and the background faults of this nemesis go on.
+   */
+  public void hold(FaultKind kind, long nanos) {
+    isHolding = true;
+    disks.hold();
+    endNanos = simulation.now() + nanos;
+    simulation.faults(swarm.plan());
+    if (choice.has(kind)) {
+      strike(kind, random.split());
+    }
   }
 
   /** Repairs everything and stops injecting faults. */
@@ -184,26 +203,32 @@ public final class Nemesis {
       }
       case STALLED_READS ->
           node.stallReads(1 + own.nextInt(2 * ClusterInit.READERS), own.nextLong(500 * MILLI));
+      case HUNG_DISK -> delaySyncs(process, Long.MAX_VALUE, own);
+      case CRAWLING_DISK -> delaySyncs(process, own.nextLong((500 * MILLI) << own.nextInt(6)), own);
+      case CLOSED_PORT -> {
+        links.closePort(node, own);
+        repairAfter(own.nextLong(8_000 * MILLI), "links recover", links::heal);
+      }
       case CLOCK_RATE -> process.clockRate(own.nextLong(-1_000, 1_001));
       case CLOCK_JUMP -> process.clockJump(own.nextLong(5_000 * MILLI));
       case PARTITION, ISOLATE, ONE_WAY, BRIDGE, RING, HALF_OPEN -> cut(kind, process, own);
       case PAIR_THEN_THIRD -> {
         Runnable repair = links.cutPair(process, own);
-        long cutNanos = own.nextLong(8_000 * MILLI);
+        long cutNanos = own.nextLong(DELAY_NANOS_MAX);
         after(cutNanos, "third node stops", () -> process.crash(false));
-        after(cutNanos + own.nextLong(1_000 * MILLI), "link recovers", repair);
+        repairAfter(cutNanos + own.nextLong(1_000 * MILLI), "link recovers", repair);
       }
       case SLOW_LINK -> {
         process.lag(own.nextLong(300 * MILLI));
-        after(own.nextLong(8_000 * MILLI), "link speeds up", () -> process.lag(0));
+        repairAfter(own.nextLong(8_000 * MILLI), "link speeds up", () -> process.lag(0));
       }
       case SLOW_CONNECT -> {
         process.connectIn(own.nextLong(4_000 * MILLI));
-        after(own.nextLong(6_000 * MILLI), "connecting recovers", () -> process.connectIn(0));
+        repairAfter(own.nextLong(6_000 * MILLI), "connecting recovers", () -> process.connectIn(0));
       }
       case STARVED_LOOPS -> {
         process.starve((10L << own.nextInt(6)) * MILLI);
-        after(own.nextLong(4_000 * MILLI), "processor returns", () -> process.starve(0));
+        repairAfter(own.nextLong(4_000 * MILLI), "processor returns", () -> process.starve(0));
       }
       default -> disks.strike(kind, process.disk(), own);
     }
@@ -214,9 +239,21 @@ public final class Nemesis {
     process.pause(Math.min(own.nextLong(most), Math.max(0, endNanos - simulation.now())));
   }
 
+  private void delaySyncs(SimNode process, long eachNanos, RandomGenerator own) {
+    long leftNanos = Math.max(0, endNanos - simulation.now());
+    long forNanos = isHolding ? leftNanos : Math.min(own.nextLong(8_000 * MILLI), leftNanos);
+    process.disk().delaySyncs(eachNanos, forNanos);
+  }
+
+  private void repairAfter(long nanos, String label, Runnable repair) {
+    if (!isHolding) {
+      after(nanos, label, repair);
+    }
+  }
+
   private void cut(FaultKind kind, SimNode process, RandomGenerator own) {
     links.cut(kind, process, own);
-    after(own.nextLong(4_000 * MILLI), "links recover", links::heal);
+    repairAfter(own.nextLong(4_000 * MILLI), "links recover", links::heal);
   }
 
   private void after(long nanos, String label, Runnable action) {

@@ -11,6 +11,7 @@
  * StarvedMajority                     starves a majority, which must still serve
  * LastingFault                        a dead link or node that is never repaired
  * └ RequiredProgress                  what the cluster must get done beside it
+ * AgreedStop                          holds faults, and stops a node as soon as may-stop agrees
  * ZoneLeaders                         judges that leaders go to their zones, and rest there
  * Timeline                            the faults of a run and what followed, as text
  * </pre>

@@ -2,29 +2,24 @@ package io.flotilla.bench.simulation.seed;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.HealthRounds;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.fault.RequiredProgress;
 import io.flotilla.bench.simulation.fault.SlowNode;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
-import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.ThinLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -35,7 +30,8 @@ import java.util.random.RandomGenerator;
  * group:
  *
  * <ul>
- *   <li>A healthy cluster is never degraded, and harmless events make no voter lagging or unstable.
+ *   <li>A healthy cluster is never degraded, and harmless events make no voter lagging, unstable or
+ *       impaired.
  *   <li>When health has been ok for a while, the loss of one node stops no group for longer than an
  *       election and {@link Fitness#LAG_MAX}.
  * </ul>
@@ -225,7 +221,7 @@ final class HealthPromise {
 
   private void harmlessStep() {
     step();
-    for (Verdict alarm : List.of(Verdict.LAGGING, Verdict.UNSTABLE)) {
+    for (Verdict alarm : List.of(Verdict.LAGGING, Verdict.UNSTABLE, Verdict.IMPAIRED)) {
       Check.that(
           nodesThatAre(alarm).isEmpty(),
           "health: nodes %s are %s for no reason",
@@ -240,29 +236,10 @@ final class HealthPromise {
       var unused = client.put(key, VALUE);
     }
     simulation.runFor(STEP_NANOS);
-    Map<Integer, NodeHealth> reports = new TreeMap<>();
-    for (ClusterNode node : cluster.nodes()) {
-      node.host().ifPresent(host -> reports.put(node.id(), ReplicaReports.health(host).build()));
-    }
-    groups = GroupHealth.of(expectedGroups(), reports);
+    groups = new HealthRounds(cluster).groups();
     boolean isOk = groups.stream().allMatch(group -> group.isAvailable() && !group.isDegraded());
     okNanos = isOk ? okNanos + STEP_NANOS : 0;
     hasLagged |= !nodesThatAre(Verdict.LAGGING).isEmpty();
-  }
-
-  /** The controller, and then the data groups. Their replicas report who votes. */
-  private List<Topology.Group> expectedGroups() {
-    List<Topology.Group> expected = new ArrayList<>();
-    long controller = cluster.nodes().get(0).controllerGroup().incarnation();
-    expected.add(Topology.Group.newBuilder().setIncarnation(controller).build());
-    for (GroupMembers group : cluster.knownMap().orElseThrow().groups().values()) {
-      expected.add(
-          Topology.Group.newBuilder()
-              .setGid(group.gid())
-              .setIncarnation(group.incarnation())
-              .build());
-    }
-    return expected;
   }
 
   private List<Integer> nodesThatAre(Verdict verdict) {

@@ -9,6 +9,7 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.MoveTap;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.fault.AgreedStop;
 import io.flotilla.bench.simulation.fault.ClusterWideFaults;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.fault.KeptCheckpoints;
@@ -240,6 +241,11 @@ public final class SeedRun {
       Stream.of(KeyRewrites.values())
           .forEach(scene -> run.reached(scene.label(), scene == drawn ? 1 : 0));
     }
+    // The other two endings have clusters of their own, and leave this one whole.
+    if (ending % 2 != 0 && exclusions.has(FaultKind.AGREED_STOP)) {
+      ShardMap map = truth.controller().orElseThrow().map();
+      run.reached(AgreedStop.judge(cluster, map, exclusions).label(), 1);
+    }
     if (simulation.seed() % LOST_CONTROLLER_OF == 3 && exclusions.has(FaultKind.LOST_CONTROLLER)) {
       LostController.judge(simulation.seed());
       run.reached("controller rebuilt", 1);
@@ -271,19 +277,19 @@ public final class SeedRun {
 
   /** A delayed request may have begun another change, during which a group may need every node. */
   private void settleForGood() {
-    awaitStableNodes();
+    awaitFitNodes();
     run.liveness.await(HEAL_NANOS_MAX);
     nemesis.stopRestarting();
   }
 
-  /** A node that has kept crashing leads nothing, so leaders come to rest only afterwards. */
-  private void awaitStableNodes() {
+  /** An unfit node leads nothing, so leaders come to rest only afterwards. */
+  private void awaitFitNodes() {
     run.awaitSlowly(
-        "the nodes that kept crashing are stable",
+        "all nodes are fit",
         () ->
             cluster.nodes().stream()
                 .flatMap(node -> node.host().stream())
-                .noneMatch(host -> host.fitness().isUnstable()));
+                .noneMatch(host -> host.fitness().isUnfit()));
   }
 
   private void prepare() {

@@ -1,0 +1,207 @@
+package io.flotilla.bench.simulation.raft.fitness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.HealthRounds;
+import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.fault.DiskFaults;
+import io.flotilla.bench.simulation.fault.RequiredProgress;
+import io.flotilla.bench.simulation.fault.SlowNode;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.fitness.Fitness.Verdict;
+import io.flotilla.raft.fitness.NodeFault;
+import io.flotilla.sim.DiskOutage;
+import io.flotilla.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+/** Three nodes, of which some respond and vote, but have a failing disk or a closed port. */
+@Tag("slow")
+final class HalfBrokenNodeTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long STEP_NANOS = SECOND / 2;
+  private static final long ENDLESS_NANOS = 3_600 * SECOND;
+  private static final ByteString VALUE = ByteString.copyFrom(new byte[4 << 10]);
+
+  private final Simulation simulation = new Simulation(1);
+  private final Scene scene = new Scene(simulation, ClusterConfig.smallest().with(3, 3));
+  private final SimCluster cluster = scene.cluster();
+  private final HealthRounds health = new HealthRounds(cluster);
+  private final FlotillaClient client = scene.client("client", Duration.ofSeconds(10));
+  private List<ByteString> keys = List.of();
+
+  @BeforeEach
+  void begin() {
+    scene.begin();
+    cluster.awaitLatestLevel();
+    keys = RequiredProgress.keyOfEachGroup(cluster.knownMap().orElseThrow(), "key/");
+    write(5 * SECOND);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = Mode.EXCLUDE, names = "CRASHES")
+  void nodeIsUnfitAndLeadsNothingUntilItIsRepaired(NodeFault fault) {
+    int node = scene.leader(1).orElseThrow();
+    strike(node, fault);
+    write(25 * SECOND);
+
+    assertThat(faultsOf(node)).containsExactly(fault);
+    assertThat(health.groups())
+        .allSatisfy(group -> assertThat(group.isDegraded()).isTrue())
+        .allSatisfy(group -> assertThat(group.voters()).contains(node));
+    assertThat(SlowNode.leads(node(node))).isZero();
+    assertThat(mayStop()).containsExactly(node);
+    keys.forEach(key -> scene.await(SECOND, client.put(key, key)));
+
+    repair(node);
+    write(25 * SECOND);
+    assertThat(health.groups()).noneMatch(group -> group.isDegraded());
+    assertThat(mayStop()).containsExactly(1, 2, 3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = Mode.EXCLUDE, names = "CRASHES")
+  void nodesThatFailAlikeKeepTheirLeadersAndMayBeRestartedInTurn(NodeFault fault) {
+    IntStream.rangeClosed(1, 3).forEach(node -> strike(node, fault));
+    write(40 * SECOND);
+    long terms = terms();
+    write(90 * SECOND);
+    assertThat(terms()).isEqualTo(terms);
+
+    for (int node = 1; node <= 3; node++) {
+      assertThat(faultsOf(node)).containsExactly(fault);
+      for (int tries = 0; !health.mayStop(node, this::write); tries++) {
+        assertThat(tries).as("refusals for node %d", node).isLessThan(10);
+      }
+      scene.node(node).crash(false);
+      repair(node);
+      scene.restart(node);
+      write(15 * SECOND);
+    }
+    write(15 * SECOND);
+    assertThat(health.groups()).allMatch(group -> group.isAvailable() && !group.isDegraded());
+  }
+
+  @Test
+  void disksThatStallWithinSecondsOfEachOtherMoveNoLeader() {
+    long terms = terms();
+    int first = scene.leader(1).orElseThrow();
+    for (int turn = 0; turn < 3; turn++) {
+      strike(1 + (first - 1 + turn) % 3, NodeFault.STALLED_LOG);
+      var unused = health.groups();
+      simulation.runFor(2 * SECOND);
+    }
+    simulation.runFor(40 * SECOND);
+
+    assertThat(faultsOf(first)).containsExactly(NodeFault.STALLED_LOG);
+    assertThat(terms()).isEqualTo(terms);
+  }
+
+  @Test
+  void noStopReliesOnAnIdleDiskThatHasJustBegunToHang() {
+    simulation.runFor(10 * SECOND);
+    scene.node(3).disk().delaySyncs(ENDLESS_NANOS, ENDLESS_NANOS);
+
+    assertThat(health.mayStop(1, simulation::runFor)).isFalse();
+    assertThat(health.mayStop(3, simulation::runFor)).isTrue();
+  }
+
+  @Test
+  void diskThatHangsCannotStandInForOneThatCrawls() {
+    strike(1, NodeFault.STALLED_LOG);
+    scene.node(3).disk().delaySyncs(ENDLESS_NANOS, ENDLESS_NANOS);
+    simulation.runFor(5 * SECOND);
+    assertThat(health.mayStop(2, simulation::runFor)).isFalse();
+    simulation.runFor(20 * SECOND);
+
+    assertThat(health.mayStop(1, simulation::runFor)).isFalse();
+    assertThat(health.mayStop(3, simulation::runFor)).isTrue();
+  }
+
+  @Test
+  void oneSlowFsyncIsNoAlarm() {
+    scene.node(3).disk().delaySyncs(4 * SECOND, 4 * SECOND);
+    assertThat(health.mayStop(1, this::write)).isTrue();
+
+    scene.node(3).disk().delaySyncs(8 * SECOND, 8 * SECOND);
+    requireNoAlarm(20 * SECOND);
+  }
+
+  @Test
+  void nodeThatIsPausedOrDownHasNoClosedPortWhenItReturns() {
+    scene.node(3).pause(20 * SECOND);
+    requireNoAlarm(30 * SECOND);
+    scene.node(3).crash(true);
+    requireNoAlarm(20 * SECOND);
+    scene.restart(3);
+    requireNoAlarm(20 * SECOND);
+  }
+
+  private void requireNoAlarm(long nanos) {
+    for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
+      write(STEP_NANOS);
+      assertThat(health.groups())
+          .allMatch(group -> group.votersThatAre(Verdict.IMPAIRED).isEmpty());
+    }
+  }
+
+  private void strike(int node, NodeFault fault) {
+    switch (fault) {
+      case STALLED_LOG -> scene.node(node).disk().delaySyncs(5 * SECOND / 2, ENDLESS_NANOS);
+      case FAILING_CHECKPOINTS -> scene.node(node).disk().outage(DiskFaults.READ_ONLY);
+      default ->
+          simulation
+              .network()
+              .closePort(ClusterNode.clientAddress(node), scene.others(node)::contains);
+    }
+  }
+
+  private void repair(int node) {
+    scene.node(node).disk().delaySyncs(0, 0);
+    scene.node(node).disk().outage(DiskOutage.NONE);
+    simulation.network().closePort(ClusterNode.clientAddress(node), caller -> false);
+  }
+
+  private List<Integer> mayStop() {
+    return IntStream.rangeClosed(1, 3)
+        .filter(id -> health.mayStop(id, this::write))
+        .boxed()
+        .toList();
+  }
+
+  private Set<NodeFault> faultsOf(int node) {
+    return NodeFault.of(node(node).host().orElseThrow().fitness().report());
+  }
+
+  private long terms() {
+    return node(1).host().orElseThrow().statuses().values().stream()
+        .mapToLong(GroupStatus::term)
+        .sum();
+  }
+
+  private ClusterNode node(int id) {
+    return cluster.nodes().get(id - 1);
+  }
+
+  private void write(long nanos) {
+    for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
+      for (ByteString key : keys) {
+        var unused = client.put(key, VALUE);
+      }
+      simulation.runFor(STEP_NANOS);
+    }
+  }
+}
