@@ -70,7 +70,7 @@ record DrillLauncher(
   }
 
   DrillReport onGiven(DrillScript drill, DrillRun.Settings settings) throws IOException {
-    return runner(drill, settings).onGiven(endpoints, tls.get());
+    return runner(drill, settings).onGiven(endpoints, tls.get(), warnings);
   }
 
   static Path clusterDirectory(DrillRun.Settings settings) {

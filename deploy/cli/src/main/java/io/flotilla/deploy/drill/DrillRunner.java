@@ -94,7 +94,7 @@ final class DrillRunner {
     return held;
   }
 
-  DrillReport onGiven(List<String> endpoints, Tls tls) throws IOException {
+  DrillReport onGiven(List<String> endpoints, Tls tls, Warnings warnings) throws IOException {
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     Runnable cleanUp =
         () -> {
@@ -106,7 +106,8 @@ final class DrillRunner {
         SignalStop stop = new SignalStop(shell, cleanUp, Exit.UNDECIDED)) {
       claim(lock);
       stop.arm();
-      DrillSite site = given(endpoints, tls, shell::warn);
+      DrillSite site = given(endpoints, tls, warnings);
+      warnings.failIfStrict();
       DrillRun run = new DrillRun(drill, site, settings, this::say);
       var unused = cancelled.thenRun(run::cancel);
       return hold(run, site);
