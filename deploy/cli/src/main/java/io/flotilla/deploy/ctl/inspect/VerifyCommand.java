@@ -57,6 +57,7 @@ public final class VerifyCommand extends ListingCommand {
   /** Whether a warning has named a fault that the table need not show. */
   private boolean hasFoundFault;
 
+  /** The groups that such a warning has named. */
   private final Set<Integer> differing = new TreeSet<>();
 
   public VerifyCommand(Shell shell) {

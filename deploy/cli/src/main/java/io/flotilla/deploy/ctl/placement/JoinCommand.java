@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         "Create group GID on the given nodes, and rebalance shards onto it. Separate the"
             + " nodes with spaces or commas.")
 public final class JoinCommand extends WaitingCommand {
-  /** Part of the controller's rejection of an unknown id. Every release words it so. */
+  /** Part of the controller's rejection of an unknown id. */
   private static final String NOT_REGISTERED = " has never registered";
 
   private static final long POLL_MILLIS = 200;
