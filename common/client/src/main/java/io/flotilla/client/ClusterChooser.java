@@ -9,22 +9,17 @@ import io.flotilla.base.text.Printable;
 import io.flotilla.client.call.Calls;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.ReservationResponse;
-import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
  *
- * <p>An address may have passed to an unrelated cluster, so the first answer proves nothing. A new
- * client asks all endpoints, and refuses to choose between clusters that share no past. It cannot
- * wait for every answer, because a dead node gives none. A running client leaves its cluster for an
- * unrelated one only if that has taken its place, as after it was created anew.
+ * <p>A new client chooses as soon as its {@link FirstChoice} allows. A running client leaves its
+ * cluster for an unrelated one only if that has taken its place, as after it was created anew.
  *
  * <p>A client whose endpoints are all of one cluster then asks nothing, until a refusal names a
  * successor. Its calls wait, while a {@link ClusterDiscovery} looks for the cluster that takes
@@ -41,36 +36,22 @@ final class ClusterChooser implements MapWatch.Guide {
   /** How long the old cluster may take to answer the open writes, once a successor is ready. */
   private static final long DRAIN_NANOS = 3_000_000_000L;
 
-  /** How long after the first answer a new client waits for a node of that cluster's map. */
-  private static final long NODE_WAIT_NANOS = 250_000_000;
-
-  /** The same for any other endpoint, which may be at a distant site. */
-  private static final long SITE_WAIT_NANOS = 750_000_000;
-
-  /** How long {@link #survey} waits for any answer. */
-  private static final long SURVEY_NANOS = 3_000_000_000L;
-
   private final ClientCore core;
   private final Calls calls;
   private final Scope scope;
   private final ClusterDiscovery discovery;
+  private final FirstChoice first;
   private final Alarm alarm;
   private final boolean isNamed;
   private final boolean follows;
   private final CallOptions options;
   private final Replacement replacement = new Replacement();
 
-  /** The clusters that a warning has named. */
-  private final Set<String> reported = new TreeSet<>();
-
-  private final List<CompletableFuture<EndpointClusters>> surveys = new ArrayList<>();
   private ClusterLineage home;
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
-  private State state = new Choosing(Optional.empty(), 0);
+  private State state = new Choosing(Optional.empty());
   private boolean isStarted;
   private boolean isWatching;
-  private boolean isClash;
-  private boolean hasCheckedRole;
 
   /**
    * What the calls do. A client begins to choose anew whenever another cluster replaces its nodes.
@@ -90,9 +71,8 @@ final class ClusterChooser implements MapWatch.Guide {
    * The rest of the client gets no map yet.
    *
    * @param former the cluster that the calls went to last
-   * @param sinceNanos when the first answer came
    */
-  private record Choosing(Optional<ClusterLineage> former, long sinceNanos) implements State {}
+  private record Choosing(Optional<ClusterLineage> former) implements State {}
 
   /** The calls go to the home cluster. */
   private record Serving() implements State {}
@@ -113,13 +93,14 @@ final class ClusterChooser implements MapWatch.Guide {
     this.isNamed = !config.cluster().isEmpty();
     this.follows = config.onSuccessor() == ClientConfig.OnSuccessor.FOLLOW;
     this.home = new ClusterLineage(config.cluster());
+    this.first = new FirstChoice(this, core, scope, discovery, isNamed, follows);
     discovery.add(endpoints);
   }
 
   /** Begins to look, once the names among the endpoints have their addresses. */
   void start() {
     isStarted = true;
-    if (discovery.endpoints().size() > 1 || !surveys.isEmpty()) {
+    if (discovery.endpoints().size() > 1 || first.hasSurveys()) {
       discovery.identify();
     } else {
       startWatch();
@@ -136,29 +117,11 @@ final class ClusterChooser implements MapWatch.Guide {
 
   /** Completes {@code survey} when the client has chosen or refused, or finds nothing to choose. */
   void survey(CompletableFuture<EndpointClusters> survey) {
-    surveys.add(survey);
-    if (isStarted && !isSettled()) {
-      discovery.identify();
-    }
-    endSurveys(false);
-    scope.schedule(SURVEY_NANOS, () -> endSurveys(true));
-  }
-
-  private void endSurveys(boolean isLate) {
-    boolean isInVain = core.watch.cluster().isEmpty() && (isLate || discovery.unheard().isEmpty());
-    if (isSettled() || isClash || isInVain) {
-      List<CompletableFuture<EndpointClusters>> due = List.copyOf(surveys);
-      surveys.clear();
-      due.forEach(survey -> survey.complete(clusters()));
-    }
-  }
-
-  private EndpointClusters clusters() {
-    return new EndpointClusters(discovery.byCluster(), isSettled() ? home.cluster : "", isClash);
+    first.survey(survey, isStarted);
   }
 
   /** Whether no other cluster is of interest, as for the clients inside a node. */
-  private boolean isBound() {
+  boolean isBound() {
     return isNamed && !follows;
   }
 
@@ -192,25 +155,7 @@ final class ClusterChooser implements MapWatch.Guide {
 
   /** Why the client uses none of the clusters that it has found. */
   Optional<RpcFailure> objection() {
-    if (isSettled() || discovery.clusters().isEmpty()) {
-      return Optional.empty();
-    }
-    if (isClash) {
-      String reason = FlotillaException.reasonOf(clusters().refusal());
-      return Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, Printable.of(reason)));
-    }
-    String found = "the endpoints belong to " + String.join(" and ", discovery.clusters());
-    if (!discovery.clusters().contains(home.cluster)) {
-      return unsent(
-          found
-              + ", not to the cluster "
-              + home.cluster
-              + (follows ? " or a promoted successor" : ""));
-    }
-    return unsent(
-        discovery.clusters().size() > 1
-            ? found + ", which have not yet said whether they are related"
-            : "some endpoints have not yet said which cluster they belong to");
+    return first.objection();
   }
 
   /** Why a request that names no cluster, such as an admin's, must not go to {@code address}. */
@@ -241,7 +186,7 @@ final class ClusterChooser implements MapWatch.Guide {
     return isSettled() ? Optional.empty() : objection().or(() -> unsent(core.watch.cause()));
   }
 
-  private static Optional<RpcFailure> unsent(String reason) {
+  static Optional<RpcFailure> unsent(String reason) {
     return Optional.of(new RpcFailure(RpcFailure.Code.UNSENT, Printable.of(reason)));
   }
 
@@ -264,7 +209,8 @@ final class ClusterChooser implements MapWatch.Guide {
       return false;
     }
     // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
-    state = new Choosing(used(), scope.nanoTime());
+    state = new Choosing(used());
+    first.begin();
     discovery.dismissReaders();
     // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
     if (!isNamed && !(follows && home.isRelated(cluster, Lineage.getDefaultInstance()))) {
@@ -340,7 +286,7 @@ final class ClusterChooser implements MapWatch.Guide {
     if (isStarted) {
       startWatch();
     }
-    endSurveys(false);
+    first.endSurveys(false);
   }
 
   private void choose() {
@@ -350,70 +296,22 @@ final class ClusterChooser implements MapWatch.Guide {
         .readers()
         .forEach(reader -> reader.role().ifPresent(role -> learn(reader.cluster, role)));
     // SAFETY new-clients-hear-all-sites: the first to answer may be a standby or an old primary
-    boolean mayChoose = isSettled() || hasHeardAll();
-    isClash = mayChoose && !isSettled() && !isNamed && hasUnrelatedClusters();
-    if (isClash) {
-      core.deny(clusters().refusal());
+    boolean mayChoose = isSettled() || first.hasHeardAll();
+    if (first.findClash(mayChoose)) {
+      core.deny(first.clusters().refusal());
     } else if (mayChoose) {
       successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
     }
     if (isSettled()) {
       replacement.homeIsAt(discovery.endpointsOf(home.cluster));
       core.useEndpoints(usableEndpoints());
-      warnOfOthers();
+      first.warnOfOthers();
     }
     if (!mayChoose || isInHurry()) {
       alarm.ringWithin(WAITING_LOOK_NANOS);
     } else if (!isBound() && (!(state instanceof Serving) || !discovery.hasOnly(home.cluster))) {
       alarm.ringWithin(USUAL_LOOK_NANOS);
     }
-  }
-
-  /** Whether each endpoint and each reader has answered, or has had its time. */
-  private boolean hasHeardAll() {
-    if (isBound()) {
-      return true;
-    }
-    boolean awaitsEndpoint =
-        discovery.unheard().stream()
-            .anyMatch(
-                address ->
-                    nodes().contains(address)
-                        ? !isNamed && !hasWaited(NODE_WAIT_NANOS)
-                        : !hasWaited(SITE_WAIT_NANOS));
-    if (awaitsEndpoint) {
-      return false;
-    }
-    if (isNamed) {
-      return discovery.readers().allMatch(RoleReader::hasReported);
-    }
-    if (discovery.readers().count() <= 1) {
-      return hasWaited(SITE_WAIT_NANOS) || discovery.readers().allMatch(RoleReader::hasReported);
-    }
-    return discovery.readers().allMatch(RoleReader::hasHadItsTime)
-        && !(follows && discovery.readers().allMatch(RoleReader::isSilent));
-  }
-
-  private boolean hasWaited(long nanos) {
-    return !(state instanceof Choosing choosing)
-        || scope.nanoTime() - choosing.sinceNanos() >= nanos;
-  }
-
-  /**
-   * A cluster that does not say its role may be a broken standby, which must not keep applications
-   * from the primary. But it may also be the very cluster that an operator wants to repair.
-   */
-  private boolean hasUnrelatedClusters() {
-    return !areRelated(
-        discovery
-            .readers()
-            .filter(reader -> discovery.clusters().contains(reader.cluster))
-            .filter(reader -> !follows || !reader.isSilent())
-            .toList());
-  }
-
-  private static boolean areRelated(List<RoleReader> readers) {
-    return readers.stream().allMatch(one -> readers.stream().allMatch(one::isRelatedTo));
   }
 
   /** A silent endpoint stays in use if it is likely to be of the home cluster. */
@@ -428,34 +326,6 @@ final class ClusterChooser implements MapWatch.Guide {
         .toList();
   }
 
-  private void warnOfOthers() {
-    Optional<RoleReader> own = discovery.reader(home.cluster).filter(RoleReader::hasReported);
-    if (isNamed || own.isEmpty()) {
-      return;
-    }
-    if (!hasCheckedRole && follows && own.get().isCopy() && !discovery.hasOnly(home.cluster)) {
-      ClientCore.log(
-          Level.WARNING,
-          "no primary responds at the endpoints, so the client reads the standby "
-              + home.cluster
-              + ", whose data may be old; ClientConfig.withCluster prevents that");
-    }
-    hasCheckedRole = true;
-    for (RoleReader other : discovery.readers().filter(RoleReader::hasHadItsTime).toList()) {
-      List<String> addresses = discovery.endpointsOf(other.cluster);
-      if (!addresses.isEmpty() && !other.isRelatedTo(own.get()) && reported.add(other.cluster)) {
-        core.warn(
-            "the client uses the cluster "
-                + home.cluster
-                + ", but the cluster "
-                + other.cluster
-                + " answers at "
-                + String.join(",", addresses)
-                + "; unless that is its standby, correct the endpoints");
-      }
-    }
-  }
-
   private boolean isInHurry() {
     return state instanceof Draining
         || (state instanceof Waiting waiting
@@ -466,24 +336,13 @@ final class ClusterChooser implements MapWatch.Guide {
     Set<String> clusters = discovery.clusters();
     clusters.add(core.watch.cluster());
     boolean hasOthers = !isBound() && !clusters.stream().allMatch(home.cluster::equals);
-    if (isPaused() || mayBeAtStandby() || hasOthers) {
+    if (isPaused() || first.mayBeAtStandby() || hasOthers) {
       clusters.forEach(
           cluster ->
               discovery.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
     } else {
       discovery.dismissReaders();
     }
-  }
-
-  /** Whether an endpoint that may be the primary's is silent, and the home's role is not known. */
-  private boolean mayBeAtStandby() {
-    return follows
-        && !isNamed
-        && !hasCheckedRole
-        && discovery.unknown().stream()
-            .filter(address -> !nodes().contains(address))
-            .anyMatch(
-                address -> !discovery.unheard().contains(address) || hasWaited(NODE_WAIT_NANOS));
   }
 
   /** A successor may have a successor by now. */
@@ -531,7 +390,7 @@ final class ClusterChooser implements MapWatch.Guide {
                         || !isSettled()
                         || replacement.hasMostAddresses(reader.cluster, discovery, nodes()))
             .toList();
-    return areRelated(others) ? others.stream().findFirst() : Optional.empty();
+    return RoleReader.areRelated(others) ? others.stream().findFirst() : Optional.empty();
   }
 
   private void stay() {
@@ -567,7 +426,7 @@ final class ClusterChooser implements MapWatch.Guide {
 
   private void settle(ShardMap map, Optional<ClusterLineage> left) {
     state = new Serving();
-    hasCheckedRole = false;
+    first.forgetRole();
     replacement.reset();
     core.useEndpoints(usableEndpoints());
     core.startAt(discovery.endpointsOf(home.cluster));
@@ -586,7 +445,7 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   /** The advertised addresses in the newest map. */
-  private List<String> nodes() {
+  List<String> nodes() {
     return core.watch.mapOf(core.watch.cluster()).stream()
         .flatMap(map -> map.groups().values().stream())
         .flatMap(group -> group.nodes().stream())

@@ -118,6 +118,10 @@ final class RoleReader {
     return isCopy() || other.isCopy() || !Collections.disjoint(family(), other.family());
   }
 
+  static boolean areRelated(List<RoleReader> readers) {
+    return readers.stream().allMatch(one -> readers.stream().allMatch(one::isRelatedTo));
+  }
+
   boolean isCopy() {
     return role().filter(ClusterLineage::isCopy).isPresent();
   }

@@ -54,10 +54,10 @@ package io.flotilla.client;
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
 // start the calls that CallAdmission has room for. Flushes waits for the writes, and Listeners
 // reports the calls of a variant that is observed. RevokesOnClose frees the locks of a client that
-// closes. ClusterChooser chooses the cluster, by the rules of ClusterLineage and Replacement, and
-// by what ClusterDiscovery, its RoleReaders and PrimaryProbes find out. BulkCall and RangeDelete
-// make one call out of many calls of a KeyValueStore. These classes stay here, because they and
-// FlotillaClient use each other, and a subpackage would have to make them public.
+// closes. ClusterChooser chooses the cluster, by the rules of FirstChoice, ClusterLineage and
+// Replacement, and by what ClusterDiscovery, its RoleReaders and PrimaryProbes find out. BulkCall
+// and RangeDelete make one call out of many calls of a KeyValueStore. These classes stay here,
+// because they and FlotillaClient use each other, and a subpackage would have to make them public.
 //
 // After an error, Supervisor replaces the ClientCore. A Life is one core with its transport, which
 // a ClientHost such as JvmHost provides. LastingParts is what stays, with the Whereabouts from
