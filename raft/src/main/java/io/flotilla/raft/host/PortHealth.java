@@ -8,7 +8,7 @@ package io.flotilla.raft.host;
  * no closed port.
  */
 final class PortHealth {
-  private static final long PAUSE_NANOS = 3_000_000_000L;
+  private static final long PAUSE_NANOS = 6_000_000_000L;
 
   /** A port that has not answered for so long is closed. A congested link answers earlier. */
   static final long SILENCE_NANOS = 12_000_000_000L;
