@@ -192,7 +192,7 @@ public final class Checkup implements JsonText {
       add(
           Urgency.WARNING,
           "the disk of node " + node.getNode() + " has only " + percent + "% of its space left",
-          ClusterHealth.MAKE_ROOM);
+          Diagnosis.MAKE_ROOM);
     }
   }
 
@@ -211,7 +211,7 @@ public final class Checkup implements JsonText {
       add(
           Urgency.NOTE,
           "node " + node.getNode() + " has found damage since its start, but not in the last hour",
-          ClusterHealth.CHECK_DISK);
+          Diagnosis.CHECK_DISK);
     }
   }
 
