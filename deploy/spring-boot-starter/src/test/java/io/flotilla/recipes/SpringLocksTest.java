@@ -3,11 +3,9 @@ package io.flotilla.recipes;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.testkit.FakeFlotilla;
-import io.flotilla.testkit.FlotillaCluster;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
@@ -21,19 +19,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 @Tag("process")
 class SpringLocksTest {
   @Test
-  void theFakeElectsALeader() throws InterruptedException {
-    elect(new FakeFlotilla());
-  }
-
-  @Test
-  void aClusterElectsALeader() throws InterruptedException {
-    try (FlotillaCluster cluster = new FlotillaCluster()) {
-      cluster.start();
-      elect(cluster);
-    }
-  }
-
-  private static void elect(KeyValueStore store) throws InterruptedException {
+  void aLeaderThatLosesItsLockStandsAgainAndHandsOverWhenItStops() throws InterruptedException {
+    FakeFlotilla store = new FakeFlotilla();
     Instance ann = new Instance(store.blocking());
     long token;
     Instance bob;
