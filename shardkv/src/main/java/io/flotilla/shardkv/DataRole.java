@@ -10,6 +10,7 @@ import io.flotilla.raft.host.NodeRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.usage.StoredBytes;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class DataRole implements NodeRole {
   private final long historyBytes;
   private final WallClock clock;
   private Optional<HistoryLimits> onDisk = Optional.empty();
+  private PreviousValues previous = PreviousValues.NONE;
   private Optional<DataNode> node = Optional.empty();
 
   /** A role with {@code memoryBytes} of memory for tables. */
@@ -53,6 +55,11 @@ public final class DataRole implements NodeRole {
     onDisk = Optional.of(limits);
   }
 
+  /** Keeps previous values in the history. Call it before the role starts. */
+  public void keepPrevious(PreviousValues values) {
+    previous = values;
+  }
+
   @Override
   public boolean hasFilesOn(Disk disk) throws DiskException {
     return !groupsOn(disk).isEmpty();
@@ -65,7 +72,7 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(new DataNode(access, moves, store, historyBytes, onDisk, clock));
+    node = Optional.of(new DataNode(access, moves, store, historyBytes, onDisk, previous, clock));
     node.get().start();
   }
 

@@ -130,7 +130,8 @@ final class FakeFeed implements Feed {
       List<FeedChange> changes =
           IntStream.range(0, positions.length)
               .boxed()
-              .flatMap(shard -> rows.changesAfter(shard, positions[shard]).stream())
+              .flatMap(
+                  shard -> rows.changesAfter(shard, positions[shard], spec.hasPrevious()).stream())
               .filter(event -> FakeRows.shows(spec.prefix(), event.getKey()))
               .map(FeedChange::of)
               .toList();

@@ -202,6 +202,16 @@ public final class FakeFlotilla implements KeyValueStore {
     }
   }
 
+  /**
+   * Drops the previous values of the changes so far, which watches and feeds that are behind then
+   * get as not kept. Until then, the fake keeps those of all keys.
+   */
+  public void forgetPreviousValues() {
+    synchronized (rows) {
+      rows.forgetPreviousValues();
+    }
+  }
+
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {

@@ -11,7 +11,6 @@ import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.KeyValue;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -142,16 +141,29 @@ final class FakeRows {
     return WatchToken.of(cluster, firstShard, positions);
   }
 
-  Collection<KeyEvent> changesAfter(int shard, long position) {
+  List<KeyEvent> changesAfter(int shard, long position, boolean hasPrevious) {
     if (position < counters[shard] && !history.get(shard).containsKey(position + 1)) {
       throw new FlotillaException(
           FlotillaException.Code.TOO_OLD, "too old: the changes are no longer kept");
     }
-    return history.get(shard).tailMap(position, false).values();
+    return history.get(shard).tailMap(position, false).values().stream()
+        .map(event -> hasPrevious ? event : withoutPrevious(event))
+        .toList();
   }
 
   void forgetChanges() {
     history.forEach(TreeMap::clear);
+  }
+
+  void forgetPreviousValues() {
+    history.forEach(
+        changes ->
+            changes.replaceAll(
+                (version, event) -> event.getCreated() ? event : withoutPrevious(event)));
+  }
+
+  private static KeyEvent withoutPrevious(KeyEvent event) {
+    return event.toBuilder().clearPreviousState().clearPreviousValue().build();
   }
 
   static void requireValueSize(int bytes) {
@@ -161,14 +173,20 @@ final class FakeRows {
   }
 
   private boolean remove(KeyEvent.Builder event) {
-    boolean existed = rows.remove(event.getKey()) != null;
+    boolean existed = has(event.getKey());
     if (existed) {
       record(event.setDeleted(true));
+      rows.remove(event.getKey());
     }
     return existed;
   }
 
+  /** Call it before the row changes. */
   private long record(KeyEvent.Builder event) {
+    event
+        .setPreviousState(
+            has(event.getKey()) ? KeyEvent.PreviousState.KEPT : KeyEvent.PreviousState.NONE)
+        .setPreviousValue(get(event.getKey()).getValue());
     int shard = KeySlot.shard(event.getKey(), SHARDS);
     long version = ++counters[shard];
     history.get(shard).put(version, event.setVersion(version).build());

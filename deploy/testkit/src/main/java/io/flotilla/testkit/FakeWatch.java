@@ -1,6 +1,5 @@
 package io.flotilla.testkit;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.delivery.ChangeBuffer;
@@ -12,7 +11,6 @@ import io.flotilla.v1.KeyEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -93,21 +91,15 @@ final class FakeWatch implements Watch {
     }
     List<KeyChange> changes = new ArrayList<>();
     for (int i = 0; i < positions.length; i++) {
-      for (KeyEvent event : rows.changesAfter(firstShard + i, positions[i])) {
+      for (KeyEvent event : rows.changesAfter(firstShard + i, positions[i], spec.hasPrevious())) {
         positions[i] = event.getVersion();
         if (spec.isPrefix()
             ? FakeRows.shows(spec.key(), event.getKey())
             : event.getKey().equals(spec.key())) {
-          changes.add(change(event, rows.token(firstShard, positions)));
+          changes.add(KeyChange.of(event, rows.token(firstShard, positions)));
         }
       }
     }
     return changes;
-  }
-
-  private static KeyChange change(KeyEvent event, WatchToken token) {
-    Optional<ByteString> value =
-        event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
-    return new KeyChange(event.getKey(), value, event.getVersion(), event.getExpired(), token);
   }
 }

@@ -4,15 +4,23 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.flotilla.testkit.StoreContract.HOUR;
 import static io.flotilla.testkit.StoreContract.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.blocking.BlockingFeed;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.BlockingWatch;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.DecodedChange;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.Previous;
+import io.flotilla.client.watch.WatchSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +60,36 @@ interface FeedContract {
                         change.value().isPresent(),
                         change.deadline().isPresent()))
         .containsExactlyInAnyOrder("fed/a true false", "fed/a false false", "fed/b true true");
+  }
+
+  @Test
+  default void feedsAndWatchesTellPreviousValuesOnlyOnRequest() {
+    BlockingStore<String, Long> counts = store().blocking().typed("was/", Codec.TEXT, Codec.LONG);
+    FeedSpec spec = FeedSpec.all().every(FED.interval()).withPrevious();
+    List<DecodedChange<String, Long>> fed = new ArrayList<>();
+    List<DecodedChange<String, Long>> watched = new ArrayList<>();
+    try (BlockingFeed feed = counts.feed(spec);
+        BlockingWatch<String, Long> watch = counts.watch(WatchSpec.key("n").withPrevious());
+        BlockingWatch<String, Long> plain = counts.watch(WatchSpec.key("n"))) {
+      counts.put("n", 1L);
+      counts.increment("n", 1);
+      counts.delete("n");
+      while (fed.size() < 3) {
+        if (feed.poll(HOUR).orElseThrow() instanceof FeedEvent.Changes batch) {
+          fed.addAll(counts.decode(batch));
+        }
+      }
+      while (watched.size() < 3) {
+        watched.addAll(watch.poll(HOUR));
+      }
+      Previous<Long> unasked = plain.poll(HOUR).get(0).previous();
+      assertThat(unasked.isKept()).isFalse();
+      assertThatThrownBy(unasked::value).hasMessageContaining("withPrevious()");
+    }
+
+    List<Previous<Long>> expected = List.of(Previous.none(), Previous.of(1L), Previous.of(2L));
+    assertThat(fed).map(DecodedChange::previous).isEqualTo(expected);
+    assertThat(watched).map(DecodedChange::previous).isEqualTo(expected);
   }
 
   @Test

@@ -114,8 +114,11 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
-    return guard.damage().isEmpty()
-        && new Prefetch(states, rules.runs(), store, queue, then).begin(commands, this::isOpen);
+    return guard.damage().isEmpty() && newPrefetch(then).begin(commands, this::isOpen);
+  }
+
+  private Prefetch newPrefetch(Runnable then) {
+    return new Prefetch(states, rules.runs(), store, queue, listeners.previous(), then);
   }
 
   @Override
@@ -372,7 +375,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
   public void fetch(Part part, Runnable then) {
-    if (isClosed || !new Prefetch(states, rules.runs(), store, queue, then).begin(part)) {
+    if (isClosed || !newPrefetch(then).begin(part)) {
       then.run();
     }
   }

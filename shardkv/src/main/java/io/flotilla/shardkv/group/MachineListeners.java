@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.KeyListener;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -27,6 +28,9 @@ public final class MachineListeners {
   private final List<Runnable> ofBatches = new ArrayList<>();
   private final List<Runnable> ofCheckpoints = new ArrayList<>();
 
+  private PreviousValues previous = PreviousValues.NONE;
+  private KeyListener ofPrevious = KeyListener.NONE;
+
   MachineListeners() {}
 
   /** Adds a listener to the states of shards. */
@@ -42,6 +46,18 @@ public final class MachineListeners {
   /** Adds a listener to the changes of keys. */
   public void onKey(KeyListener listener) {
     ofKeys.add(listener);
+  }
+
+  /** Adds the only listener to keys that is also offered their previous values. */
+  public void onKey(PreviousValues kept, KeyListener listener) {
+    onKey(listener);
+    previous = kept;
+    ofPrevious = listener;
+  }
+
+  /** The keys whose whole rows a change needs. */
+  public PreviousValues previous() {
+    return previous;
   }
 
   /** Adds a listener to locks and decisions. */
@@ -89,6 +105,16 @@ public final class MachineListeners {
         for (int i = 0; i < ofKeys.size(); i++) {
           ofKeys.get(i).changed(shard, key, counter, previous, after, isExpired);
         }
+      }
+
+      @Override
+      public boolean wantsPrevious(ByteString key, int bytes) {
+        return previous.covers(key) && ofPrevious.wantsPrevious(key, bytes);
+      }
+
+      @Override
+      public void previous(ByteString value) {
+        ofPrevious.previous(value);
       }
 
       @Override

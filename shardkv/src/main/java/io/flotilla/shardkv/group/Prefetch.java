@@ -3,6 +3,7 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
 import io.flotilla.shardkv.rules.LeaseRows;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.SortedRuns;
@@ -31,6 +32,7 @@ final class Prefetch {
   private final SortedRuns runs;
   private final KvStore store;
   private final CommandQueue queue;
+  private final PreviousValues previous;
   private final Runnable then;
   private final ArrayList<RowKey> rows = new ArrayList<>();
 
@@ -44,6 +46,9 @@ final class Prefetch {
 
   private final List<KvCommand.Reap> reaps = new ArrayList<>(0);
 
+  /** Reads of files that add to the lists of rows, and so must come first. */
+  private final List<KvStore.AheadReader> searches = new ArrayList<>(0);
+
   /** Neighbouring commands often share their session, and can then share its key and hash. */
   private long lastSession;
 
@@ -54,13 +59,21 @@ final class Prefetch {
 
   /**
    * @param queue holds the commands until they are applied
+   * @param previous the keys whose values are needed even by a change that replaces them
    * @param then called when all asynchronous reads have finished
    */
-  Prefetch(ShardStates states, SortedRuns runs, KvStore store, CommandQueue queue, Runnable then) {
+  Prefetch(
+      ShardStates states,
+      SortedRuns runs,
+      KvStore store,
+      CommandQueue queue,
+      PreviousValues previous,
+      Runnable then) {
     this.states = states;
     this.runs = runs;
     this.store = store;
     this.queue = queue;
+    this.previous = previous;
     this.then = then;
   }
 
@@ -79,11 +92,30 @@ final class Prefetch {
     if (!hinted.isEmpty() && !store.prepareHinted(hinted)) {
       replaced.addAll(hinted);
     }
-    return reaps.isEmpty() ? fetchRows() : fetchRowsWithDue(isOpen);
+    if (!reaps.isEmpty()) {
+      searches.add(searchForDue());
+    }
+    return searches.isEmpty() ? fetchRows() : fetchRowsAfterSearches(isOpen);
   }
 
-  /** Only the expiry index knows the rows of a reap, so it is read first. */
-  private boolean fetchRowsWithDue(BooleanSupplier isOpen) {
+  /** Only the expiry index knows the rows of a reap. */
+  private KvStore.AheadReader searchForDue() {
+    List<RowKey> due = new ArrayList<>();
+    KvStore.AheadReader index = RowWalks.ofDue(reaps, states, due);
+    return files -> {
+      index.read(files);
+      replaced.addAll(due);
+      new PreviousRows(previous, rows).chooseOf(files, due);
+    };
+  }
+
+  private boolean fetchRowsAfterSearches(BooleanSupplier isOpen) {
+    KvStore.AheadReader all =
+        files -> {
+          for (KvStore.AheadReader search : searches) {
+            search.read(files);
+          }
+        };
     Runnable fetch =
         () -> {
           if (!isOpen.getAsBoolean() || !store.fetch(rows, replaced, this::arrived)) {
@@ -92,7 +124,7 @@ final class Prefetch {
         };
     // This keeps a fetch that ends at once from calling back.
     missing++;
-    if (!store.readAhead(RowWalks.ofDue(reaps, states, replaced), fetch)) {
+    if (!store.readAhead(all, fetch)) {
       fetch.run();
     }
     return --missing > 0;
@@ -132,9 +164,7 @@ final class Prefetch {
     } else if (command instanceof KvCommand.Reserved reserved) {
       need(reserved);
     } else if (command instanceof KvCommand.DeleteRange step) {
-      Namespace namespace = states.namespace(step.shard());
-      rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
-      need(step.shard(), step.range(), step.rowsMax() + 1);
+      need(step);
     } else if (command instanceof KvCommand.Reap reap) {
       reaps.add(reap);
     } else if (command instanceof KvCommand.Piece piece) {
@@ -145,9 +175,21 @@ final class Prefetch {
           .forEach(row -> rows.add(new RowKey(namespace, RowKind.DATA, row.key())));
     }
     if (command instanceof KvCommand.ReapKey reap) {
-      replaced.add(new RowKey(states.namespace(reap.shard()), RowKind.DATA, reap.key()));
+      needReplaced(replaced, states.namespace(reap.shard()), reap.key());
     }
     RowWalks.of(command, states).ifPresent(this::walk);
+  }
+
+  private void need(KvCommand.DeleteRange step) {
+    Namespace namespace = states.namespace(step.shard());
+    rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
+    need(step.shard(), step.range(), step.rowsMax() + 1);
+    if (previous.overlaps(step.range())) {
+      searches.add(
+          files ->
+              new PreviousRows(previous, rows)
+                  .chooseIn(files, namespace, step.range(), step.rowsMax()));
+    }
   }
 
   private void need(Part part) {
@@ -164,7 +206,7 @@ final class Prefetch {
     ShardState state = states.get(operation.shard());
     if (state.phase().serves()) {
       Namespace namespace = state.namespace(operation.shard());
-      listFor(operation.change()).add(new RowKey(namespace, RowKind.DATA, operation.key()));
+      needReplaced(listFor(operation.change()), namespace, operation.key());
       if (operation.change() instanceof Change.Timed timed && timed.term().lease() != 0) {
         rows.add(new RowKey(namespace, RowKind.SESSION, LeaseRows.rowKey(timed.term().lease())));
       }
@@ -172,6 +214,11 @@ final class Prefetch {
         rows.add(new RowKey(namespace, RowKind.SESSION, sessionKey(operation.id().session())));
       }
     }
+  }
+
+  /** Adds a row to its {@code usual} list, unless its previous value is kept. */
+  private void needReplaced(List<RowKey> usual, Namespace namespace, ByteString key) {
+    (previous.covers(key) ? rows : usual).add(new RowKey(namespace, RowKind.DATA, key));
   }
 
   private List<RowKey> listFor(Change change) {
@@ -195,9 +242,7 @@ final class Prefetch {
         && command.step() instanceof ReservedStep.Write write
         && !runs.isNext(command.shard(), write.entries())) {
       Namespace namespace = state.namespace(command.shard());
-      write
-          .entries()
-          .forEach(entry -> replaced.add(new RowKey(namespace, RowKind.DATA, entry.key())));
+      write.entries().forEach(entry -> needReplaced(replaced, namespace, entry.key()));
     }
   }
 

@@ -7,6 +7,7 @@
  * ├ KvCommandCodec, MoveMessages      commands as log bytes and wire messages
  * │ └ ChangeCodec, ExpiryCodec        the changes of a key; the commands with a time
  * ├ Prefetch, RowWalks, CommandQueue  load rows from files before the apply
+ * │ └ PreviousRows                    finds those whose old values the history keeps
  * ├ StoreRows                         the store as the rules see it
  * ├ TalliedRows                       tells the store how much of it is live
  * ├ ShardReads, ScanPage              read keys, pages and pieces

@@ -79,9 +79,11 @@ public final class DiskHistory {
   /**
    * Records a change.
    *
+   * @param previous its packed previous value; empty if it has none
    * @param isJoined whether the shard's previous change is of the same log entry
    */
-  public void append(int shard, long version, ByteBuffer change, boolean isJoined) {
+  public void append(
+      int shard, long version, ByteBuffer change, ByteBuffer previous, boolean isJoined) {
     if (shard >= growing.length) {
       growing = Arrays.copyOf(growing, shard + 1);
     }
@@ -91,8 +93,8 @@ public final class DiskHistory {
       growing[shard] = run;
       gathered.add(run);
     }
-    gatheredBytes += change.remaining();
-    run.add(change);
+    gatheredBytes += change.remaining() + previous.remaining();
+    run.add(change, previous);
   }
 
   /** No log entry is half applied, so the gathered changes may be written. */

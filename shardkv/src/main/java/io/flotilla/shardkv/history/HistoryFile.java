@@ -65,7 +65,7 @@ final class HistoryFile {
     for (StoredRun run : batch) {
       Extent extent =
           new Extent(number, Extent.RUN, run.shard, run.from, run.to(), offset, run.size());
-      blocks.add(new Block(extent, millis, ByteBuffer.wrap(run.array(), 0, run.size())));
+      blocks.add(new Block(extent, millis, run.body()));
       offset += Block.HEADER_BYTES + run.size();
     }
     write(file, blocks);

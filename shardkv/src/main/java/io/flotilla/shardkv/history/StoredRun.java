@@ -2,7 +2,10 @@ package io.flotilla.shardkv.history;
 
 import java.nio.ByteBuffer;
 
-/** The packed changes of a shard after version {@link #from}, up to {@link #to}. */
+/**
+ * The packed changes of a shard after version {@link #from}, up to {@link #to}, and then their
+ * previous values.
+ */
 public final class StoredRun {
   private static final int BYTES_MIN = 256;
 
@@ -10,6 +13,9 @@ public final class StoredRun {
   final long from;
   private long to;
   private ByteBuffer changes;
+
+  /** Kept apart while the run grows. */
+  private ByteBuffer previous = ByteBuffer.allocate(0);
 
   /** An empty run that grows. */
   StoredRun(int shard, long from) {
@@ -42,22 +48,35 @@ public final class StoredRun {
     return to;
   }
 
-  /** An array that begins with the changes. It must not be changed. */
+  /** The body of a run that was read. It must not be changed. */
   public byte[] array() {
     return changes.array();
   }
 
   int size() {
-    return changes.position();
+    return changes.position() + previous.position();
   }
 
-  void add(ByteBuffer change) {
-    if (changes.remaining() < change.remaining()) {
-      int capacity = Math.max(2 * changes.capacity(), size() + change.remaining());
-      changes = ByteBuffer.allocate(capacity).put(changes.flip());
-    }
-    changes.put(change);
+  /** Release 0.8 stops at the last change, so it never meets the previous values. */
+  ByteBuffer body() {
+    ByteBuffer own = changes.duplicate().flip();
+    return previous.position() == 0
+        ? own
+        : ByteBuffer.allocate(size()).put(own).put(previous.duplicate().flip()).flip();
+  }
+
+  void add(ByteBuffer change, ByteBuffer itsPrevious) {
+    changes = extended(changes, change);
+    previous = extended(previous, itsPrevious);
     to++;
+  }
+
+  private static ByteBuffer extended(ByteBuffer buffer, ByteBuffer more) {
+    if (buffer.remaining() >= more.remaining()) {
+      return buffer.put(more);
+    }
+    int capacity = Math.max(2 * buffer.capacity(), buffer.position() + more.remaining());
+    return ByteBuffer.allocate(capacity).put(buffer.flip()).put(more);
   }
 
   boolean continues(int ofShard, long position) {

@@ -27,6 +27,7 @@ import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.journal.JournalRecorder;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.service.gate.Shortages;
@@ -81,6 +82,7 @@ public final class DataNode {
       StoreSizes store,
       long historyBytes,
       Optional<HistoryLimits> onDisk,
+      PreviousValues previous,
       WallClock clock) {
     this.node = node;
     this.seams = node.seams();
@@ -127,9 +129,7 @@ public final class DataNode {
     this.sessions = new SessionIssuer(node, scope, controllers);
     Optional<DiskHistory> disk =
         onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, space));
-    this.watches =
-        new WatchService(
-            clientSeams, seams.meter(), nodeState, watch, historyBytes, disk, groups::isOpening);
+    this.watches = watchService(clientSeams, historyBytes, disk, previous);
     this.recorder = new JournalRecorder(node, scope, nodeState, clocks);
     KvService kv =
         new KvService(
@@ -149,6 +149,12 @@ public final class DataNode {
                 clientConfig.with(ClientConfig.OnSuccessor.FAIL));
     clocks.bind(server);
     bindServices(clientSeams, scans);
+  }
+
+  private WatchService watchService(
+      ClientSeams client, long bytes, Optional<DiskHistory> disk, PreviousValues previous) {
+    return new WatchService(
+        client, seams.meter(), nodeState, watch, bytes, disk, previous, groups::isOpening);
   }
 
   private void bindServices(ClientSeams clientSeams, FlotillaClient scans) {

@@ -25,6 +25,14 @@ public interface KeyListener {
       Optional<Row> after,
       boolean isExpired);
 
+  /** Whether to read the value of {@code bytes} that the next change replaces or removes. */
+  default boolean wantsPrevious(ByteString key, int bytes) {
+    return false;
+  }
+
+  /** That value, just before its {@link #changed change}. */
+  default void previous(ByteString value) {}
+
   /** The key no longer holds the collection that it had, so any pages of that one are dead. */
   default void collectionEnded(int shard, ByteString key) {}
 }

@@ -110,6 +110,7 @@ final class KeyRules {
     Row row = Row.of(value, tally.counter(), lifetime);
     Namespace namespace = state.namespace(shard);
     if (before.isPresent()) {
+      showPrevious(shard, key, before.get());
       rows.overwrite(namespace, key, row);
       unlink(namespace, before.get());
       if (isHead(key, before.get().lifetime()) && !lifetime.isCollection()) {
@@ -158,12 +159,20 @@ final class KeyRules {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
         state.tally().changed(states.era(), key, -1, -((long) key.size() + before.valueBytes()));
+    showPrevious(shard, key, before);
     rows.remove(state.namespace(shard), RowKind.DATA, key);
     unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));
     listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), isExpired);
     if (isHead(key, before.lifetime())) {
       listener.collectionEnded(shard, key);
+    }
+  }
+
+  /** A collection has no value: its head is an encoding that only the Redis port can read. */
+  private void showPrevious(int shard, ByteString key, RowHead before) throws StoreDamage {
+    if (!before.lifetime().isCollection() && listener.wantsPrevious(key, before.valueBytes())) {
+      get(shard, key).map(Row::value).ifPresent(listener::previous);
     }
   }
 

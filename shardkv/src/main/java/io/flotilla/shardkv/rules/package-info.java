@@ -13,6 +13,7 @@
  * │ └ ChangeRules                 applies a change to its key or lease
  * ├ RangeRules                    one step of a range delete
  * ├ KeyRules, KeyListener         read, write and remove keys; observe that
+ * │ └ PreviousValues              the keys whose old values an observer gets
  * ├ LockRules, DecisionRules      a transaction at a participant, and at home
  * │ ├ BranchRules, NetWrites      check, fold and apply its writes
  * │ ├ PartRules                   evaluates its parts

@@ -7,6 +7,7 @@ import java.util.Optional;
  * A change of a key, as the history records it.
  *
  * @param previous the key's version before the change; 0 if it was absent
+ * @param previousValue its value before the change; empty if it was absent, or that is not kept
  * @param value the new value; empty if the key was removed
  * @param deadline when the key or its lease is due; 0 for never
  * @param isRewrite whether the server has changed only the key's deadline
@@ -17,6 +18,7 @@ import java.util.Optional;
 record AppliedChange(
     ByteString key,
     long previous,
+    Optional<ByteString> previousValue,
     Optional<ByteString> value,
     long deadline,
     boolean isExpired,

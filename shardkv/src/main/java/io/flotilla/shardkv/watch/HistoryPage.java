@@ -10,6 +10,9 @@ import java.util.List;
 /**
  * Changes packed into one array. They are copies, so history keeps no network buffer alive and
  * gives the garbage collector nothing to trace. The history's files hold the same bytes.
+ *
+ * <p>A previous value is no part of its change, because release 0.8 would take it for the next
+ * change. In memory it follows its change, and in a file the last change of its run.
  */
 final class HistoryPage {
   private static final int FLAGS_AT = Long.BYTES;
@@ -24,6 +27,7 @@ final class HistoryPage {
   private static final int HAS_ERAS = 16;
   private static final int REWRITE = 32;
   private static final int COLLECTION = 64;
+  private static final int HAS_PREVIOUS = 128;
   private static final int ERAS_BYTES = 2 * Integer.BYTES;
 
   /** The segments that have changes here. */
@@ -47,7 +51,10 @@ final class HistoryPage {
         + change.key().size()
         + change.value().orElse(ByteString.EMPTY).size()
         + (change.deadline() == 0 ? 0 : Long.BYTES)
-        + (change.hasEras() ? ERAS_BYTES : 0);
+        + (change.hasEras() ? ERAS_BYTES : 0)
+        + (change.previousValue().isEmpty()
+            ? 0
+            : Integer.BYTES + change.previousValue().get().size());
   }
 
   int capacity() {
@@ -73,6 +80,7 @@ final class HistoryPage {
             | (change.deadline() == 0 ? 0 : HAS_DEADLINE)
             | (change.isRewrite() ? REWRITE : 0)
             | (change.isCollection() ? COLLECTION : 0)
+            | (change.previousValue().isEmpty() ? 0 : HAS_PREVIOUS)
             | (change.isJoined() ? JOINED : 0)
             | (change.hasEras() ? HAS_ERAS : 0);
     buffer
@@ -87,6 +95,10 @@ final class HistoryPage {
     }
     if (change.hasEras()) {
       buffer.putInt(change.eraBefore()).putInt(change.era());
+    }
+    if (change.previousValue().isPresent()) {
+      ByteString before = change.previousValue().get();
+      before.copyTo(buffer.putInt(before.size()));
     }
     return offset;
   }
@@ -111,6 +123,17 @@ final class HistoryPage {
     return ByteBuffer.wrap(bytes, offset, endOf(offset) - offset);
   }
 
+  /** The packed previous value of a change in memory; empty if it has none. */
+  ByteBuffer packedPrevious(int offset) {
+    int at = endOf(offset);
+    return ByteBuffer.wrap(bytes, at, previousBytes(offset, at));
+  }
+
+  /** The packed size of a change's previous value, which is at {@code previousAt} if it has one. */
+  int previousBytes(int offset, int previousAt) {
+    return has(offset, HAS_PREVIOUS) ? Integer.BYTES + buffer.getInt(previousAt) : 0;
+  }
+
   /** The key's version before the change; 0 if it was absent. */
   long previous(int offset) {
     return buffer.getLong(offset);
@@ -128,7 +151,7 @@ final class HistoryPage {
         && Arrays.equals(bytes, start, start + key.length, key, 0, key.length);
   }
 
-  KeyEvent event(int offset, long version) {
+  KeyEvent.Builder event(int offset, long version) {
     int keyLength = buffer.getShort(offset + KEY_LENGTH_AT);
     int valueAt = offset + KEY_AT + keyLength;
     return KeyEvent.newBuilder()
@@ -140,8 +163,19 @@ final class HistoryPage {
         .setRewritten(has(offset, REWRITE))
         .setCollection(has(offset, COLLECTION))
         .setCreated(previous(offset) == 0)
-        .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0)
-        .build();
+        .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0);
+  }
+
+  /** Adds what the key held before. Without a kept value, only its version tells of an absence. */
+  void addPrevious(int offset, int previousAt, KeyEvent.Builder event) {
+    if (has(offset, HAS_PREVIOUS)) {
+      int length = buffer.getInt(previousAt);
+      event
+          .setPreviousState(KeyEvent.PreviousState.KEPT)
+          .setPreviousValue(ByteString.copyFrom(bytes, previousAt + Integer.BYTES, length));
+    } else if (previous(offset) == 0) {
+      event.setPreviousState(KeyEvent.PreviousState.NONE);
+    }
   }
 
   private int valueEnd(int offset) {

@@ -77,6 +77,10 @@ final class HistoryRead {
     int index = poll.request.getShardsList().indexOf(run.shard());
     if (run.from() <= poll.positions[index]) {
       HistoryPage page = new HistoryPage(run.array());
+      int previousAt = 0;
+      for (long version = run.from(); version < run.to(); version++) {
+        previousAt = page.endOf(previousAt);
+      }
       int offset = 0;
       for (long version = run.from() + 1; version <= run.to(); version++) {
         if (version > poll.positions[index]) {
@@ -84,9 +88,10 @@ final class HistoryRead {
           poll.eras.check(index, page.eraBefore(offset));
           poll.eras.reach(index, version, page.era(offset));
           if (matches(page, offset)) {
-            add(page.event(offset, version));
+            add(page, offset, previousAt, version);
           }
         }
+        previousAt += page.previousBytes(offset, previousAt);
         offset = page.endOf(offset);
       }
       poll.raise(index, run.to());
@@ -155,7 +160,16 @@ final class HistoryRead {
   }
 
   private void add(long address, long version) {
-    add(history.page(address).event((int) address, version));
+    HistoryPage page = history.page(address);
+    add(page, (int) address, page.endOf((int) address), version);
+  }
+
+  private void add(HistoryPage page, int offset, int previousAt, long version) {
+    KeyEvent.Builder event = page.event(offset, version);
+    if (poll.request.getWithPrevious()) {
+      page.addPrevious(offset, previousAt, event);
+    }
+    add(event.build());
   }
 
   private void add(KeyEvent event) {

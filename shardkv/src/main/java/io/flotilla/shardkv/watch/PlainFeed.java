@@ -96,6 +96,7 @@ final class PlainFeed extends PlainStream<FeedRequest> implements FeedSink {
     return new FeedSpec(
         request.getPrefix(),
         Optional.of(request.getToken()).filter(text -> !text.isEmpty()).map(WatchToken::parse),
-        millis == 0 ? FeedSpec.INTERVAL_DEFAULT : Duration.ofMillis(millis));
+        millis == 0 ? FeedSpec.INTERVAL_DEFAULT : Duration.ofMillis(millis),
+        request.getWithPrevious());
   }
 }

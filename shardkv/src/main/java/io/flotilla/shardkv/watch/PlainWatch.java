@@ -105,10 +105,11 @@ final class PlainWatch extends PlainStream<WatchKeysRequest> implements WatchSin
   }
 
   private static WatchSpec specOf(WatchKeysRequest request) {
-    WatchSpec spec =
+    WatchSpec keys =
         request.hasPrefix()
             ? WatchSpec.prefix(request.getPrefix())
             : WatchSpec.key(request.getKey());
+    WatchSpec spec = request.getWithPrevious() ? keys.withPrevious() : keys;
     return switch (request.getStartCase()) {
       case AFTER_VERSION -> spec.afterVersion(request.getAfterVersion());
       case TOKEN -> spec.from(WatchToken.parse(request.getToken()));

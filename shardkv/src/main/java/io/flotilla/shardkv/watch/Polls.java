@@ -242,6 +242,15 @@ final class Polls {
   }
 
   private PollResponse heads(Poll poll, OpenGroup group, boolean isConfirmed) {
+    // Only a start is refused, so that a running watch outlasts a leader without the setting.
+    if (isConfirmed
+        && poll.request.getWithPrevious()
+        && !group.machine().listeners().previous().covers(poll.request.getKey())) {
+      return PollLinks.failure(
+          RpcFailure.Code.INVALID_ARGUMENT,
+          "previous values are not kept for all of these keys; add their prefix to"
+              + " feed.previous-values on every node");
+    }
     checkEras(poll);
     PollResponse.Builder response =
         PollResponse.newBuilder()

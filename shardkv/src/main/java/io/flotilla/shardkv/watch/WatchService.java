@@ -15,6 +15,7 @@ import io.flotilla.client.request.PublicApi.Watches;
 import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class WatchService {
   private final Set<PollConnection> connections = new LinkedHashSet<>();
   private final History history;
   private final Optional<DiskHistory> disk;
+  private final PreviousValues previous;
   private final Watchers watchers;
   private final Polls polls;
   private final LeaderProbe probe;
@@ -67,7 +69,9 @@ public final class WatchService {
       MapWatch maps,
       long historyBytes,
       Optional<DiskHistory> disk,
+      PreviousValues previous,
       BooleanSupplier isOpening) {
+    this.previous = previous;
     this.disk = disk;
     this.loop = seams.loop();
     this.meter = meter;
@@ -130,7 +134,8 @@ public final class WatchService {
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     closed(group.gid());
-    WatchedReplica replica = new WatchedReplica(group, history, disk, stats, watched::add);
+    WatchedReplica replica =
+        new WatchedReplica(group, history, disk, previous, stats, watched::add);
     replicas.put(group.gid(), replica);
     replica.start();
   }

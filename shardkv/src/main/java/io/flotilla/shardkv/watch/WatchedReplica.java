@@ -3,6 +3,8 @@ package io.flotilla.shardkv.watch;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.history.DiskHistory;
+import io.flotilla.shardkv.rules.KeyListener;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.rules.state.Eras;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
@@ -20,15 +22,16 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Records one replica's changes, and wakes the polls that wait for them. Owned by the loop. */
-final class WatchedReplica {
+final class WatchedReplica implements KeyListener {
   private static final int WAIT_TICKS = 3;
 
-  /** Joined changes share a message, which must also have room for one more of the largest. */
+  /** Joined changes share a message, which must also have room for one more new value. */
   private static final int JOINED_BYTES = 2 << 20;
 
   final OpenGroup group;
   private final History history;
   private final Optional<DiskHistory> disk;
+  private final PreviousValues kept;
   private final WatchStats stats;
   private final Consumer<WatchedReplica> onWatched;
   private final Topics topics = new Topics();
@@ -42,23 +45,31 @@ final class WatchedReplica {
   /** The bytes of the last joined changes in each of these shards. */
   private int[] joinedBytes = new int[0];
 
+  /** The bytes of the previous values that this entry has kept, in all shards. */
+  private int previousBytes;
+
   private long lastApplied;
+
+  /** The value that the next change replaces, if it is kept. */
+  private Optional<ByteString> replaced = Optional.empty();
 
   WatchedReplica(
       OpenGroup group,
       History history,
       Optional<DiskHistory> disk,
+      PreviousValues kept,
       WatchStats stats,
       Consumer<WatchedReplica> onWatched) {
     this.group = group;
     this.history = history;
     this.disk = disk;
+    this.kept = kept;
     this.stats = stats;
     this.onWatched = onWatched;
   }
 
   void start() {
-    group.machine().listeners().onKey(this::changed);
+    group.machine().listeners().onKey(kept, this);
     group.machine().listeners().onShard((shard, before, after) -> align(shard));
     // SAFETY snapshot-breaks-history: the replica has not seen the changes that it contains
     group.machine().listeners().onRestored(this::alignAll);
@@ -147,7 +158,20 @@ final class WatchedReplica {
     poll.wake();
   }
 
-  private void changed(
+  @Override
+  public boolean wantsPrevious(ByteString key, int bytes) {
+    turnToEntry();
+    return previousBytes + bytes <= kept.entryBytesMax();
+  }
+
+  @Override
+  public void previous(ByteString value) {
+    previousBytes += value.size();
+    replaced = Optional.of(value);
+  }
+
+  @Override
+  public void changed(
       int shard,
       ByteString key,
       long version,
@@ -165,7 +189,10 @@ final class WatchedReplica {
             ? lifetime.expiresAt()
             : group.machine().reads().deadlineOf(shard, lifetime);
     boolean isJoined =
-        joins(shard, key.size() + (after.isPresent() ? after.get().value().size() : 0));
+        joins(
+            shard,
+            key.size() + (after.isPresent() ? after.get().value().size() : 0),
+            replaced.orElse(ByteString.EMPTY).size());
     Eras eras = group.machine().shard(shard).tally().eras();
     long address =
         history.append(
@@ -174,6 +201,7 @@ final class WatchedReplica {
             new AppliedChange(
                 key,
                 previous,
+                replaced,
                 after.map(Row::value),
                 deadline,
                 isExpired,
@@ -182,22 +210,31 @@ final class WatchedReplica {
                 isJoined,
                 eras.at(version - 1).orElse(0),
                 eras.current()));
+    replaced = Optional.empty();
     if (disk.isPresent()) {
-      disk.get().append(shard, version, history.page(address).packed((int) address), isJoined);
+      HistoryPage page = history.page(address);
+      int offset = (int) address;
+      disk.get().append(shard, version, page.packed(offset), page.packedPrevious(offset), isJoined);
     }
   }
 
   /** Notes a change of a shard. Returns whether it joins earlier ones of the same log entry. */
-  private boolean joins(int shard, int bytes) {
+  private boolean joins(int shard, int newBytes, int oldBytes) {
+    turnToEntry();
+    boolean isJoined = shardsOfEntry.get(shard) && joinedBytes[shard] + oldBytes < JOINED_BYTES;
+    joinedBytes[shard] = newBytes + oldBytes + (isJoined ? joinedBytes[shard] : 0);
+    shardsOfEntry.set(shard);
+    return isJoined;
+  }
+
+  /** Starts the counts anew if another log entry is being applied. */
+  private void turnToEntry() {
     // While an entry is applied, the applied index stays at an earlier one and so identifies it.
     if (lastApplied != group.machine().applied().index()) {
       lastApplied = group.machine().applied().index();
       shardsOfEntry.clear();
+      previousBytes = 0;
     }
-    boolean isJoined = shardsOfEntry.get(shard) && joinedBytes[shard] < JOINED_BYTES;
-    joinedBytes[shard] = bytes + (isJoined ? joinedBytes[shard] : 0);
-    shardsOfEntry.set(shard);
-    return isJoined;
   }
 
   private void alignAll() {

@@ -15,7 +15,9 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.OpId;
@@ -25,6 +27,7 @@ import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.resources.StoreSizes;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +129,51 @@ class ColdRowsTest {
     assertThat(machine.prefetch(entries(onLargeKey(new Change.Append(bytes("x")))), () -> {}))
         .as("the value is still only in its file")
         .isTrue();
+  }
+
+  @Test
+  void aChangeLoadsThePreviousValueThatIsKept() {
+    for (KvCommand change : changesOfTheLargeKey()) {
+      assertThat(loadsLargeValue(change, "lar", LARGE.size())).as("%s", change).isTrue();
+      assertThat(loadsLargeValue(change, "other", LARGE.size())).as("%s", change).isFalse();
+    }
+  }
+
+  @Test
+  void aRangeDeleteOrAReapLoadsNoMoreThanAnEntryKeeps() {
+    for (KvCommand change : changesOfTheLargeKey().subList(0, 2)) {
+      assertThat(loadsLargeValue(change, "lar", LARGE.size() - 1)).as("%s", change).isFalse();
+    }
+  }
+
+  private List<KvCommand> changesOfTheLargeKey() {
+    reserveEmptied();
+    ReservedStep.Entry timed =
+        new ReservedStep.Entry(bytes("large"), Optional.of(LARGE), 100, false);
+    apply(step(new ReservedStep.Write(List.of(timed))));
+    checkpoint();
+    return List.of(
+        new KvCommand.DeleteRange(
+            SHARD, OpId.NONE, KeyRange.ofPrefix(bytes("l")), 9, Long.MAX_VALUE, false),
+        new KvCommand.Reap(200, 9, List.of(SHARD), false),
+        onLargeKey(new Change.Put(bytes("small"))),
+        removals("large"));
+  }
+
+  private boolean loadsLargeValue(KvCommand change, String prefix, int entryBytesMax) {
+    machine.close();
+    machine = open();
+    machine
+        .listeners()
+        .onKey(new PreviousValues(List.of(bytes(prefix)), entryBytesMax), KeyListener.NONE);
+    assertThat(machine.prefetch(entries(change), () -> heard.add("fetched"))).isTrue();
+    for (int reads = 0; reads < 3; reads++) {
+      readLoop.run();
+      simulation.runFor(HOUR);
+    }
+    assertThat(heard).containsExactly("fetched");
+    heard.clear();
+    return !machine.prefetch(entries(onLargeKey(new Change.Append(bytes("x")))), () -> {});
   }
 
   @Test

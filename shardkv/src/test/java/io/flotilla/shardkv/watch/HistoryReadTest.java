@@ -26,6 +26,7 @@ final class HistoryReadTest {
             new AppliedChange(
                 value.substring(0, 1),
                 0,
+                Optional.empty(),
                 Optional.of(value),
                 0,
                 false,

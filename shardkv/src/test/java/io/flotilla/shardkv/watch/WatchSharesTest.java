@@ -13,6 +13,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.watch.Watchers;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.LoneOperations;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -47,6 +48,7 @@ final class WatchSharesTest {
           maps,
           1 << 20,
           Optional.empty(),
+          PreviousValues.NONE,
           () -> false);
   private final Watchers watchers = new Watchers(seams, List.of(), maps, 1 << 20);
 

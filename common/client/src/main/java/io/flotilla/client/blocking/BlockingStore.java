@@ -366,7 +366,8 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
                     each.storedBytes(),
                     each.version(),
                     each.isExpired(),
-                    each.isCollection()))
+                    each.isCollection(),
+                    each.previous()))
         .toList();
   }
 

@@ -14,7 +14,8 @@ public final class Change<K, V> extends DecodedChange<K, V> {
         change.storedBytes(),
         change.version(),
         change.isExpired(),
-        change.isCollection());
+        change.isCollection(),
+        change.previous());
     this.token = change.token();
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.watch.Previous;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,7 @@ public sealed class DecodedChange<K, V> permits Change {
   private final Optional<VersionedValue> value;
   private final long version;
   private final boolean isExpired;
+  private final Previous<ByteString> previous;
 
   DecodedChange(
       KeyspaceLayout<K, V> layout,
@@ -21,12 +23,14 @@ public sealed class DecodedChange<K, V> permits Change {
       Optional<ByteString> value,
       long version,
       boolean isExpired,
-      boolean isCollection) {
+      boolean isCollection,
+      Previous<ByteString> previous) {
     this.layout = layout;
     this.key = key;
     this.value = value.map(bytes -> new VersionedValue(bytes, version, isCollection));
     this.version = version;
     this.isExpired = isExpired;
+    this.previous = previous;
   }
 
   /** The key, without the prefix of the store. */
@@ -37,6 +41,11 @@ public sealed class DecodedChange<K, V> permits Change {
   /** The whole new value; empty if the key was deleted. */
   public Optional<V> value() {
     return value.map(found -> layout.valueOf(key, found.valueOf(key)));
+  }
+
+  /** What the key held before, if the spec has asked for it with {@code withPrevious()}. */
+  public Previous<V> previous() {
+    return previous.map(bytes -> layout.valueOf(key, bytes));
   }
 
   /** Whether the key now holds a collection of the Redis port, which has no {@link #value}. */

@@ -59,11 +59,17 @@ record KeyspaceLayout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
   }
 
   WatchSpec spec(WatchSpec spec) {
-    return new WatchSpec(prefix.concat(spec.key()), spec.isPrefix(), spec.version(), spec.token());
+    return new WatchSpec(
+        prefix.concat(spec.key()),
+        spec.isPrefix(),
+        spec.version(),
+        spec.token(),
+        spec.hasPrevious());
   }
 
   FeedSpec spec(FeedSpec spec) {
-    return new FeedSpec(prefix.concat(spec.prefix()), spec.start(), spec.interval());
+    return new FeedSpec(
+        prefix.concat(spec.prefix()), spec.start(), spec.interval(), spec.hasPrevious());
   }
 
   private ByteString bound(ByteString key) {

@@ -2,6 +2,7 @@ package io.flotilla.client.delivery;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Previous;
 import io.flotilla.client.watch.WatchToken;
 import java.util.List;
 import java.util.stream.Stream;
@@ -87,6 +88,7 @@ record Backlog(
   private static long bytesOf(KeyChange change) {
     return (long) CHANGE_OVERHEAD_BYTES
         + change.key().size()
-        + change.storedBytes().orElse(ByteString.EMPTY).size();
+        + change.storedBytes().orElse(ByteString.EMPTY).size()
+        + Previous.bytesOf(change.previous());
   }
 }

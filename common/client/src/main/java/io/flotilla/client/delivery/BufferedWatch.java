@@ -116,7 +116,11 @@ public final class BufferedWatch implements Watch, WatchSink, LastingLoop.Surviv
     ChangeBuffer changes = buffer.orElseThrow();
     WatchSpec rest =
         new WatchSpec(
-            spec.key(), spec.isPrefix(), OptionalLong.empty(), Optional.of(changes.received()));
+            spec.key(),
+            spec.isPrefix(),
+            OptionalLong.empty(),
+            Optional.of(changes.received()),
+            spec.hasPrevious());
     goals = new ArrayList<>();
     hasWatcherStarted = false;
     watcher = new Watcher(client.get(), rest, deadlineNanos, this);

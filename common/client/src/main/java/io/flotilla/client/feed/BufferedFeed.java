@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.handoff.GuardedLoop;
+import io.flotilla.client.watch.Previous;
 import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
 import java.util.ArrayDeque;
@@ -147,7 +148,8 @@ public final class BufferedFeed implements Feed, FeedSink {
                 change ->
                     CHANGE_BYTES
                         + change.key().size()
-                        + change.storedBytes().map(ByteString::size).orElse(0))
+                        + change.storedBytes().map(ByteString::size).orElse(0)
+                        + Previous.bytesOf(change.previous()))
             .sum()
         : NOTICE_BYTES;
   }

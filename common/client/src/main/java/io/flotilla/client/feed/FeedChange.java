@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.watch.Previous;
 import io.flotilla.v1.KeyEvent;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param isRewrite whether nobody wrote the key, and the server has changed only its deadline
  * @param isCreation whether the key was absent before; always false from nodes of release 0.5
  * @param isCollection whether the key now holds a collection of the Redis port
+ * @param previous what the key held before; see {@link FeedSpec#withPrevious}
  */
 public record FeedChange(
     ByteString key,
@@ -28,7 +30,30 @@ public record FeedChange(
     boolean isExpired,
     boolean isRewrite,
     boolean isCreation,
-    boolean isCollection) {
+    boolean isCollection,
+    Previous<ByteString> previous) {
+  /** A change whose previous value was not kept. */
+  public FeedChange(
+      ByteString key,
+      Optional<ByteString> value,
+      long version,
+      Optional<Instant> deadline,
+      boolean isExpired,
+      boolean isRewrite,
+      boolean isCreation,
+      boolean isCollection) {
+    this(
+        key,
+        value,
+        version,
+        deadline,
+        isExpired,
+        isRewrite,
+        isCreation,
+        isCollection,
+        Previous.notKept());
+  }
+
   /** A change that is neither a rewrite nor known to be a creation. */
   public FeedChange(
       ByteString key,
@@ -50,22 +75,32 @@ public record FeedChange(
         event.getExpired(),
         event.getRewritten(),
         event.getCreated(),
-        event.getCollection());
+        event.getCollection(),
+        Previous.in(event));
   }
 
   /** This change as a message, for storing or sending it. */
   public KeyEvent toMessage() {
-    return KeyEvent.newBuilder()
-        .setKey(key)
-        .setValue(value.orElse(ByteString.EMPTY))
-        .setVersion(version)
-        .setDeleted(value.isEmpty())
-        .setExpired(isExpired)
-        .setRewritten(isRewrite)
-        .setCreated(isCreation)
-        .setCollection(isCollection)
-        .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
-        .build();
+    KeyEvent.Builder event =
+        KeyEvent.newBuilder()
+            .setKey(key)
+            .setValue(value.orElse(ByteString.EMPTY))
+            .setVersion(version)
+            .setDeleted(value.isEmpty())
+            .setExpired(isExpired)
+            .setRewritten(isRewrite)
+            .setCreated(isCreation)
+            .setCollection(isCollection)
+            .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L));
+    if (previous.isKept()) {
+      event
+          .setPreviousState(
+              previous.value().isPresent()
+                  ? KeyEvent.PreviousState.KEPT
+                  : KeyEvent.PreviousState.NONE)
+          .setPreviousValue(previous.value().orElse(ByteString.EMPTY));
+    }
+    return event.build();
   }
 
   /**

@@ -121,7 +121,8 @@ public final class FeedRun {
   /** May run on the thread that started the feed. The watcher's start hands over to the loop. */
   private void watchUpTo(Cut first) {
     if (!isOver) {
-      WatchSpec watch = WatchSpec.prefix(spec.prefix()).from(spec.start().orElse(first.token()));
+      WatchSpec keys = WatchSpec.prefix(spec.prefix()).from(spec.start().orElse(first.token()));
+      WatchSpec watch = spec.hasPrevious() ? keys.withPrevious() : keys;
       long pace = Math.min(PACE_NANOS_MAX, spec.interval().toNanos() / PACES_PER_INTERVAL);
       target = Optional.of(first);
       watcher = Optional.of(new Watcher(watchers, watch, deadlineNanos, new Reader()));

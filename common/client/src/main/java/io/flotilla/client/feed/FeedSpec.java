@@ -12,13 +12,20 @@ import java.util.Optional;
  * @param prefix the keys that start with this; empty for all keys
  * @param start the position to start after, such as the token of a cut; empty for now
  * @param interval the time from one cut to the next
+ * @param hasPrevious whether each change tells what its key held before
  */
-public record FeedSpec(ByteString prefix, Optional<WatchToken> start, Duration interval) {
+public record FeedSpec(
+    ByteString prefix, Optional<WatchToken> start, Duration interval, boolean hasPrevious) {
   /** The interval of a feed that names none. */
   public static final Duration INTERVAL_DEFAULT = Duration.ofSeconds(10);
 
   private static final Duration INTERVAL_MIN = Duration.ofMillis(1);
   private static final Duration INTERVAL_MAX = Duration.ofDays(1);
+
+  /** A feed without previous values. */
+  public FeedSpec(ByteString prefix, Optional<WatchToken> start, Duration interval) {
+    this(prefix, start, interval, false);
+  }
 
   /** All keys, from now. */
   public static FeedSpec all() {
@@ -32,12 +39,17 @@ public record FeedSpec(ByteString prefix, Optional<WatchToken> start, Duration i
 
   /** Starts with the first change after {@code position}. */
   public FeedSpec from(WatchToken position) {
-    return new FeedSpec(prefix, Optional.of(position), interval);
+    return new FeedSpec(prefix, Optional.of(position), interval, hasPrevious);
   }
 
   /** Takes a cut this often. Each cut pauses the cluster's writers briefly. */
   public FeedSpec every(Duration between) {
-    return new FeedSpec(prefix, start, between);
+    return new FeedSpec(prefix, start, between, hasPrevious);
+  }
+
+  /** Also delivers previous values, on the terms of {@link WatchSpec#withPrevious}. */
+  public FeedSpec withPrevious() {
+    return new FeedSpec(prefix, start, interval, true);
   }
 
   /** Why no cluster accepts this feed; empty if it is valid. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.v1.KeyEvent;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param isExpired whether it was deleted because its time to live or lease ended
  * @param token resumes the watch after this change
  * @param isCollection whether the key now holds a collection of the Redis port
+ * @param previous what the key held before; see {@link WatchSpec#withPrevious}
  */
 public record KeyChange(
     ByteString key,
@@ -22,7 +24,19 @@ public record KeyChange(
     long version,
     boolean isExpired,
     WatchToken token,
-    boolean isCollection) {
+    boolean isCollection,
+    Previous<ByteString> previous) {
+  /** A change whose previous value was not kept. */
+  public KeyChange(
+      ByteString key,
+      Optional<ByteString> value,
+      long version,
+      boolean isExpired,
+      WatchToken token,
+      boolean isCollection) {
+    this(key, value, version, isExpired, token, isCollection, Previous.notKept());
+  }
+
   /** A change that leaves no collection. */
   public KeyChange(
       ByteString key,
@@ -31,6 +45,19 @@ public record KeyChange(
       boolean isExpired,
       WatchToken token) {
     this(key, value, version, isExpired, token, false);
+  }
+
+  /** The change that a message describes. */
+  @Internal
+  public static KeyChange of(KeyEvent event, WatchToken token) {
+    return new KeyChange(
+        event.getKey(),
+        event.getDeleted() ? Optional.empty() : Optional.of(event.getValue()),
+        event.getVersion(),
+        event.getExpired(),
+        token,
+        event.getCollection(),
+        Previous.in(event));
   }
 
   /**

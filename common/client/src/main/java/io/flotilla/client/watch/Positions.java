@@ -1,6 +1,5 @@
 package io.flotilla.client.watch;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollResponse;
@@ -111,16 +110,7 @@ final class Positions {
     for (KeyEvent event : response.getChangesList()) {
       // SAFETY token-of-each-change: a watch may resume from the middle of a response
       raise(KeySlot.shard(event.getKey(), shardCount), event.getVersion(), marks);
-      Optional<ByteString> value =
-          event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
-      changes.add(
-          new KeyChange(
-              event.getKey(),
-              value,
-              event.getVersion(),
-              event.getExpired(),
-              token,
-              event.getCollection()));
+      changes.add(KeyChange.of(event, token));
     }
     for (int i = 0; i < response.getPositionsCount(); i++) {
       raise(shards.get(i), response.getPositions(i), marks);

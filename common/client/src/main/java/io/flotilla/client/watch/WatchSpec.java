@@ -16,9 +16,20 @@ import java.util.OptionalLong;
  * @param isPrefix whether all keys that start with {@code key} are watched
  * @param version start after this version of the key
  * @param token start after these positions
+ * @param hasPrevious whether each change tells what its key held before
  */
 public record WatchSpec(
-    ByteString key, boolean isPrefix, OptionalLong version, Optional<WatchToken> token) {
+    ByteString key,
+    boolean isPrefix,
+    OptionalLong version,
+    Optional<WatchToken> token,
+    boolean hasPrevious) {
+  /** A watch without previous values. */
+  public WatchSpec(
+      ByteString key, boolean isPrefix, OptionalLong version, Optional<WatchToken> token) {
+    this(key, isPrefix, version, token, false);
+  }
+
   /** Watches one key. */
   public static WatchSpec key(ByteString key) {
     return new WatchSpec(key, false, OptionalLong.empty(), Optional.empty());
@@ -41,12 +52,21 @@ public record WatchSpec(
 
   /** Starts with the key's first change after version {@code seen}; 0 asks for all its changes. */
   public WatchSpec afterVersion(long seen) {
-    return new WatchSpec(key, isPrefix, OptionalLong.of(seen), token);
+    return new WatchSpec(key, isPrefix, OptionalLong.of(seen), token, hasPrevious);
   }
 
   /** Starts after the scan or change that returned {@code start}. */
   public WatchSpec from(WatchToken start) {
-    return new WatchSpec(key, isPrefix, version, Optional.of(start));
+    return new WatchSpec(key, isPrefix, version, Optional.of(start), hasPrevious);
+  }
+
+  /**
+   * Also delivers what each key held before its change. The watch fails to start, with
+   * INVALID_ARGUMENT, unless its keys are within a prefix of the setting {@code
+   * feed.previous-values}.
+   */
+  public WatchSpec withPrevious() {
+    return new WatchSpec(key, isPrefix, version, token, true);
   }
 
   /** Why no cluster accepts this watch; empty if it is valid. */
@@ -78,6 +98,7 @@ public record WatchSpec(
         .setGroup(gid)
         .setKey(key)
         .setIsPrefix(isPrefix)
+        .setWithPrevious(hasPrevious)
         .addAllShards(shards);
   }
 }

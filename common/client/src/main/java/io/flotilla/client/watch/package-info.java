@@ -10,7 +10,8 @@
  * }</pre>
  *
  * <p>A {@link WatchSpec} says what to watch and where to start. The {@link Watch} returns each
- * {@link KeyChange} once. Store a {@link WatchToken} to resume after a restart.
+ * {@link KeyChange} once. Store a {@link WatchToken} to resume after a restart. On request, a
+ * change also has the {@link Previous} value of its key.
  */
 package io.flotilla.client.watch;
 

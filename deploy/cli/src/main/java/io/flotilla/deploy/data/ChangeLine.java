@@ -1,9 +1,11 @@
 package io.flotilla.deploy.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Previous;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.copies.line.JsonLine;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +18,7 @@ final class ChangeLine {
   private ChangeLine() {}
 
   /** Writes a change that a watch has seen, without an end of line. */
-  static void write(OutputStream out, KeyChange change) throws IOException {
+  static void write(OutputStream out, KeyChange change, boolean hasPrevious) throws IOException {
     write(
         out,
         new FeedChange(
@@ -27,16 +29,19 @@ final class ChangeLine {
             change.isExpired(),
             false,
             false,
-            change.isCollection()),
+            change.isCollection(),
+            change.previous()),
+        hasPrevious,
         Optional.of(change.token()));
   }
 
   /** Writes a change of a feed, without an end of line. */
-  static void write(OutputStream out, FeedChange change) throws IOException {
-    write(out, change, Optional.empty());
+  static void write(OutputStream out, FeedChange change, boolean hasPrevious) throws IOException {
+    write(out, change, hasPrevious, Optional.empty());
   }
 
-  private static void write(OutputStream out, FeedChange change, Optional<WatchToken> token)
+  private static void write(
+      OutputStream out, FeedChange change, boolean hasPrevious, Optional<WatchToken> token)
       throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (JsonGenerator json = JsonLine.JSON.createGenerator(line)) {
@@ -53,6 +58,9 @@ final class ChangeLine {
       if (change.isExpired()) {
         json.writeBooleanField("expired", true);
       }
+      if (hasPrevious) {
+        write(json, change.previous());
+      }
       json.writeNumberField("version", change.version());
       if (change.deadline().isPresent()) {
         json.writeNumberField(JsonLine.EXPIRES_AT, change.deadline().get().toEpochMilli());
@@ -63,5 +71,23 @@ final class ChangeLine {
       json.writeEndObject();
     }
     out.write(ControlEscapes.of(line.toByteArray()));
+  }
+
+  /** The field is never left out, because jq would read that as null, which means "absent". */
+  private static void write(JsonGenerator json, Previous<ByteString> previous) throws IOException {
+    json.writeFieldName("previous");
+    if (!previous.isKept()) {
+      json.writeStartObject();
+      json.writeBooleanField("kept", false);
+      json.writeEndObject();
+    } else if (previous.value().isEmpty()) {
+      json.writeNull();
+    } else if (previous.value().get().isValidUtf8()) {
+      json.writeString(previous.value().get().toStringUtf8());
+    } else {
+      json.writeStartObject();
+      JsonLine.field(json, "value", previous.value().get());
+      json.writeEndObject();
+    }
   }
 }

@@ -67,6 +67,11 @@ public final class FeedCommand extends DataCommand {
       description = "Interval between cuts (default: 10s).")
   private Duration interval = FeedSpec.INTERVAL_DEFAULT;
 
+  @Option(
+      names = "--previous",
+      description = "Add what each key held before; needs the setting feed.previous-values.")
+  private boolean hasPrevious;
+
   @Option(names = "--cuts", paramLabel = "N", description = "Exit after N cuts.")
   private long cuts = Long.MAX_VALUE;
 
@@ -78,7 +83,7 @@ public final class FeedCommand extends DataCommand {
   protected int run(FlotillaClient client) throws IOException {
     CommandFailure.requirePositive("--cuts", cuts);
     Arguments.warnOfPattern(prefix, shell());
-    FeedSpec spec = new FeedSpec(Arguments.key(prefix), start(), interval);
+    FeedSpec spec = new FeedSpec(Arguments.key(prefix), start(), interval, hasPrevious);
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {
       if (!isShared()) {
         signals.arm();
@@ -122,7 +127,7 @@ public final class FeedCommand extends DataCommand {
     // One write, so that a signal leaves no half line.
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     for (FeedChange change : changes) {
-      ChangeLine.write(lines, change);
+      ChangeLine.write(lines, change, hasPrevious);
       lines.write('\n');
     }
     lines.writeTo(shell().out());

@@ -54,6 +54,11 @@ public final class WatchCommand extends DataCommand {
       description = "Resume after the change or scan that returned TOKEN (default: now).")
   private Optional<String> token = Optional.empty();
 
+  @Option(
+      names = "--previous",
+      description = "Add what each key held before; needs the setting feed.previous-values.")
+  private boolean hasPrevious;
+
   @Option(names = "--limit", paramLabel = "N", description = "Exit after N changes.")
   private long limit = Long.MAX_VALUE;
 
@@ -104,7 +109,7 @@ public final class WatchCommand extends DataCommand {
     for (KeyChange change : changes) {
       // One write a line, so that a signal leaves no half line.
       ByteArrayOutputStream line = new ByteArrayOutputStream();
-      ChangeLine.write(line, change);
+      ChangeLine.write(line, change, hasPrevious);
       line.write('\n');
       line.writeTo(shell().out());
     }
@@ -120,6 +125,7 @@ public final class WatchCommand extends DataCommand {
         Arguments.key(key.or(() -> prefix).orElseThrow()),
         prefix.isPresent(),
         version.map(OptionalLong::of).orElse(OptionalLong.empty()),
-        token.map(WatchToken::parse));
+        token.map(WatchToken::parse),
+        hasPrevious);
   }
 }

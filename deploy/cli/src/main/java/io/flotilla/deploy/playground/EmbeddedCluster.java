@@ -36,7 +36,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static final int BASE_PORT_MIN = 10_000;
 
-  private static final String TEST_SETTINGS = "raft: {profile: fast}\n";
+  private static final String TEST_SETTINGS =
+      "raft: {profile: fast}\nfeed: {previous-values: ['']}\n";
 
   private final Layout layout;
   private final Servers servers;

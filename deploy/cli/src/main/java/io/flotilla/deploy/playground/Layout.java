@@ -3,6 +3,7 @@ package io.flotilla.deploy.playground;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.Keys;
 import io.flotilla.sim.plan.Plan;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
@@ -43,8 +44,6 @@ record Layout(
     List<String> zones) {
   /** Settings that keep changes on disk, so that a feed resumes after restarts. */
   static final String FEED_HISTORY = "feed:\n  history-size: 256MiB\n";
-
-  static final String NO_FEED_HISTORY = "feed:\n  history-size: 0B\n";
 
   private static final String HOST = "127.0.0.1:";
   private static final int CONTROLLERS_MAX = 3;
@@ -211,6 +210,33 @@ record Layout(
   /** The configuration file of a node. */
   Path configFile(int node) {
     return dir.resolve("node" + node + ".yaml");
+  }
+
+  /** Whether the setting is one of those that tell the nodes apart and connect them. */
+  static boolean sets(Keys key) {
+    return switch (key) {
+      case CLUSTER,
+          NODE_ID,
+          NODE_DIR,
+          NODE_COUNT,
+          NODE_SIBLINGS,
+          NODE_ROLES,
+          CONTROLLERS,
+          LISTEN_CLIENT,
+          LISTEN_PEER,
+          LISTEN_ADMIN,
+          LISTEN_REDIS,
+          LISTEN_REDIS_CLUSTER,
+          ADVERTISE_CLIENT,
+          ADVERTISE_PEER,
+          ADVERTISE_REDIS_CLUSTER,
+          TLS_CA,
+          TLS_CERT,
+          TLS_KEY,
+          TLS_MODE ->
+          true;
+      default -> false;
+    };
   }
 
   /** The content of a node's configuration file. */

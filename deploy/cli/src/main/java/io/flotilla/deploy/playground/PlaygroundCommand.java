@@ -6,13 +6,18 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.config.ConfigException;
+import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.server.log.Logs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -30,6 +35,9 @@ import picocli.CommandLine.Option;
     })
 public final class PlaygroundCommand extends FlotillaCommand {
   private static final int REPLICAS_DEFAULT = 3;
+
+  /** Changes are kept on disk, so that a feed resumes after restarts. */
+  private static final String FEED_HISTORY_SIZE = "256MiB";
 
   @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: 3).")
   private int nodes = 3;
@@ -75,6 +83,12 @@ public final class PlaygroundCommand extends FlotillaCommand {
   private boolean noFeedHistory;
 
   @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Give every node this setting; may be repeated.")
+  private List<String> overrides = new ArrayList<>();
+
+  @Option(
       names = "--demo",
       description =
           "Load 30,000+ keys; add a group, move shards and kill a leader under load; then"
@@ -111,7 +125,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
             named,
             basePort,
             secure,
-            noFeedHistory ? Layout.NO_FEED_HISTORY : Layout.FEED_HISTORY);
+            settings());
     if (dir.isPresent()) {
       requireOwn(checked);
     }
@@ -135,6 +149,28 @@ public final class PlaygroundCommand extends FlotillaCommand {
         SignalStop.sleepForEver();
       }
       return verdict;
+    }
+  }
+
+  /** They go into the files, so that a node that is restarted by hand has them too. */
+  private String settings() {
+    List<String> all = new ArrayList<>(overrides);
+    all.add(0, Keys.FEED_HISTORY_SIZE.path() + "=" + (noFeedHistory ? "0B" : FEED_HISTORY_SIZE));
+    try {
+      Map<Keys, String> lines = ConfigReader.linesOf(all);
+      for (Keys key : lines.keySet()) {
+        if (Layout.sets(key)) {
+          throw CommandFailure.usage(
+              "--set %s: the playground chooses this setting itself; see its other options",
+              key.path());
+        }
+      }
+      Map<String, String> values = new TreeMap<>();
+      all.stream().map(each -> each.split("=", 2)).forEach(pair -> values.put(pair[0], pair[1]));
+      ConfigReader.configOf("--set", values);
+      return String.join("", lines.values());
+    } catch (ConfigException wrong) {
+      throw CommandFailure.usage("%s", String.valueOf(wrong.getMessage()));
     }
   }
 

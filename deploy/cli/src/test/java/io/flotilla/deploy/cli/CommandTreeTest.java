@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The output and exit codes of commands that do not reach a cluster. */
@@ -88,6 +89,18 @@ final class CommandTreeTest {
     assertThat(run(line.isEmpty() ? new String[0] : line.split(" "))).isEqualTo(2);
     assertThat(err()).startsWith("flotilla: ").hasLineCount(1);
     assertThat(out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "feed.previous=a/, unknown key 'feed.previous'",
+    "raft.lease=maybe, must be true or false",
+    "raft.lease, write --set key=value",
+    "listen.client=127.0.0.1:1, chooses this setting itself"
+  })
+  void aPlaygroundRefusesAWrongSettingBeforeItStarts(String setting, String reason) {
+    assertThat(run("playground", "--set", setting)).isEqualTo(2);
+    assertThat(err()).contains(reason).hasLineCount(1);
   }
 
   @ParameterizedTest

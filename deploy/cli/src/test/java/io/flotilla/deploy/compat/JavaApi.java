@@ -44,6 +44,7 @@ final class JavaApi {
           "io.flotilla.client.feed.FeedEvent",
           "io.flotilla.client.feed.FeedSpec",
           "io.flotilla.client.watch.KeyChange",
+          "io.flotilla.client.watch.Previous",
           "io.flotilla.client.watch.Watch",
           "io.flotilla.client.watch.WatchSpec",
           "io.flotilla.client.watch.WatchToken",

@@ -55,10 +55,14 @@ final class ReleaseSamplesTest {
   }
 
   @BeforeEach
-  void unpack() throws IOException {
-    try (ZipFile zip = new ZipFile(sample.resolve("stored.zip").toFile())) {
+  void unpackSample() throws IOException {
+    unpack(sample.resolve("stored.zip"), temp);
+  }
+
+  static void unpack(Path archive, Path directory) throws IOException {
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
       for (var entry : zip.stream().toList()) {
-        Path target = temp.resolve(entry.getName());
+        Path target = directory.resolve(entry.getName());
         if (entry.isDirectory()) {
           Files.createDirectories(target);
         } else {

@@ -7,6 +7,7 @@ import io.flotilla.deploy.docs.GeneratedParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -53,12 +54,24 @@ final class ConfigReferenceTest {
             "controllers=1=[::1]:1,2=b:2",
             "listen.admin=0.0.0.0:9",
             "insecure=yes",
+            "feed.previous-values=[a/, '']",
             "upgrade.feature-level=1");
     String[] printed =
         ConfigReference.effective(config).entrySet().stream()
             .map(Object::toString)
             .toArray(String[]::new);
     assertThat(read(printed)).isEqualTo(config).isNotEqualTo(read());
+  }
+
+  @Test
+  void prefixesAreReadAsPeopleWriteThem() throws ConfigException, IOException {
+    for (String list : List.of("a/,b/", "[b/, a/]", "[\"a/\", 'b/']", "a/,b/,a/,")) {
+      assertThat(read("feed.previous-values=" + list).previousPrefixes())
+          .containsExactly("a/", "b/");
+    }
+    assertThat(read("feed.previous-values=").previousPrefixes()).isEmpty();
+    Files.writeString(file, "feed: {previous-values: ['', 'a, b']}\n", StandardOpenOption.APPEND);
+    assertThat(read().previousPrefixes()).containsExactly("", "a, b");
   }
 
   @Test

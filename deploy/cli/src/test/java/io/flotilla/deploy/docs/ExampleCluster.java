@@ -21,7 +21,11 @@ public final class ExampleCluster implements AutoCloseable {
 
   /** Returns when the cluster serves. */
   public ExampleCluster(Path directory) throws IOException {
-    cluster = new RealCluster(4, 3, 3, 8, directory).withRedis().start();
+    cluster =
+        new RealCluster(4, 3, 3, 8, directory)
+            .withSettings("feed: {previous-values: [price/]}\n")
+            .withRedis()
+            .start();
     client =
         FlotillaClient.connect(ClientConfig.of(endpoints()).withDeadline(Duration.ofMinutes(2)));
   }

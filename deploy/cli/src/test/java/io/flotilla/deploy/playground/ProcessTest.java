@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.v1.GroupStatusMessage;
@@ -61,6 +62,7 @@ final class ProcessTest {
     String[] endpoints = texts(cluster.get("endpoints"));
     try (FlotillaClient client = connect(endpoints)) {
       put(client, acknowledged, 300);
+      client.watch(WatchSpec.prefix("{it's}/").withPrevious()).join().close();
       int leader = leader(client);
       end(cluster.get("pids").get(leader - 1).asLong());
       put(client, acknowledged, 300);
@@ -135,6 +137,8 @@ final class ProcessTest {
                 Integer.toString(base),
                 "--groups",
                 "2",
+                "--set",
+                "feed.previous-values={it's}/,key-",
                 "--shards",
                 "16")
             .redirectError(temp.resolve("playground.err").toFile())

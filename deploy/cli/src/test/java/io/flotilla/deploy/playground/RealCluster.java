@@ -43,6 +43,22 @@ public final class RealCluster implements AutoCloseable {
             layout.zones()));
   }
 
+  /** The same with further YAML sections for every node. */
+  public RealCluster withSettings(String settings) {
+    return new RealCluster(
+        new Layout(
+            layout.nodes(),
+            layout.groups(),
+            layout.replicas(),
+            layout.shards(),
+            layout.dir(),
+            layout.basePort(),
+            layout.isSecure(),
+            settings,
+            layout.hasRedis(),
+            layout.zones()));
+  }
+
   public RealCluster withRedis() {
     return new RealCluster(layout.withRedis());
   }

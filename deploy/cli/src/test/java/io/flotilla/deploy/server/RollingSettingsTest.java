@@ -74,6 +74,7 @@ final class RollingSettingsTest {
           new Rolls("8MiB");
       case DISK, GROUP_SIZE -> new Rolls("4GiB");
       case FEED_HISTORY_SIZE -> new Rolls("32MiB");
+      case FEED_PREVIOUS_VALUES -> new Rolls("[a/, b/]");
       case WAITING_READS, USER_REQUESTS, LOGIN_CONNECTIONS -> new Rolls(1_000);
       case PASSWORD_DELAY, SLOW_OPERATION -> new Rolls("2s");
       case REDIS_IDLE_TIMEOUT, LOGIN_TIMEOUT, FEED_HISTORY_AGE, REPLACE_AFTER, USERS_STALE_AFTER ->

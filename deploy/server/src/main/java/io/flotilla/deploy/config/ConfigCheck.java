@@ -3,6 +3,7 @@ package io.flotilla.deploy.config;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.text.Printable;
 import io.flotilla.deploy.config.ServerConfig.Advertised;
 import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
@@ -107,6 +108,7 @@ final class ConfigCheck {
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
         feedHistoryBytes(),
         Duration.ofNanos(settings.nanos(Keys.FEED_HISTORY_AGE, FEED_HISTORY_NANOS_DEFAULT)),
+        previousPrefixes(),
         LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         settings.number(Keys.FEATURE_LEVEL, FeatureLevel.LATEST));
@@ -121,6 +123,16 @@ final class ConfigCheck {
           least(FEED_HISTORY_BYTES_MIN));
     }
     return settings.find(Keys.FEED_HISTORY_SIZE).map(given -> bytes);
+  }
+
+  private List<String> previousPrefixes() throws ConfigException {
+    List<String> prefixes = settings.texts(Keys.FEED_PREVIOUS_VALUES);
+    if (!prefixes.stream().allMatch(Printable::is)) {
+      throw settings.wrong(
+          Keys.FEED_PREVIOUS_VALUES,
+          "'feed.previous-values' has a line break or a control character");
+    }
+    return prefixes.stream().distinct().sorted().toList();
   }
 
   private long diskBytes() throws ConfigException {

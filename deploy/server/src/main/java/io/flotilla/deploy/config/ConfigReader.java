@@ -77,6 +77,32 @@ public final class ConfigReader {
     return ConfigCheck.nodes(new Settings(where, settings)).get(0);
   }
 
+  /**
+   * The lines of a file that set what these options set.
+   *
+   * @param overrides {@code key=value}, later ones win
+   */
+  public static Map<Keys, String> linesOf(List<String> overrides) throws ConfigException {
+    Map<Keys, Setting> given = new EnumMap<>(Keys.class);
+    for (String override : overrides) {
+      override(given, override);
+    }
+    Settings settings = new Settings("--set", given);
+    Map<Keys, String> lines = new EnumMap<>(Keys.class);
+    for (Keys key : given.keySet()) {
+      Object value =
+          key.kind() == Keys.Kind.LIST
+              ? settings.texts(key).stream().map(ConfigReader::quoted).toList()
+              : quoted(settings.name(key));
+      lines.put(key, key.path() + ": " + value + "\n");
+    }
+    return lines;
+  }
+
+  private static String quoted(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
   private static void override(Map<Keys, Setting> settings, String override)
       throws ConfigException {
     int equals = override.indexOf('=');

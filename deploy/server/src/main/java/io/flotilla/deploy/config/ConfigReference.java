@@ -77,6 +77,7 @@ public final class ConfigReference {
       case WATCH_HISTORY -> size(config.watchHistoryBytes());
       case FEED_HISTORY_SIZE -> config.feedHistoryBytes().map(ConfigReference::size).orElse("");
       case FEED_HISTORY_AGE -> Durations.exact(config.feedHistoryAge().toNanos());
+      case FEED_PREVIOUS_VALUES -> prefixes(config.previousPrefixes());
       case DISK -> size(config.diskBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case LOGIN_CONNECTIONS -> listen.limits().connections();
@@ -105,6 +106,13 @@ public final class ConfigReference {
       // The profile shows in heartbeat and election.
       case PROFILE -> "";
     };
+  }
+
+  /** No prefixes look like a missing setting, which is what release 0.8 reports. */
+  private static String prefixes(List<String> prefixes) {
+    return prefixes.isEmpty()
+        ? ""
+        : prefixes.stream().map(each -> each.isEmpty() ? "\"\"" : each).toList().toString();
   }
 
   private static String size(long bytes) {

@@ -209,6 +209,12 @@ public enum Keys {
           + " it but keeps the files."),
   FEED_HISTORY_AGE(
       "feed.history-age", Kind.DURATION, "24h", "How long the change history on disk is retained."),
+  FEED_PREVIOUS_VALUES(
+      "feed.previous-values",
+      Kind.LIST,
+      "[]",
+      "Prefixes of the keys whose previous values watches and feeds can ask for; `[\"\"]` means"
+          + " all keys."),
   LOG_LEVEL(
       "log.level",
       Kind.TEXT,

@@ -26,6 +26,7 @@ public record NodeSettings(Map<String, String> values) {
           Keys.PASSWORD_DELAY,
           Keys.FEED_HISTORY_SIZE,
           Keys.FEED_HISTORY_AGE,
+          Keys.FEED_PREVIOUS_VALUES,
           Keys.REPLACE_AFTER,
           Keys.GROUP_SIZE,
           Keys.TLS_MODE,

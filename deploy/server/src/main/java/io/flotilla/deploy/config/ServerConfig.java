@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param watchHistoryBytes its process's memory for the recent changes that watches read
  * @param feedHistoryBytes the most changes that its process keeps on disk, if that is set
  * @param feedHistoryAge how long it keeps them
+ * @param previousPrefixes the prefixes of the keys whose previous values it keeps, sorted
  * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
@@ -60,6 +61,7 @@ public record ServerConfig(
     long watchHistoryBytes,
     Optional<Long> feedHistoryBytes,
     Duration feedHistoryAge,
+    List<String> previousPrefixes,
     LogConfig log,
     long slowOperationNanos,
     int featureLevel) {

@@ -90,6 +90,20 @@ final class Settings {
     return inner.isEmpty() ? List.of() : List.of(inner.split("\\s*,\\s*", -1));
   }
 
+  /**
+   * A list of any texts. Outside the file, they may have quotes as in YAML, and only those with
+   * quotes can be empty, so that a stray comma adds nothing.
+   */
+  List<String> texts(Keys key) {
+    if (find(key).filter(Setting::isList).isPresent()) {
+      return list(key);
+    }
+    return list(key).stream()
+        .filter(text -> !text.isEmpty())
+        .map(text -> text.replaceFirst("^([\"'])(.*)\\1$", "$2"))
+        .toList();
+  }
+
   /** The address of the node at this place in its process. */
   HostPort address(Keys key, HostPort fallback, int place) throws ConfigException {
     return find(key).isPresent()

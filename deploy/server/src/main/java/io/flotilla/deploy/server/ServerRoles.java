@@ -1,5 +1,6 @@
 package io.flotilla.deploy.server;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -14,6 +15,7 @@ import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.redis.sweep.Sweeper;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,6 +90,9 @@ final class ServerRoles {
         .feedHistoryBytes()
         .map(bytes -> new HistoryLimits(bytes / nodes, config.feedHistoryAge()))
         .ifPresent(role::keepHistory);
+    role.keepPrevious(
+        PreviousValues.of(
+            config.previousPrefixes().stream().map(ByteString::copyFromUtf8).toList()));
     return role;
   }
 }

@@ -24,6 +24,7 @@ import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.redis.rows.WorkLimit;
+import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.sim.DiskImage;
@@ -72,6 +73,7 @@ public final class ClusterNode {
   private Optional<NodeLogins> logins = Optional.empty();
   private Optional<HistoryLimits> history = Optional.empty();
   private Optional<Long> historyBytesInMemory = Optional.empty();
+  private PreviousValues previous = PreviousValues.NONE;
   private boolean servesRedis;
   private boolean isRelaying = true;
   private boolean ordersPipelines;
@@ -310,6 +312,11 @@ public final class ClusterNode {
     history = Optional.of(limits);
   }
 
+  /** Keeps these previous values from the next start on. */
+  public void keepPrevious(PreviousValues values) {
+    previous = values;
+  }
+
   /** Opens both faces of the Redis port from the next start on. */
   public void serveRedis(boolean isOrdered) {
     servesRedis = true;
@@ -426,6 +433,7 @@ public final class ClusterNode {
             .map(bytes -> new DataRole(config.moves(), config.store(), bytes, clock))
             .orElseGet(() -> new DataRole(config.moves(), config.store(), clock));
     history.ifPresent(data::keepHistory);
+    data.keepPrevious(previous);
     logins.ifPresent(known -> known.users().quotas().countWith(data::bytesBelow));
     redis =
         servesRedis
