@@ -39,6 +39,7 @@ public final class AppliedChanges {
   private final SimCluster cluster;
   private final Ledger ledger;
   private final Allowances allowances;
+  private final PreviousModel previous;
   private final Map<Place, List<Copy>> copies = new LinkedHashMap<>();
   private final Map<Integer, Progress> furthest = new TreeMap<>();
   private final List<BiConsumer<ClusterNode, KvMachine>> openListeners = new ArrayList<>();
@@ -49,12 +50,18 @@ public final class AppliedChanges {
     this.cluster = cluster;
     this.allowances = new Allowances(cluster.config().shards());
     this.ledger = new Ledger(cluster::trueMillis);
+    this.previous = new PreviousModel(cluster);
+    ledger.listen(previous::add);
     this.bytesByNode = new long[cluster.nodes().size() + 1];
     OpenedMachines.report(cluster, this::listen);
   }
 
   public Ledger ledger() {
     return ledger;
+  }
+
+  public PreviousModel previous() {
+    return previous;
   }
 
   public Allowances allowances() {
@@ -97,11 +104,13 @@ public final class AppliedChanges {
     machine
         .listeners()
         .onKey(
-            (shard, key, version, previous, after, isExpired) ->
+            (shard, key, version, before, after, isExpired) ->
                 copied(
                     node,
                     new Place(shard, version),
-                    key.size() + after.map(row -> row.value().size()).orElse(0)));
+                    key.size()
+                        + after.map(row -> row.value().size()).orElse(0)
+                        + previous.applied(machine, key, version)));
     machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
     openListeners.forEach(listener -> listener.accept(node, machine));
   }

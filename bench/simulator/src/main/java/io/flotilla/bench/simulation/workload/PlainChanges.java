@@ -42,7 +42,8 @@ public final class PlainChanges {
    * token, which lies after the last of them.
    */
   public CompletableFuture<Watch> watch(WatchSpec spec) {
-    WatchKeysRequest.Builder request = WatchKeysRequest.newBuilder();
+    WatchKeysRequest.Builder request =
+        WatchKeysRequest.newBuilder().setWithPrevious(spec.hasPrevious());
     if (spec.isPrefix()) {
       request.setPrefix(spec.key());
     } else {
@@ -58,6 +59,7 @@ public final class PlainChanges {
     FeedRequest.Builder request =
         FeedRequest.newBuilder()
             .setPrefix(spec.prefix())
+            .setWithPrevious(spec.hasPrevious())
             .setIntervalMs(Math.toIntExact(spec.interval().toMillis()));
     spec.start().ifPresent(token -> request.setToken(token.toString()));
     return CompletableFuture.completedFuture(
@@ -89,13 +91,7 @@ public final class PlainChanges {
 
     private List<KeyChange> changesOf(WatchKeysResponse response) {
       token = WatchToken.parse(response.getToken());
-      return response.getChangesList().stream()
-          .map(FeedChange::of)
-          .map(
-              each ->
-                  new KeyChange(
-                      each.key(), each.storedBytes(), each.version(), each.isExpired(), token))
-          .toList();
+      return response.getChangesList().stream().map(event -> KeyChange.of(event, token)).toList();
     }
 
     @Override

@@ -41,6 +41,7 @@ public final class Feeds implements Activity {
     HistoryLimits limits = new HistoryLimits(16_384L << random.nextInt(8), age);
     run.cluster.nodes().forEach(node -> node.keepHistory(limits));
     run.applied.keepOnDisk(age);
+    run.applied.previous().install(Watches.PREFIXES);
   }
 
   @Override
@@ -85,5 +86,6 @@ public final class Feeds implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("feed too old", 0);
+    run.applied.previous().report(run);
   }
 }

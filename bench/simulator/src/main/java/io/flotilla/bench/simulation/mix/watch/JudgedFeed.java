@@ -39,6 +39,8 @@ final class JudgedFeed {
   private Optional<Cut> committed = Optional.empty();
   private Optional<Feed> open = Optional.empty();
   private boolean mayStop = true;
+  private boolean asksForPrevious;
+  private boolean wasRefused;
   private boolean isOver;
 
   JudgedFeed(Run run, WatchRoute route, FeedSpec spec, String name) {
@@ -77,8 +79,11 @@ final class JudgedFeed {
 
   private void resume() {
     uncommitted.clear();
+    asksForPrevious = !wasRefused && run.applied.previous().isOfferedFor(spec.prefix());
+    wasRefused = false;
+    FeedSpec from = committed.map(cut -> spec.from(cut.token())).orElse(spec);
     then(
-        opener.apply(committed.map(cut -> spec.from(cut.token())).orElse(spec)),
+        opener.apply(asksForPrevious ? from.withPrevious() : from),
         feed -> {
           Check.that(feed.isDurable(), "feed: the nodes deny their history on disk");
           open = Optional.of(feed);
@@ -134,6 +139,9 @@ final class JudgedFeed {
           "feed: exactly the changes up to each cut, but %s come instead of %s",
           got,
           expected);
+      for (int i = 0; i < got.size(); i++) {
+        run.applied.previous().check(expected.get(i), asksForPrevious, got.get(i).previous());
+      }
     }
     run.reached("change committed from a feed", uncommitted.size());
     run.reached("change from a plain feed", route == WatchRoute.LIBRARY ? 0 : uncommitted.size());
@@ -152,6 +160,11 @@ final class JudgedFeed {
   }
 
   private void failed(Throwable failure) {
+    if (asksForPrevious && run.applied.previous().explains(failure)) {
+      wasRefused = true;
+      resumeLater();
+      return;
+    }
     Code code = WorkloadClient.codeOf(failure);
     if (code != Code.TOO_OLD) {
       // docs/use/watch.md: "A feed cannot start while any group is down, and fails with

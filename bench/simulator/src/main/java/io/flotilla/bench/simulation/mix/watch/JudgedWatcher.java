@@ -51,6 +51,8 @@ public final class JudgedWatcher {
   /** Where a plain watch goes on after its stream has ended. */
   private WatchSpec again;
 
+  private boolean asksForPrevious;
+  private boolean wasRefused;
   private boolean isOver;
   private long delivered;
   private long gaps;
@@ -128,7 +130,9 @@ public final class JudgedWatcher {
 
   private void watch(WatchSpec from) {
     again = from;
-    then(opener.apply(from), this::failed, this::read);
+    asksForPrevious = !wasRefused && applied.previous().isOfferedFor(spec.key());
+    wasRefused = false;
+    then(opener.apply(asksForPrevious ? from.withPrevious() : from), this::failed, this::read);
   }
 
   private Optional<Change> expected(int shard) {
@@ -209,6 +213,7 @@ public final class JudgedWatcher {
         "watches: each change once and in order, but %s comes instead of %s",
         change,
         next);
+    applied.previous().check(next.orElseThrow(), asksForPrevious, change.previous());
     seen[shard] = change.version();
     delivered++;
   }
@@ -224,7 +229,10 @@ public final class JudgedWatcher {
   }
 
   private void failed(Throwable failure) {
-    if (WorkloadClient.codeOf(failure) != Code.TOO_OLD) {
+    if (asksForPrevious && applied.previous().explains(failure)) {
+      wasRefused = true;
+      resumeLater(again);
+    } else if (WorkloadClient.codeOf(failure) != Code.TOO_OLD) {
       Check.that(route.mustCallAgain(failure), "watches: a watch has failed: %s", failure);
       resumeLater(again);
     } else if (route.isRealGap(failure, truth, applied)) {

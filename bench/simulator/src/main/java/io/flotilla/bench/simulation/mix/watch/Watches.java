@@ -16,6 +16,10 @@ import java.util.random.RandomGenerator;
  */
 public final class Watches implements Activity {
   private static final int PLAIN_OF = 2;
+  private static final ByteString HOT_KEY = ByteString.copyFromUtf8("r-hot");
+
+  /** All that is watched, unless that is all keys. */
+  static final List<ByteString> PREFIXES = List.of(MixedKeys.prefix(""), HOT_KEY);
 
   private final RandomGenerator random;
   private final WatchSpec prefix;
@@ -27,10 +31,14 @@ public final class Watches implements Activity {
   }
 
   @Override
+  public void install(Run run) {
+    run.applied.previous().install(PREFIXES);
+  }
+
+  @Override
   public void prepare(Run run) {
     MixedKeys keys = run.load.keys;
-    ByteString key =
-        random.nextBoolean() ? keys.draw(keys.anyTag()) : ByteString.copyFromUtf8("r-hot");
+    ByteString key = random.nextBoolean() ? keys.draw(keys.anyTag()) : HOT_KEY;
     add(run, prefix, WatchRoute.PLAIN).start();
     add(run, WatchSpec.key(key), WatchRoute.PLAIN).start();
   }
@@ -65,6 +73,7 @@ public final class Watches implements Activity {
     run.reached(
         "change from a plain watch",
         watchers.stream().filter(JudgedWatcher::isPlain).mapToLong(JudgedWatcher::delivered).sum());
+    run.applied.previous().report(run);
     run.reached("watch too old", watchers.stream().mapToLong(JudgedWatcher::gaps).sum());
   }
 }
