@@ -1,5 +1,6 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
@@ -35,6 +36,13 @@ public final class SingleNode implements AutoCloseable {
 
   public static SingleNode withRedis(Path directory) throws IOException {
     return new SingleNode(layout(directory, false, "").withRedis());
+  }
+
+  /** Stops this cluster, and starts a new one at its addresses. */
+  public SingleNode replace(Path directory) throws IOException {
+    int base = HostPort.parse(endpoint()).port() - 1;
+    close();
+    return new SingleNode(new Layout(1, 2, 1, 4, directory.toAbsolutePath(), base, false, ""));
   }
 
   private static Layout layout(Path directory, boolean isSecure, String settings) {
