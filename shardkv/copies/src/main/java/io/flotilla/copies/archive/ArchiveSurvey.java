@@ -38,8 +38,14 @@ public final class ArchiveSurvey {
     this.backups = new ArrayDeque<>(backups);
   }
 
-  /** Surveys a series. Its backups are described as for {@link Replay#to}. */
-  public static ArchiveSurvey of(Place series, List<Cut> backups, ToLongFunction<Cut> piecesBefore)
+  /**
+   * Surveys a series. Its backups are described as for {@link Replay#to}.
+   *
+   * @param senior the backup that was completed first, so that all pruning has spared its pieces. A
+   *     slower one may have an earlier cut.
+   */
+  public static ArchiveSurvey of(
+      Place series, List<Cut> backups, Optional<Cut> senior, ToLongFunction<Cut> piecesBefore)
       throws IOException {
     Pieces pieces = new Pieces(series);
     ArchiveSurvey survey = new ArchiveSurvey(backups, pieces);
@@ -49,11 +55,8 @@ public final class ArchiveSurvey {
     }
     long first = survey.starts.values().stream().findFirst().orElse(last + 1);
     Optional<Piece.Head> oldest = pieces.firstHead(pieces.first(), last);
-    if (oldest.isPresent() && !backups.isEmpty()) {
-      Cut base = backups.get(0);
-      if (isAfter(oldest.get().from(), base)) {
-        survey.lose(pieces, piecesBefore.applyAsLong(base) + 1, pieces.first() - 1);
-      }
+    if (oldest.isPresent() && senior.isPresent() && isAfter(oldest.get().from(), senior.get())) {
+      survey.lose(pieces, piecesBefore.applyAsLong(senior.get()) + 1, pieces.first() - 1);
     }
     for (long number = first; number <= last; number++) {
       try {

@@ -11,8 +11,10 @@ import io.flotilla.copies.Workers;
 import io.flotilla.copies.archive.ArchiveSurvey;
 import io.flotilla.copies.storage.Place;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -113,7 +115,11 @@ public record BackupVerifier(CopySeams seams) {
         checked.add(older.toString());
       }
     }
+    Optional<Cut> senior =
+        backups.values().stream()
+            .min(Comparator.comparing(SavedBackup::toString))
+            .flatMap(SavedBackup::cut);
     return ArchiveSurvey.of(
-        series, List.copyOf(backups.keySet()), BackupSeries.piecesBefore(backups));
+        series, List.copyOf(backups.keySet()), senior, BackupSeries.piecesBefore(backups));
   }
 }

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +50,7 @@ class ArchiveTest {
         }
       }
       assertThat(killed.restore(LATEST).reached().time()).isAfter(killed.now.minusSeconds(11));
-      assertThat(ArchiveSurvey.of(killed.series, killed.backups, cut -> 0).problems()).isEmpty();
+      assertThat(killed.survey().problems()).isEmpty();
       if (!wasKilled) {
         assertThat(kill).isGreaterThan(40);
         assertThat(killed.storage.shared.files.firstKey()).doesNotEndWith("001.jsonl");
@@ -226,7 +227,7 @@ class ArchiveTest {
     assertThat(cluster.restore(cluster.now).doubt()).isPresent();
     assertThat(cluster.restore(LATEST).doubt()).isEmpty();
     assertThat(cluster.screen.text()).containsOnlyOnce("go back from");
-    assertThat(ArchiveSurvey.of(cluster.series, cluster.backups, cut -> 0).stepsBack()).hasSize(1);
+    assertThat(cluster.survey().stepsBack()).hasSize(1);
     assertThat(cluster.spans()).hasSize(2).allMatch(span -> span.first().isBefore(span.last()));
   }
 
@@ -324,7 +325,7 @@ class ArchiveTest {
 
     assertRefused(LATEST, Kind.REFUSED, third + ": is missing", advice);
     cluster.restore(cluster.reported.get(1).time());
-    ArchiveSurvey survey = ArchiveSurvey.of(cluster.series, cluster.backups, cut -> 0);
+    ArchiveSurvey survey = cluster.survey();
     assertThat(survey.problems()).containsExactly("memory/" + third + ": is missing");
     assertThat(survey.spans())
         .map(ArchiveSurvey.Span::last)
@@ -341,11 +342,18 @@ class ArchiveTest {
 
     assertThat(problems(0, 3)).containsExactly("memory/" + first + ": is missing");
 
-    cluster.backups.remove(0);
+    Cut early = cluster.backups.remove(0);
     cluster.archive(1, tick -> cluster.write());
     assertThat(files.firstKey()).doesNotEndWith("002.jsonl");
     assertThat(problems(3)).isEmpty();
     assertThat(problems(0)).as("a backup of an earlier release").isEmpty();
+
+    Cut senior = cluster.backups.get(0);
+    assertThat(
+            ArchiveSurvey.of(cluster.series, List.of(early, senior), Optional.of(senior), cut -> 0)
+                .problems())
+        .as("a slow backup that was completed after the pruning")
+        .isEmpty();
   }
 
   @Test
@@ -373,7 +381,10 @@ class ArchiveTest {
   /** The survey's problems, if the backups record these pieces. */
   private List<String> problems(long... recorded) throws IOException {
     return ArchiveSurvey.of(
-            cluster.series, cluster.backups, cut -> recorded[cluster.backups.indexOf(cut)])
+            cluster.series,
+            cluster.backups,
+            cluster.backups.stream().findFirst(),
+            cut -> recorded[cluster.backups.indexOf(cut)])
         .problems();
   }
 

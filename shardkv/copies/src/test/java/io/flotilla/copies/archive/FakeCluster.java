@@ -101,7 +101,11 @@ final class FakeCluster implements Archiver.Source {
   }
 
   List<ArchiveSurvey.Span> spans() throws IOException {
-    return ArchiveSurvey.of(series, backups, cut -> 0).spans();
+    return survey().spans();
+  }
+
+  ArchiveSurvey survey() throws IOException {
+    return ArchiveSurvey.of(series, backups, backups.stream().findFirst(), cut -> 0);
   }
 
   @Override
