@@ -7,9 +7,9 @@ import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.raft.fitness.StandIn;
 import io.flotilla.raft.host.ReplicaReports;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
@@ -46,7 +46,9 @@ public final class HealthRounds {
     return GroupHealth.of(expectedGroups(), reports).stream()
         .noneMatch(
             group ->
-                group.needs(Set.of(node), committed.getOrDefault(group.gid(), group.commit())));
+                group.needs(
+                    Collections.singleton(node),
+                    committed.getOrDefault(group.gid(), group.commit())));
   }
 
   private Map<Integer, NodeHealth> reports() {

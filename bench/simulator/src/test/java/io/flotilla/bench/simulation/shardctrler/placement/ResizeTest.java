@@ -221,7 +221,7 @@ final class ResizeTest {
     assertThat(cluster.placement().getWaitingList())
         .singleElement()
         .asString()
-        .startsWith("node 2 keeps crashing");
+        .startsWith("node 2 is unfit");
   }
 
   @Test

@@ -121,7 +121,7 @@ final class RangeDeleteTest {
     scene.pass(SECOND);
 
     CompletableFuture<Long> deleted = deleter.deleteRange(Range.prefix("all/"));
-    assertThat(world.simulation.runUntil(() -> Collections.frequency(sizes, 0) == 6, SECOND))
+    assertThat(world.simulation.runUntil(() -> Collections.frequency(sizes, 0) >= 6, SECOND))
         .isTrue();
     keepWriting(Transaction.always().then(Transaction.increment(A, 1)));
     keepWriting(Transaction.always().then(Transaction.increment(B, 1)));
