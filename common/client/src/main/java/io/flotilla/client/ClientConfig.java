@@ -10,6 +10,7 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.request.Utf8;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -123,9 +124,22 @@ public record ClientConfig(
   /**
    * A copy for a client that uses only this cluster, and its successors if it follows them.
    *
-   * @param id the whole id, as {@code flotilla ctl status} prints it
+   * @param id the whole id, as {@code flotilla ctl status} prints it. An empty one pins nothing,
+   *     and logs a warning, because it mostly comes from a variable that is not set
    */
   public ClientConfig withCluster(String id) {
+    if (id.isBlank()) {
+      ClientCore.log(
+          Level.WARNING,
+          "ClientConfig.withCluster was given an empty id, so the client is not pinned and may use"
+              + " any cluster at its endpoints; give the id, or leave the call out");
+    }
+    return withClusterIfAny(id);
+  }
+
+  /** The same for a setting in which an empty id means no pin. */
+  @Internal
+  public ClientConfig withClusterIfAny(String id) {
     return new ClientConfig(
         endpoints, deadline, maxPending, tls, id, onSuccessor, nesting, zone, consistentReads);
   }

@@ -35,7 +35,7 @@ final class RoleReader {
         ClientConfig.of(addresses.stream().map(EndpointNames::endpointOf).toList())
             .withDeadline(DEADLINE)
             .withoutFollowing()
-            .withCluster(cluster);
+            .withClusterIfAny(cluster);
     this.cluster = cluster;
     this.addresses = addresses;
     this.core = new ClientCore(seams, config, addresses);

@@ -206,7 +206,7 @@ public record FlotillaProperties(
     ClientConfig config =
         ClientConfig.of(endpoints)
             .withDeadline(deadline)
-            .withCluster(clusterId)
+            .withClusterIfAny(clusterId)
             .withNesting(nesting)
             .withZone(zone)
             .withConsistentReads(consistentReads);

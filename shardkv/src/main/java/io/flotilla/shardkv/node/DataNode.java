@@ -180,7 +180,7 @@ public final class DataNode {
   private static ClientConfig clientConfig(NodeAccess node, List<String> controllers) {
     return ClientConfig.of(controllers)
         .withoutFollowing()
-        .withCluster(node.identity().cluster())
+        .withClusterIfAny(node.identity().cluster())
         .withZone(node.config().zone());
   }
 

@@ -65,7 +65,15 @@ public abstract class EndpointsCommand extends TlsCommand {
         .withTls(tls())
         .withDeadline(timeout)
         .withoutFollowing()
-        .withCluster(cluster.orElse(shell().env().getOrDefault(ClientVariables.CLUSTER_ID, "")));
+        .withClusterIfAny(pinnedCluster(cluster, shell()));
+  }
+
+  /** The id from --cluster or else from the environment; empty if no cluster is pinned. */
+  public static String pinnedCluster(Optional<String> option, Shell shell) {
+    if (option.filter(String::isBlank).isPresent()) {
+      throw CommandFailure.usage("--cluster is empty; give the id of a cluster, or leave it out");
+    }
+    return option.orElse(shell.env().getOrDefault(ClientVariables.CLUSTER_ID, "")).strip();
   }
 
   /** Acts as if --cluster had named {@code id}. */

@@ -11,11 +11,11 @@ import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
-import io.flotilla.deploy.config.ClientVariables;
 import io.flotilla.deploy.config.Spelling;
 import io.flotilla.deploy.plan.BuiltInPlans;
 import io.flotilla.deploy.plan.PlanFile;
@@ -239,7 +239,7 @@ public final class DrillCommand extends TlsCommand {
 
   /** The endpoints of the pinned cluster. It fails if there are none. */
   private List<String> pinnedEndpoints() {
-    String pinned = cluster.orElse(shell().env().getOrDefault(ClientVariables.CLUSTER_ID, ""));
+    String pinned = EndpointsCommand.pinnedCluster(cluster, shell());
     if (endpoints.isEmpty() || pinned.isEmpty()) {
       return endpoints;
     }

@@ -78,6 +78,8 @@ final class MixedEndpointsTest {
     assertThat(run(stagingId, "ctl health").out()).contains("1 of 1 nodes respond");
     assertThat(run(prodId, "ctl health").out()).contains("2 of 2 nodes respond");
 
+    staging.run("put", "pinned", "anywhere", "--cluster", "").refused("--cluster is empty");
+
     for (String command : new String[] {"health", "status"}) {
       CommandResult wrong = staging.run("ctl", command, "--cluster", prodId, "--timeout", "3s");
       assertThat(wrong.exit()).isEqualTo(3);
