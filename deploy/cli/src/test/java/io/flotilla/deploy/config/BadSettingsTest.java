@@ -37,6 +37,7 @@ final class BadSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "limits.memory=15MiB, at least 16MiB",
     "limits.unapplied=0B, at least 1B",
     "limits.checkpoint-log=0B, at least 1B",
     "limits.checkpoint-log=1000000000GiB, at most 999999999GiB",

@@ -32,6 +32,7 @@ public record Bounds(String least, String greatest, String advice) {
           case HEARTBEAT -> new Bounds("1us", "1h");
           // A leader waits ten timeouts for a silent member, and that must fit a long.
           case ELECTION -> new Bounds("3us", "10000d");
+          case MEMORY -> new Bounds("16MiB", SIZE_MAX);
           case UNAPPLIED, CHECKPOINT_LOG -> new Bounds("1B", SIZE_MAX, "; 0 does not turn it off");
           case LOG_TAIL, WATCH_HISTORY, FEED_HISTORY_SIZE, DISK, DISK_RESERVE ->
               new Bounds("0B", SIZE_MAX);

@@ -26,6 +26,7 @@ final class ConfigCheck {
   private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
   private static final long FEED_HISTORY_BYTES_MIN = 16L << 20;
   private static final long FEED_HISTORY_NANOS_DEFAULT = Duration.ofDays(1).toNanos();
+  private static final long MEMORY_BYTES_MIN = 16L << 20;
   private static final long DISK_BYTES_MIN = 256L << 20;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
@@ -103,6 +104,7 @@ final class ConfigCheck {
         placement(),
         users(),
         new RaftSettings(settings).config(),
+        memoryBytes(),
         diskBytes(),
         diskReserve(dir),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
@@ -133,6 +135,15 @@ final class ConfigCheck {
           "'feed.previous-values' has a line break or a control character");
     }
     return prefixes.stream().distinct().sorted().toList();
+  }
+
+  private Optional<Long> memoryBytes() throws ConfigException {
+    long bytes = settings.bytes(Keys.MEMORY, MEMORY_BYTES_MIN * process.nodes().size());
+    if (bytes / process.nodes().size() < MEMORY_BYTES_MIN) {
+      throw settings.wrong(
+          Keys.MEMORY, "'limits.memory' must be at least %dMiB", least(MEMORY_BYTES_MIN));
+    }
+    return settings.find(Keys.MEMORY).map(given -> bytes);
   }
 
   private long diskBytes() throws ConfigException {

@@ -70,6 +70,7 @@ public final class ConfigReference {
       case ELECTION ->
           Durations.exact(raft.electionMinNanos()) + "-" + Durations.exact(raft.electionMaxNanos());
       case LEASE -> raft.leases();
+      case MEMORY -> config.memoryBytes().map(ConfigReference::size).orElse("");
       case UNAPPLIED -> size(raft.maxUnappliedBytes());
       case LOG_TAIL -> size(raft.tailBytes());
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());

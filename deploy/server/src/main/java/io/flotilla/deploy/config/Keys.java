@@ -138,6 +138,12 @@ public enum Keys {
       "false",
       "Serve reads under a leader lease, without a quorum round; relies on clock rates, and"
           + " takes effect once all of a group's nodes enable it."),
+  MEMORY(
+      "limits.memory",
+      Kind.SIZE,
+      "(the heap)",
+      "Part of the heap from which the process sizes its caches and buffers; an embedded node"
+          + " defaults to a quarter of the heap, and at most 256MiB."),
   UNAPPLIED(
       "limits.unapplied",
       Kind.SIZE,

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param placement its settings for automatic placement
  * @param users its settings for users
  * @param raft how its groups behave
+ * @param memoryBytes the part of the heap that its process plans with; empty for all of it
  * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes its process's memory for the recent changes that watches read
@@ -56,6 +57,7 @@ public record ServerConfig(
     PlacementConfig placement,
     UsersConfig users,
     RaftConfig raft,
+    Optional<Long> memoryBytes,
     long diskBytes,
     long diskReserveBytes,
     long watchHistoryBytes,
@@ -83,6 +85,12 @@ public record ServerConfig(
           .map(address -> HostPort.parse(address).host().replaceAll("%.*|[\\[\\]]", ""))
           .toList();
     }
+  }
+
+  /** The heap from which this node takes its budgets. The nodes of a process get equal parts. */
+  public long heapBytes() {
+    long heap = Runtime.getRuntime().maxMemory();
+    return Math.min(heap, memoryBytes.orElse(heap)) / process.nodes().size();
   }
 
   /** Whether all ports refuse plaintext. */

@@ -74,7 +74,7 @@ final class ServerRoles {
 
   private static DataRole dataRole(ServerConfig config) {
     int nodes = config.process().nodes().size();
-    long heap = Runtime.getRuntime().maxMemory() / nodes;
+    long heap = config.heapBytes();
     long history =
         Math.max(
             config.watchHistoryBytes() / nodes,

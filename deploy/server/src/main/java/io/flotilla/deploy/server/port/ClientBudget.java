@@ -15,11 +15,9 @@ public final class ClientBudget {
 
   public final PortBudget shared;
 
-  /** The {@code nodes} of the process get equal parts of its heap and its open files. */
-  ClientBudget(int nodes) {
-    this.shared =
-        new PortBudget(
-            PortLimits.of(Runtime.getRuntime().maxMemory() / nodes, openFilesMax() / nodes));
+  /** The {@code nodes} of the process get equal parts of its open files. */
+  ClientBudget(long heapBytes, int nodes) {
+    this.shared = new PortBudget(PortLimits.of(heapBytes, openFilesMax() / nodes));
   }
 
   public void start(EventLoop loop, PrometheusRegistry registry, Consumer<String> warn) {

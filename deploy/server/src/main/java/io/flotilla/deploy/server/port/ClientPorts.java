@@ -70,7 +70,7 @@ public final class ClientPorts {
     this.logins =
         new AuditedLogins(
             unaudited, name -> users.table().find(name).isPresent(), security.audit());
-    this.budget = new ClientBudget(config.process().nodes().size());
+    this.budget = new ClientBudget(config.heapBytes(), config.process().nodes().size());
     this.redis = new RedisPorts(config.redis(), logins, budget.shared, loops);
     AccessGuard guard =
         new AccessGuard(
