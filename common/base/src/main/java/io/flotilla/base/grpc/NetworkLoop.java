@@ -21,6 +21,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.ResourceLeakDetector;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -64,20 +66,8 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
    * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
    */
   public NetworkLoop(String name, Consumer<Throwable> onFatal) {
-    this(
-        new SingleThreadIoEventLoop(
-            null,
-            new DefaultThreadFactory(name, true),
-            io(),
-            Integer.MAX_VALUE,
-            RejectedExecutionHandlers.reject(),
-            TASKS_MILLIS_MAX),
-        onFatal);
-  }
-
-  private NetworkLoop(IoEventLoop loop, Consumer<Throwable> onFatal) {
-    this.loop = loop;
     this.onFatal = onFatal;
+    this.loop = new ReportingLoop(new DefaultThreadFactory(name, true));
   }
 
   private NetworkLoop(ThreadFactory threads, Consumer<Throwable> onFatal) {
@@ -91,6 +81,11 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
    */
   public static NetworkLoop forApplication(String name, Consumer<Throwable> onFatal) {
     return new NetworkLoop(new DefaultThreadFactory(name, true), onFatal);
+  }
+
+  /** Stops Netty from sampling buffers for leaks. Only for the owner of this copy of Netty. */
+  public static void disableLeakDetection() {
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
   }
 
   private static IoHandlerFactory io() {
@@ -167,6 +162,11 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     }
   }
 
+  /** Whether it runs no more tasks, because one has thrown or it is closed. */
+  public boolean isOver() {
+    return isOver;
+  }
+
   /** Serves the builder's accepted connections on this thread. */
   void carry(NettyServerBuilder builder) {
     builder
@@ -222,5 +222,38 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
   private void fail(Throwable thrown) {
     isOver = true;
     onFatal.accept(thrown);
+  }
+
+  /**
+   * An error outside a task, as from an exhausted heap, would end Netty's thread without a word.
+   * This loop reports it, and runs on so that its sockets can be closed.
+   */
+  private final class ReportingLoop extends SingleThreadIoEventLoop {
+    private static final long ERROR_PAUSE_NANOS = 10_000_000;
+
+    ReportingLoop(ThreadFactory threads) {
+      super(
+          null,
+          threads,
+          io(),
+          Integer.MAX_VALUE,
+          RejectedExecutionHandlers.reject(),
+          TASKS_MILLIS_MAX);
+    }
+
+    @Override
+    protected void run() {
+      do {
+        try {
+          super.run();
+          return;
+        } catch (Error error) {
+          if (!isOver) {
+            fail(error);
+          }
+          LockSupport.parkNanos(ERROR_PAUSE_NANOS);
+        }
+      } while (!isShuttingDown());
+    }
   }
 }

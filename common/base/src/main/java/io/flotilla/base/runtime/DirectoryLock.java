@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,9 @@ final class DirectoryLock implements Disk.Lock {
    * file silently releases the lock, so none may be opened.
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  /** Second channels on files that another copy of this class has locked. */
+  private static final Set<FileChannel> NEVER_CLOSED = ConcurrentHashMap.newKeySet();
 
   private final Path path;
   private final FileChannel channel;
@@ -58,6 +62,9 @@ final class DirectoryLock implements Disk.Lock {
       writeProcessId(channel);
       taken = true;
       return new DirectoryLock(path, channel);
+    } catch (OverlappingFileLockException inAnotherClassLoader) {
+      taken = NEVER_CLOSED.add(channel);
+      throw new DiskException.Broken(path + " is locked by this process");
     } finally {
       if (!taken) {
         channel.close();

@@ -1,5 +1,6 @@
 package io.flotilla.base.runtime;
 
+import com.google.common.collect.MapMaker;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -12,9 +13,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
@@ -36,6 +40,12 @@ public final class FileDisk implements Disk {
   private final Path root;
   private final Share share;
   private volatile Limits limits;
+
+  /** Weak, so that closed files drop out by themselves. */
+  private final Set<DiskFile> files =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
+  private final Set<Lock> locks = ConcurrentHashMap.newKeySet();
 
   /** What the disk leaves free and may take. The size is present only with a limit. */
   private record Limits(long reserveBytes, long limitBytes, Optional<DirectorySize> size) {}
@@ -241,7 +251,19 @@ public final class FileDisk implements Disk {
 
   @Override
   public Lock lock(String path) throws DiskException {
-    return DirectoryLock.take(resolve(path));
+    Lock lock = DirectoryLock.take(resolve(path));
+    locks.add(lock);
+    return lock;
+  }
+
+  /**
+   * Closes the files and then the locks that were opened through this object, as the end of a
+   * process does. A node leaves its log open when it stops, and everything when it fails.
+   */
+  public void closeAll() {
+    files.forEach(DiskFile::close);
+    locks.forEach(Lock::close);
+    locks.clear();
   }
 
   static DiskException.Broken broken(String what, String path, Exception cause) {
@@ -309,7 +331,9 @@ public final class FileDisk implements Disk {
     options.add(StandardOpenOption.WRITE);
     try {
       FileChannel channel = FileChannel.open(name, options.toArray(new OpenOption[0]));
-      return new ChannelFile(this, path, channel);
+      DiskFile file = new ChannelFile(this, path, channel);
+      files.add(file);
+      return file;
     } catch (IOException e) {
       boolean isExisting = how.length == 0;
       throw isExisting && isDiskError(e)

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -85,7 +86,11 @@ public final class ServerNode implements AutoCloseable {
   private volatile boolean isNew;
   private volatile boolean isBroken;
 
+  private volatile String rejection = "";
   private volatile String defect = "";
+
+  /** What a task has thrown. Setting it allocates nothing, so it works on an exhausted heap. */
+  private final AtomicReference<Throwable> thrown = new AtomicReference<>();
 
   /**
    * Creates the only node of a process without starting it.
@@ -131,14 +136,15 @@ public final class ServerNode implements AutoCloseable {
     openAdmin(registry, new AdminPort.Health(this::defect, this::notReady));
   }
 
-  void startWithoutAdmin() throws IOException {
+  /** The same without the admin port. */
+  public void startWithoutAdmin() throws IOException {
     try {
       FileDisk disk = disks.open(config, loop::nanoTime);
       directory = Optional.of(disk);
       SettingsGuard settings = new SettingsGuard(config, tls);
       settings.check(disk);
       begin(disk);
-      Optional<IOException> problem = accepted.get();
+      Optional<IOException> problem = awaitAccepted();
       if (problem.isPresent()) {
         throw problem.get();
       }
@@ -158,6 +164,19 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
+  private Optional<IOException> awaitAccepted() throws ExecutionException, InterruptedException {
+    while (true) {
+      try {
+        return accepted.get(1, TimeUnit.SECONDS);
+      } catch (TimeoutException notYet) {
+        // A failure on an exhausted heap cannot complete the future.
+        if (thrown.get() != null) {
+          return Optional.of(new StartFaults.Died(defect()));
+        }
+      }
+    }
+  }
+
   /** Opens the admin port of the process. It closes with this node, which closes if this fails. */
   synchronized void openAdmin(PrometheusRegistry metrics, AdminPort.Health health)
       throws IOException {
@@ -168,6 +187,7 @@ public final class ServerNode implements AutoCloseable {
       open(
           AdminPort.open(
               config.listen().admin(), metrics, health, config.advertised().client(), protection));
+      LOG.info("node {} listens: admin {}", config.node(), config.listen().admin());
     } catch (IOException taken) {
       close();
       throw taken;
@@ -180,10 +200,31 @@ public final class ServerNode implements AutoCloseable {
    */
   @Override
   public synchronized void close() {
-    if (isClosed) {
-      return;
+    if (!isClosed) {
+      isClosed = true;
+      retire();
     }
-    isClosed = true;
+    // A call that an exhausted heap has ended can be repeated.
+    if (!opened.isEmpty()) {
+      closeQuietly(clients.grpc);
+      closeQuietly(wire);
+      for (int i = opened.size() - 1; i >= 0; i--) {
+        closeQuietly(opened.get(i));
+        opened.remove(i);
+      }
+      LOG.info("node {} stopped", config.node());
+    }
+  }
+
+  /**
+   * Closes what the stopped node has left open, for a process that goes on. Unlike {@link #close},
+   * this waits for a disk that hangs.
+   */
+  public synchronized void closeFiles() {
+    directory.ifPresent(FileDisk::closeAll);
+  }
+
+  private void retire() {
     monitoring.notServing("stopping");
     clients.redis.close();
     if (isServing) {
@@ -193,13 +234,6 @@ public final class ServerNode implements AutoCloseable {
     isServing = false;
     running.ifPresent(node -> awaitOnLoop(isBroken ? node::retireAfterFailure : node::retire));
     running = Optional.empty();
-    closeQuietly(clients.grpc);
-    closeQuietly(wire);
-    for (int i = opened.size() - 1; i >= 0; i--) {
-      closeQuietly(opened.get(i));
-    }
-    opened.clear();
-    LOG.info("node {} stopped", config.node());
   }
 
   /** Stops without transferring leaderships or finishing calls, so the others see a crash. */
@@ -244,8 +278,19 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
-  String notReady() {
-    return monitoring.notReady();
+  public String notReady() {
+    String failure = defect();
+    return failure.isEmpty() ? monitoring.notReady() : failure;
+  }
+
+  /** Why the cluster has last refused to admit the node; empty if it never has. Any thread. */
+  public String rejection() {
+    return rejection;
+  }
+
+  /** The node's own certificates. */
+  public Tls tls() {
+    return tls;
   }
 
   int id() {
@@ -257,8 +302,9 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /** The answer of {@code /livez}: why the node has failed; empty if it has not. Any thread. */
-  String defect() {
-    return defect;
+  public String defect() {
+    Throwable failure = thrown.get();
+    return defect.isEmpty() && failure != null ? reasonOf(failure) : defect;
   }
 
   /** Whether the node belongs to no cluster yet. Any thread. */
@@ -333,11 +379,10 @@ public final class ServerNode implements AutoCloseable {
         loop, registry, line -> events.warn(Kind.NODE, "node %d: %s", config.node(), line));
     clients.open(tls);
     LOG.info(
-        "node {} listens: clients {}, peers {}, admin {}",
+        "node {} listens: clients {}, peers {}",
         config.node(),
         config.listen().client(),
-        config.listen().peer(),
-        config.listen().admin());
+        config.listen().peer());
   }
 
   private List<ThreadEventLoop> readers() {
@@ -360,8 +405,18 @@ public final class ServerNode implements AutoCloseable {
   /** A task of a loop has thrown: an invariant is broken, and nothing more may be promised. */
   void fatal(Throwable failure) {
     isBroken = true;
-    LOG.error("a broken invariant has stopped node {}", config.node(), failure);
-    die(new StartFaults.Died("a broken invariant has stopped the node: " + failure));
+    thrown.set(failure);
+    try {
+      LOG.error("a broken invariant has stopped node {}", config.node(), failure);
+      die(new StartFaults.Died(reasonOf(failure)));
+    } catch (OutOfMemoryError noRoomToReport) {
+      // The owner still finds the failure in defect().
+    }
+  }
+
+  private static String reasonOf(Throwable failure) {
+    String cause = failure instanceof OutOfMemoryError ? "a lack of memory" : "a broken invariant";
+    return cause + " has stopped the node: " + failure;
   }
 
   private void die(IOException failure) {
@@ -377,6 +432,9 @@ public final class ServerNode implements AutoCloseable {
 
   /** Runs {@code work} on the loop, and waits a limited time until it reports its end. */
   private void awaitOnLoop(Consumer<Runnable> work) {
+    if (loop.isOver()) {
+      return;
+    }
     CompletableFuture<Void> ended = new CompletableFuture<>();
     loop.execute(() -> work.accept(() -> ended.complete(null)));
     try {
@@ -399,8 +457,6 @@ public final class ServerNode implements AutoCloseable {
   /** Called on the node's loop. */
   private final class Listener implements NodeListener {
     private static final int INIT_ADVICE_SECONDS = 60;
-
-    private String lastRefusal = "";
 
     @Override
     public void waiting() {
@@ -457,8 +513,8 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void refused(String reason) {
-      if (!reason.equals(lastRefusal)) {
-        lastRefusal = reason;
+      if (!reason.equals(rejection)) {
+        rejection = reason;
         events.warn(Kind.NODE, "the cluster rejects node %d: %s", config.node(), reason);
         if (!isServing) {
           monitoring.notServing("not initialized: the cluster rejects it: " + reason);
