@@ -36,6 +36,7 @@
     <module>bench/jmh</module>
     <module>bench/measure</module>
     <module>bench/ycsb</module>
+    <module>deploy/embedded</module>
     <module>deploy/testkit</module>
     <module>deploy/telemetry</module>
     <module>deploy/spring-boot-starter</module>
@@ -769,6 +770,7 @@
                 io/flotilla/bench/measure/**,
                 io/flotilla/bench/drill/**,
                 io/flotilla/deploy/**,
+                io/flotilla/embedded/**,
                 io/flotilla/spring/**,
                 io/flotilla/telemetry/**,
                 io/flotilla/testkit/**,

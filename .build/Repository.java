@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Lays out the libraries for applications as a Maven repository. Maven warns at length of each
- * file without a checksum. Arguments: the checkout, its version, and the folder to fill.
+ * Lays out the libraries for applications as a Maven repository. Maven warns at length of each file
+ * without a checksum. Arguments: the checkout, its version, and the folder to fill.
  */
 final class Repository {
   /** The folder of each artifact. */
@@ -19,6 +19,7 @@ final class Repository {
       Map.of(
           "flotilla", ".",
           "flotilla-client", "common/client",
+          "flotilla-embedded", "deploy/embedded",
           "flotilla-spring-boot-starter", "deploy/spring-boot-starter",
           "flotilla-telemetry", "deploy/telemetry",
           "flotilla-testkit", "deploy/testkit");

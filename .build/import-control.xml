@@ -24,9 +24,9 @@
   <allow class="io\.flotilla\.client\.reserve\.(ClusterRole|Reservations|Uplink)" regex="true"/>
   <allow class="io.flotilla.shardkv.backup.BackupService"/>
   <disallow pkg="io\.flotilla\.(copies|client\.reserve|shardkv\.backup)" regex="true"/>
-  <!-- The typed client and the test kit -->
+  <!-- The typed client, the embedded node and the test kit -->
   <allow class="io\.flotilla\.client\.blocking\.(BlockingStore|Codec)" regex="true"/>
-  <disallow pkg="io\.flotilla\.(client\.blocking|spring|testkit)" regex="true"/>
+  <disallow pkg="io\.flotilla\.(client\.blocking|embedded|spring|testkit)" regex="true"/>
   <!-- Forced recovery -->
   <allow class="io.flotilla.shardctrler.rebuild.SeatReportService"/>
   <allow class="io\.flotilla\.shardkv\.salvage\.(DamagedReplay|ShardDoubts)" regex="true"/>
@@ -358,7 +358,7 @@
   </subpackage>
 
   <subpackage name="spring">
-    <allow pkg="io\.flotilla\.(client\.blocking|spring|telemetry|testkit)" regex="true"/>
+    <allow pkg="io\.flotilla\.(client\.blocking|embedded|spring|telemetry|testkit)" regex="true"/>
     <allow class="java.nio.file.Path"/>
   </subpackage>
 
@@ -366,7 +366,14 @@
     <allow class="java.nio.file.Path"/>
   </subpackage>
 
-  <!-- It runs beside the published client, and reaches the server only through a class loader. -->
+  <!-- These run beside the published client, and reach the server only through a class loader. -->
+  <subpackage name="embedded" strategyOnMismatch="disallowed">
+    <allow pkg="java"/>
+    <allow pkg="io.flotilla.base.tls"/>
+    <allow pkg="io.flotilla.client"/>
+    <allow pkg="io.flotilla.embedded"/>
+  </subpackage>
+
   <subpackage name="testkit" strategyOnMismatch="disallowed">
     <allow pkg="java"/>
     <allow pkg="com.google.protobuf"/>
@@ -374,6 +381,7 @@
     <allow pkg="io.flotilla.base.runtime"/>
     <allow pkg="io.flotilla.base.shard"/>
     <allow pkg="io.flotilla.client"/>
+    <allow pkg="io.flotilla.embedded.loader"/>
     <allow pkg="io.flotilla.v1"/>
     <allow pkg="io.flotilla.testkit"/>
   </subpackage>

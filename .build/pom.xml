@@ -169,6 +169,7 @@
                 <root>${project.basedir}/../shardkv/copies/src/main/java</root>
                 <root>${project.basedir}/../deploy/server/src/main/java</root>
                 <root>${project.basedir}/../deploy/cli/src/main/java</root>
+                <root>${project.basedir}/../deploy/embedded/src/main/java</root>
                 <root>${project.basedir}/../deploy/testkit/src/main/java</root>
                 <root>${project.basedir}/../deploy/telemetry/src/main/java</root>
                 <root>${project.basedir}/../deploy/spring-boot-starter/src/main/java</root>

@@ -20,46 +20,17 @@
   </properties>
 
   <dependencies>
-    <!-- The server goes into the jar as nested jars. It comes first, so that this module's tests
-         use the unshaded client: the other one is complete only after packaging. -->
+    <!-- It comes first, because the server's nested jars and the other client are complete only
+         after packaging. -->
     <dependency>
       <groupId>io.flotilla</groupId>
       <artifactId>flotilla-cli</artifactId>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.crypto.tink</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.bouncycastle</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>redis.clients</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jline</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.flotilla</groupId>
-          <artifactId>flotilla-simulator</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.flotilla</groupId>
-          <artifactId>flotilla-load</artifactId>
-        </exclusion>
-      </exclusions>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-embedded</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>
@@ -76,103 +47,9 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>stale-jars</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}/META-INF/flotilla-server</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>server</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/flotilla-server</outputDirectory>
-              <includeScope>compile</includeScope>
-              <excludeArtifactIds>flotilla-client</excludeArtifactIds>
-              <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian,org.jspecify</excludeGroupIds>
-              <silent>true</silent>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <!-- The module deploy/cli has checked these libraries. -->
-          <execution>
-            <id>checksums</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>embedded</id>
-            <phase>prepare-package</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>notices</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-resources</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
-              <resources>
-                <resource>
-                  <directory>${maven.multiModuleProjectDirectory}</directory>
-                  <includes>
-                    <include>THIRD-PARTY.md</include>
-                  </includes>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <compress>false</compress>
             <manifestEntries>
               <Automatic-Module-Name>io.flotilla.testkit</Automatic-Module-Name>
             </manifestEntries>

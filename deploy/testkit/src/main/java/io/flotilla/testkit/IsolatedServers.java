@@ -1,18 +1,15 @@
 package io.flotilla.testkit;
 
-import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
+import io.flotilla.embedded.loader.ServerClass;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 
-/** Calls an {@code EmbeddedCluster} in the {@link ServerLoader}. */
+/** Calls an {@code EmbeddedCluster} in the class loader of the servers. */
 final class IsolatedServers {
-  private static final String CLUSTER = "io.flotilla.deploy.playground.EmbeddedCluster";
+  private static final ServerClass CLUSTER =
+      new ServerClass("io.flotilla.deploy.playground.EmbeddedCluster");
 
   private final Object cluster = call("start", type -> type.getMethod("open").invoke(null));
-
-  private interface Invocation {
-    Object on(Class<?> type) throws ReflectiveOperationException;
-  }
 
   List<String> endpoints() {
     Object found = call("list its nodes", type -> type.getMethod("endpoints").invoke(cluster));
@@ -36,19 +33,12 @@ final class IsolatedServers {
     call("stop", type -> type.getMethod("close").invoke(cluster));
   }
 
-  private static Object call(String action, Invocation invocation) {
-    Thread thread = Thread.currentThread();
-    ClassLoader ofTest = thread.getContextClassLoader();
+  private static Object call(String action, ServerClass.Call<Object> call) {
     try {
-      ClassLoader ofServers = ServerLoader.get();
-      // Libraries find their services through it, and the servers' threads inherit it.
-      thread.setContextClassLoader(ofServers);
-      return invocation.on(ofServers.loadClass(CLUSTER));
-    } catch (IOException | ReflectiveOperationException failure) {
-      Throwable cause = failure instanceof InvocationTargetException ? failure.getCause() : failure;
+      return CLUSTER.call(call);
+    } catch (CompletionException failure) {
+      Throwable cause = failure.getCause();
       throw new IllegalStateException("the test cluster cannot " + action + ": " + cause, cause);
-    } finally {
-      thread.setContextClassLoader(ofTest);
     }
   }
 }

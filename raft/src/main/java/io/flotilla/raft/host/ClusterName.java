@@ -11,6 +11,11 @@ public final class ClusterName {
 
   private ClusterName() {}
 
+  /** Whether {@code text} is a whole id, and not only a name. */
+  public static boolean isId(String text) {
+    return SUFFIX.matcher(text).find();
+  }
+
   /**
    * A line that says how they differ, if they do.
    *
@@ -25,7 +30,7 @@ public final class ClusterName {
         "the configuration says 'cluster: "
             + Printable.of(configured)
             + "', but the cluster is named '"
-            + Printable.of(name)
+            + Printable.of(isId(configured) ? clusterId : name)
             + "'");
   }
 }

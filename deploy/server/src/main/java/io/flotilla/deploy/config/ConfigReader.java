@@ -103,6 +103,25 @@ public final class ConfigReader {
     return "'" + text.replace("'", "''") + "'";
   }
 
+  /**
+   * The configuration of each node that an application describes with these values.
+   *
+   * @param where begins the message about a wrong value
+   */
+  public static List<ServerConfig> nodesOf(String where, Map<String, String> values)
+      throws ConfigException {
+    Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
+    for (Map.Entry<String, String> each : values.entrySet()) {
+      settings.put(keyOf(where, each.getKey()), Setting.raw(where, each.getValue()));
+    }
+    for (Keys required : List.of(Keys.NODE_ID, Keys.NODE_DIR)) {
+      if (!settings.containsKey(required)) {
+        throw new ConfigException(where + ": the key '" + required.path() + "' is missing");
+      }
+    }
+    return ConfigCheck.nodes(new Settings(where, settings));
+  }
+
   private static void override(Map<Keys, Setting> settings, String override)
       throws ConfigException {
     int equals = override.indexOf('=');
@@ -110,17 +129,22 @@ public final class ConfigReader {
       throw new ConfigException("--set " + override + ": write --set key=value");
     }
     String path = override.substring(0, equals);
+    settings.put(
+        keyOf("--set " + override, path),
+        Setting.raw("--set " + path, override.substring(equals + 1)));
+  }
+
+  private static Keys keyOf(String where, String path) throws ConfigException {
     Optional<Keys> key = Keys.of(path);
     if (key.isEmpty()) {
       throw new ConfigException(
-          "--set "
-              + override
+          where
               + ": unknown key '"
               + path
               + "'; the nearest known one is '"
               + Keys.nearest(path)
               + "'");
     }
-    settings.put(key.get(), Setting.raw("--set " + path, override.substring(equals + 1)));
+    return key.get();
   }
 }

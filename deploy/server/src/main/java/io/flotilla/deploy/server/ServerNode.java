@@ -84,7 +84,6 @@ public final class ServerNode implements AutoCloseable {
   private boolean isClosed;
   private volatile boolean isServing;
   private volatile boolean isNew;
-  private volatile boolean isBroken;
 
   private volatile String rejection = "";
   private volatile String defect = "";
@@ -232,6 +231,7 @@ public final class ServerNode implements AutoCloseable {
       running.ifPresent(node -> awaitOnLoop(clients.redis::drain));
     }
     isServing = false;
+    boolean isBroken = thrown.get() != null;
     running.ifPresent(node -> awaitOnLoop(isBroken ? node::retireAfterFailure : node::retire));
     running = Optional.empty();
   }
@@ -404,7 +404,6 @@ public final class ServerNode implements AutoCloseable {
 
   /** A task of a loop has thrown: an invariant is broken, and nothing more may be promised. */
   void fatal(Throwable failure) {
-    isBroken = true;
     thrown.set(failure);
     try {
       LOG.error("a broken invariant has stopped node {}", config.node(), failure);

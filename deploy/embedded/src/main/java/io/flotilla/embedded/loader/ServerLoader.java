@@ -1,0 +1,175 @@
+package io.flotilla.embedded.loader;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.JarURLConnection;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.net.URLStreamHandler;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.zip.ZipFile;
+
+/**
+ * The class loader of the servers. It shares only the JDK with the application, so their libraries
+ * cannot conflict. All nodes of a JVM use one loader, because loading is most of a start.
+ *
+ * <p>Each nested jar is copied to a temporary file, which is deleted as soon as it is open. So a
+ * kill leaves nothing behind, and nobody can remove a jar that is in use. A plain {@link
+ * URLClassLoader} cannot do that, because it opens a jar again for each resource.
+ */
+final class ServerLoader extends URLClassLoader {
+  private static final String NAME = "flotilla-server";
+  private static final String FOLDER = "META-INF/flotilla-server/";
+  private static Optional<ClassLoader> shared = Optional.empty();
+
+  static {
+    registerAsParallelCapable();
+  }
+
+  private final List<JarFile> jars;
+
+  private ServerLoader(List<JarFile> jars) {
+    super(NAME, new URL[0], getPlatformClassLoader());
+    this.jars = jars;
+  }
+
+  static synchronized ClassLoader get() throws IOException {
+    if (shared.isEmpty()) {
+      URL self = Objects.requireNonNull(ServerLoader.class.getResource("ServerLoader.class"));
+      shared =
+          Optional.of(
+              self.openConnection() instanceof JarURLConnection jar
+                  ? new ServerLoader(unpack(jar))
+                  : new URLClassLoader(NAME, classPath(), getPlatformClassLoader()));
+    }
+    return shared.orElseThrow();
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    String path = name.replace('.', '/') + ".class";
+    for (JarFile jar : jars) {
+      JarEntry entry = jar.getJarEntry(path);
+      if (entry != null) {
+        try (InputStream content = jar.getInputStream(entry)) {
+          byte[] bytes = content.readAllBytes();
+          describePackage(name.substring(0, Math.max(0, name.lastIndexOf('.'))), jar);
+          return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException unreadable) {
+          throw new ClassNotFoundException(name, unreadable);
+        }
+      }
+    }
+    throw new ClassNotFoundException(name);
+  }
+
+  @Override
+  public URL findResource(String name) {
+    Enumeration<URL> all = findResources(name);
+    return all.hasMoreElements() ? all.nextElement() : super.findResource(name);
+  }
+
+  @Override
+  public Enumeration<URL> findResources(String name) {
+    List<URL> found = new ArrayList<>();
+    for (JarFile jar : jars) {
+      JarEntry entry = jar.getJarEntry(name);
+      if (entry != null) {
+        found.add(urlOf(jar, entry));
+      }
+    }
+    return Collections.enumeration(found);
+  }
+
+  /** Libraries read their versions from their packages. */
+  private synchronized void describePackage(String name, JarFile jar) throws IOException {
+    Manifest manifest = jar.getManifest();
+    if (manifest != null && getDefinedPackage(name) == null) {
+      definePackage(name, manifest, null);
+    }
+  }
+
+  /** JDK 20 has deprecated this constructor, for a method that JDK 17 lacks. */
+  @SuppressWarnings("deprecation")
+  private static URL urlOf(JarFile jar, JarEntry entry) {
+    URLStreamHandler handler =
+        new URLStreamHandler() {
+          @Override
+          protected URLConnection openConnection(URL url) {
+            return new URLConnection(url) {
+              @Override
+              public void connect() {}
+
+              @Override
+              public InputStream getInputStream() throws IOException {
+                return jar.getInputStream(entry);
+              }
+            };
+          }
+        };
+    try {
+      return new URL(NAME, "", -1, jar.getName() + "!/" + entry.getName(), handler);
+    } catch (MalformedURLException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private static List<JarFile> unpack(JarURLConnection connection) throws IOException {
+    List<JarFile> jars = new ArrayList<>();
+    // A cached JarFile is shared with other readers, and must not be closed.
+    connection.setUseCaches(false);
+    try (JarFile outer = connection.getJarFile()) {
+      for (JarEntry entry : Collections.list(outer.entries())) {
+        if (entry.getName().startsWith(FOLDER) && !entry.isDirectory()) {
+          try (InputStream content = outer.getInputStream(entry)) {
+            jars.add(openCopy(content));
+          }
+        }
+      }
+    } catch (IOException failure) {
+      for (JarFile jar : jars) {
+        jar.close();
+      }
+      throw new IOException("cannot unpack the server into java.io.tmpdir: " + failure, failure);
+    }
+    return jars;
+  }
+
+  private static JarFile openCopy(InputStream content) throws IOException {
+    Path copy = Files.createTempFile(NAME + "-", ".jar");
+    try {
+      try (OutputStream out = Files.newOutputStream(copy)) {
+        content.transferTo(out);
+      }
+      return new JarFile(
+          copy.toFile(), false, ZipFile.OPEN_READ | ZipFile.OPEN_DELETE, Runtime.version());
+    } catch (IOException failure) {
+      Files.deleteIfExists(copy);
+      throw failure;
+    }
+  }
+
+  /** Flotilla's own build tests before it packages, with the server on the class path. */
+  private static URL[] classPath() throws IOException {
+    List<URL> entries = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      entries.add(Path.of(entry).toUri().toURL());
+    }
+    return entries.toArray(URL[]::new);
+  }
+}

@@ -1,0 +1,206 @@
+package io.flotilla.embedded;
+
+import static io.flotilla.embedded.Hosts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("process")
+final class FlotillaNodeTest {
+  private static final String OTHER_ID = "flotilla-7a288d-b0303837";
+
+  @TempDir Path temp;
+
+  @Test
+  @Tag("sample")
+  void oneNodeIsADurableStoreAndAsksForItsId() {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger("io.flotilla");
+    Handler handler = collector(lines);
+    log.addHandler(handler);
+    try (Hosts hosts = new Hosts(temp, 1)) {
+      FlotillaNode first = hosts.serve().get(0);
+      first.client().blocking().put("greeting", "hello");
+      String id = first.clusterId().orElseThrow();
+      first.close();
+      assertThat(lines).anyMatch(line -> line.startsWith("WARNING set cluster-id to " + id));
+      assertThat(first.notReady()).contains("the node is closed");
+      assertThat(first.failure()).isNotDone();
+
+      lines.clear();
+      FlotillaNode second = hosts.serve("cluster-id=" + id).get(0);
+      assertThat(second.client().blocking().get("greeting")).contains("hello");
+      assertThat(lines).isNotEmpty().noneMatch(line -> line.contains("set cluster-id"));
+    } finally {
+      log.removeHandler(handler);
+    }
+  }
+
+  @Test
+  void threeNodesFormAClusterThatOutlivesOneDiskAndRefusesToForgetAll() throws IOException {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      assertThatThrownBy(() -> hosts.start(2).awaitReady(Duration.ofSeconds(1)))
+          .hasMessageContaining("node 2 is not ready");
+      hosts.stopAll();
+      List<FlotillaNode> nodes = hosts.serve();
+      nodes.get(2).client().blocking().put("greeting", "hello");
+      String id = nodes.get(2).clusterId().orElseThrow();
+      assertThat(nodes.get(0).client().admin().placement().join().getReplicas()).isEqualTo(3);
+
+      nodes.get(0).close();
+      delete(hosts.dirOf(1));
+      FlotillaNode replaced = hosts.start(1);
+      replaced.awaitReady(PATIENCE);
+      assertThat(replaced.clusterId()).contains(id);
+      assertThat(replaced.client().blocking().get("greeting")).contains("hello");
+
+      hosts.stopAll();
+      for (int node = 1; node <= 3; node++) {
+        delete(hosts.dirOf(node));
+      }
+      hosts.start(3, "cluster-id=" + id);
+      hosts.start(2, "cluster-id=" + id);
+      assertStaysEmpty(hosts.start(1, "cluster-id=" + id), id);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cluster-id", "cluster"})
+  void singleNodeWithAnIdFormsNoCluster(String key) {
+    try (Hosts hosts = new Hosts(temp, 1)) {
+      assertStaysEmpty(hosts.start(1, key + "=" + OTHER_ID), OTHER_ID);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "limits.memroy=1GiB | the nearest known one is 'limits.memory'",
+        "limits.memory=1MiB | at least 16MiB",
+        "node.dir=data | must be an absolute path",
+        "node.count=2 | has no siblings",
+        "cluster-id=prod | must be a whole id"
+      })
+  void wrongSettingIsNamedAndCreatesNothing(String setting, String reason) {
+    try (Hosts hosts = new Hosts(temp, 1)) {
+      assertThatThrownBy(() -> hosts.start(1, setting))
+          .hasMessageContaining(reason)
+          .isInstanceOfSatisfying(
+              FlotillaException.class,
+              refusal -> assertThat(refusal.code()).isEqualTo(Code.INVALID_ARGUMENT));
+      assertThat(temp).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void directoryHasNoDefault() {
+    assertThatThrownBy(() -> FlotillaNode.start(Map.of("node.id", "1")))
+        .hasMessageContaining("'node.dir' is missing");
+  }
+
+  @Test
+  void refusedStartsLeaveTheDataAndThePortsAlone() throws IOException {
+    try (Hosts hosts = new Hosts(temp, 1);
+        Hosts twin = new Hosts(temp, 1)) {
+      FlotillaClient client = hosts.serve().get(0).client();
+      client.blocking().put("greeting", "hello");
+      assertThatThrownBy(() -> twin.start(1)).hasMessageContaining("is locked by this process");
+      client.blocking().put("after", "the twin");
+      hosts.stopAll();
+
+      assertThatThrownBy(() -> hosts.start(1, "node.id=2"))
+          .hasMessageContaining("belongs to node 1");
+      assertThatThrownBy(() -> hosts.start(1, "cluster-id=" + OTHER_ID))
+          .hasMessageContainingAll("belongs to cluster", OTHER_ID);
+      for (int port : List.of(hosts.clientPort(1), hosts.peerPort(1))) {
+        try (ServerSocket taken = Hosts.take(port)) {
+          assertThatThrownBy(() -> hosts.start(1)).hasMessageContaining("" + taken.getLocalPort());
+        }
+      }
+
+      client = hosts.serve().get(0).client();
+      assertThat(client.blocking().get("greeting")).contains("hello");
+      assertThat(client.blocking().get("after")).contains("the twin");
+    }
+  }
+
+  @Test
+  void refusalByTheClusterReachesTheApplication() {
+    try (Hosts hosts = new Hosts(temp, 1);
+        Hosts twin = new Hosts(temp.resolve("twin"), 1)) {
+      String id = hosts.serve().get(0).clusterId().orElseThrow();
+      String controllers = "controllers=1=127.0.0.1:" + hosts.clientPort(1);
+
+      FlotillaNode stranger = twin.start(1, controllers, "cluster-id=" + OTHER_ID);
+      assertThatThrownBy(() -> stranger.awaitReady(Duration.ofSeconds(5)))
+          .hasMessageContainingAll("rejects", id, OTHER_ID);
+      stranger.close();
+
+      FlotillaNode second = twin.start(1, controllers);
+      assertThatThrownBy(() -> second.awaitReady(PATIENCE)).hasMessageContaining("ids are unique");
+      assertThat(second.failure().join()).contains("ids are unique");
+    }
+  }
+
+  @Test
+  void failedNodeSaysWhyAndClosesItsPorts() throws Exception {
+    try (Hosts hosts = new Hosts(temp, 1)) {
+      FlotillaNode node = hosts.serve().get(0);
+      Files.delete(hosts.dirOf(1).resolve("LOCK"));
+
+      String reason = node.failure().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+      assertThat(reason).contains("the node must be restarted");
+      assertThatThrownBy(() -> node.awaitReady(Duration.ofDays(1))).hasMessageContaining(reason);
+      assertThat(List.of(hosts.clientPort(1), hosts.peerPort(1))).allMatch(Hosts::isFree);
+    }
+  }
+
+  private static void assertStaysEmpty(FlotillaNode founder, String id) {
+    assertThatThrownBy(() -> founder.awaitReady(Duration.ofSeconds(3)))
+        .hasMessageContainingAll(id, "restore a backup");
+    assertThat(founder.clusterId()).isEmpty();
+  }
+
+  private static void delete(Path dir) throws IOException {
+    MoreFiles.deleteRecursively(dir, RecursiveDeleteOption.ALLOW_INSECURE);
+  }
+
+  private static Handler collector(List<String> lines) {
+    return new Handler() {
+      @Override
+      public void publish(LogRecord line) {
+        lines.add(line.getLevel() + " " + line.getMessage());
+      }
+
+      @Override
+      public void flush() {}
+
+      @Override
+      public void close() {}
+    };
+  }
+}
