@@ -16,10 +16,11 @@
   <description>The client as a bean, with health, metrics and a cache manager.</description>
 
   <dependencies>
-    <!-- It comes first, because the other client is complete only after packaging. -->
+    <!-- It comes first, because the server's nested jars and the other client are complete only
+         after packaging. -->
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-client-unshaded</artifactId>
+      <artifactId>flotilla-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -64,6 +65,12 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-embedded</artifactId>
+      <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

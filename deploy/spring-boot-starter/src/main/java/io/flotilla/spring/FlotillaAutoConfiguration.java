@@ -59,18 +59,28 @@ public final class FlotillaAutoConfiguration {
     FlotillaProperties.require(
         properties.testKit() == FlotillaProperties.TestKit.NONE,
         "flotilla.test-kit needs the dependency io.flotilla:flotilla-testkit");
-    FlotillaClient client = connect(properties.config(environment), listeners);
-    // The beans are looked up late, so that they may depend on the client.
-    client.onClusterChange(
-        (from, to, isSuccessor) ->
-            changes.orderedStream().forEach(bean -> bean.changed(from, to, isSuccessor)));
-    return client;
+    FlotillaProperties.require(
+        !NodeProperties.askForNode(environment),
+        "flotilla.server.node.id needs the dependency io.flotilla:flotilla-embedded");
+    return connect(properties.config(environment), listeners, changes);
   }
 
   @Bean
   @ConditionalOnMissingBean(name = "flotillaStore")
   BlockingStore<String, String> flotillaStore(KeyValueStore store) {
     return store.blocking();
+  }
+
+  static FlotillaClient connect(
+      ClientConfig config,
+      ObjectProvider<CallListener> listeners,
+      ObjectProvider<ClusterListener> changes) {
+    FlotillaClient client = connect(config, listeners);
+    // The beans are looked up late, so that they may depend on the client.
+    client.onClusterChange(
+        (from, to, isSuccessor) ->
+            changes.orderedStream().forEach(bean -> bean.changed(from, to, isSuccessor)));
+    return client;
   }
 
   private static FlotillaClient connect(

@@ -184,12 +184,17 @@ public record FlotillaProperties(
     return "FlotillaProperties" + endpoints;
   }
 
+  ClientConfig config(Environment environment) {
+    return config(ClientConfig.of(endpoints), environment);
+  }
+
   /**
    * Refuses a half-given login or TLS, with which the client would silently connect without.
    *
+   * @param base has the endpoints, and the credentials for when these properties have none
    * @param environment is asked again when a secret has been rejected
    */
-  ClientConfig config(Environment environment) {
+  ClientConfig config(ClientConfig base, Environment environment) {
     require(cert.isEmpty() == key.isEmpty(), "set flotilla.cert and flotilla.key together");
     require(
         password.isEmpty() || passwordFile.isEmpty(),
@@ -204,9 +209,8 @@ public record FlotillaProperties(
         user.isEmpty() || (token + tokenFile).isEmpty(),
         "set flotilla.user or flotilla.token, not both");
     ClientConfig config =
-        ClientConfig.of(endpoints)
-            .withDeadline(deadline)
-            .withClusterIfAny(clusterId)
+        base.withDeadline(deadline)
+            .withClusterIfAny(clusterId.isEmpty() ? base.cluster() : clusterId)
             .withNesting(nesting)
             .withZone(zone)
             .withConsistentReads(consistentReads);

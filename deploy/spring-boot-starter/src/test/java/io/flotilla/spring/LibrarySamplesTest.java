@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The test kit, telemetry and the starter offer the signatures of each release. They depend on the
- * module of {@code ReleaseSamplesTest}, which therefore cannot load them.
+ * The embedded node, the test kit, telemetry and the starter offer the signatures of each release.
+ * They depend on the module of {@code ReleaseSamplesTest}, which therefore cannot load them.
  */
 @Tag("process")
 final class LibrarySamplesTest {
@@ -51,6 +51,7 @@ final class LibrarySamplesTest {
                 System.getProperty("java.class.path"),
                 "../cli/src/test/java/io/flotilla/deploy/compat/JavaApi.java",
                 OFFERED.toString(),
+                "io.flotilla.embedded",
                 "io.flotilla.testkit",
                 "io.flotilla.telemetry",
                 "io.flotilla.spring")

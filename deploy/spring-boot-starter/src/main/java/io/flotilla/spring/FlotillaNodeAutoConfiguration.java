@@ -1,0 +1,68 @@
+package io.flotilla.spring;
+
+import io.flotilla.client.CallListener;
+import io.flotilla.client.ClusterListener;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.embedded.FlotillaNode;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+
+/**
+ * The embedded node. The client depends on it, so Spring closes first the application's beans, then
+ * the client with its locks, and last the node.
+ */
+@AutoConfiguration(
+    before = {FlotillaAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
+@ConditionalOnClass(FlotillaNode.class)
+@Conditional(NodeProperties.class)
+public final class FlotillaNodeAutoConfiguration {
+  FlotillaNodeAutoConfiguration() {}
+
+  /** The other nodes need this one, whether or not a bean asks for it. */
+  @Bean
+  @Lazy(false)
+  FlotillaNode flotillaNode(
+      FlotillaProperties properties, Environment environment, ApplicationEventPublisher events) {
+    Map<String, String> settings =
+        NodeProperties.settings(environment, FlotillaNode.settingNames());
+    if (!properties.clusterId().isEmpty()) {
+      settings.put("cluster-id", properties.clusterId());
+    }
+    FlotillaNode node = FlotillaNode.start(settings);
+    var unused =
+        node.failure()
+            .thenRun(() -> AvailabilityChangeEvent.publish(events, node, LivenessState.BROKEN));
+    return node;
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(KeyValueStore.class)
+  FlotillaClient flotillaClient(
+      FlotillaNode node,
+      FlotillaProperties properties,
+      Environment environment,
+      ObjectProvider<CallListener> listeners,
+      ObjectProvider<ClusterListener> changes) {
+    return FlotillaAutoConfiguration.connect(
+        properties.config(node.clientConfig(), environment), listeners, changes);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(ApplicationAvailability.class)
+  NodeAvailability applicationAvailability(FlotillaNode node) {
+    return new NodeAvailability(node);
+  }
+}
