@@ -20,12 +20,14 @@ final class Manual {
       Pattern.compile("\\[([^\\[\\]]*)]\\(([^):#\\s]+)(#[^)]*)?\\)");
 
   private static final String README = "deploy/packaging/doc/README.md";
+  private static final String LEDGER = "deploy/examples/ledger";
   private static final String RECIPES = "deploy/testkit/src/test/java/io/flotilla/recipes";
 
   /** Where a package has the folders and files of the checkout; see also tarball.xml. */
   private static final Map<String, String> PLACES =
       Map.ofEntries(
           Map.entry(README, "README.md"),
+          Map.entry(LEDGER, "docs/examples/ledger"),
           Map.entry(RECIPES, "docs/examples/recipes"),
           Map.entry("common/client/src/main/protobuf", "proto"),
           Map.entry("deploy/helm/flotilla", "deploy/helm/flotilla"),
@@ -53,6 +55,7 @@ final class Manual {
         new Manual(Path.of(arguments[0]).toAbsolutePath().normalize(), Path.of(arguments[1]));
     manual.clear();
     manual.add(manual.root.resolve(README));
+    manual.add(manual.root.resolve(LEDGER));
     manual.add(manual.root.resolve(RECIPES));
     for (Path each : children(manual.root)) {
       if (each.toString().endsWith(".md") || each.endsWith("docs")) {
