@@ -151,6 +151,7 @@
       <allow pkg="io\.flotilla\.client\.(coordination|handoff|request|watch|atomically)" regex="true"/>
     </subpackage>
     <subpackage name="blocking">
+      <allow class="java\.util\.concurrent\.locks\.(Condition|Lock)" regex="true"/>
       <allow class="io\.flotilla\.client\.(FunctionRunner|IdempotencyKey|KeyValueStore|TransactionScope|View)(\..*)?" regex="true"/>
       <allow pkg="io\.flotilla\.client\.(blocking|handoff|request|watch|cut|feed|atomically|coordination)" regex="true"/>
     </subpackage>
