@@ -141,7 +141,7 @@ public final class FlotillaNode implements AutoCloseable {
    * certificate, which gives full access.
    */
   public ClientConfig clientConfig() {
-    ClientConfig config = ClientConfig.of(endpoints).withCluster(setting("cluster-id"));
+    ClientConfig config = ClientConfig.of(endpoints).withClusterIfAny(setting("cluster-id"));
     if (setting("tls.ca").isEmpty()) {
       return config;
     }
