@@ -98,15 +98,19 @@ public final class ConfigReference {
       case TLS_KEY -> config.tls().map(tls -> tls.files().key().toString()).orElse("");
       case TLS_CA -> config.tls().map(tls -> tls.files().ca().toString()).orElse("");
       case TLS_MODE -> config.tls().map(TlsConfig::mode).orElse("");
-      case INSECURE ->
-          !config.requiresTls()
-              && !Stream.concat(
-                      Stream.of(listen.client(), listen.peer(), listen.admin()),
-                      config.redis().addresses())
-                  .allMatch(HostPort::isLoopback);
+      case INSECURE -> isInsecure(config);
       // The profile shows in heartbeat and election.
       case PROFILE -> "";
     };
+  }
+
+  private static boolean isInsecure(ServerConfig config) {
+    ServerConfig.Listen listen = config.listen();
+    return !config.requiresTls()
+        && !Stream.concat(
+                Stream.of(listen.client(), listen.peer(), listen.admin()),
+                config.redis().addresses())
+            .allMatch(HostPort::isLoopback);
   }
 
   /** No prefixes look like a missing setting, which is what release 0.8 reports. */
