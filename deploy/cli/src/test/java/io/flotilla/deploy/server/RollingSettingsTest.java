@@ -73,6 +73,7 @@ final class RollingSettingsTest {
       case UNAPPLIED, LOG_TAIL, WATCH_HISTORY, CHECKPOINT_LOG, DISK_RESERVE, LOGIN_BYTES ->
           new Rolls("8MiB");
       case DISK, GROUP_SIZE -> new Rolls("4GiB");
+      case MEMORY -> new Rolls("128MiB");
       case FEED_HISTORY_SIZE -> new Rolls("32MiB");
       case FEED_PREVIOUS_VALUES -> new Rolls("[a/, b/]");
       case WAITING_READS, USER_REQUESTS, LOGIN_CONNECTIONS -> new Rolls(1_000);
