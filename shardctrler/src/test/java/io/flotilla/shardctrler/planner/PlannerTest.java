@@ -200,14 +200,14 @@ final class PlannerTest {
   }
 
   @Test
-  void aNodeThatKeepsCrashingGetsAReplicaOnlyIfARepairNeedsIt() {
+  void anUnfitNodeGetsAReplicaOnlyIfARepairNeedsIt() {
     ModelCluster cluster = ModelCluster.of(3).withTwelveGroups();
     cluster.add("", "crashing").isUnfit = true;
     assertThat(Planner.plan(cluster.facts()).steps()).isEmpty();
     assertThat(Planner.plan(cluster.facts()).waiting())
         .singleElement()
         .asString()
-        .startsWith("node 4 keeps crashing");
+        .startsWith("node 4 is unfit");
 
     cluster.machines.get(1).health = Health.LOST;
     cluster.add("", "sound");
