@@ -95,7 +95,7 @@ public final class GroupRunner<R>
             new SnapshotReplica(this, core, machine, applier, checkpoints, records, ports),
             ports.snapshotLoops());
     this.retained = new RetainedLog(id, core, applier, snapshots, ports);
-    this.reads = new ReadRequests(core, applier, config, ports);
+    this.reads = new ReadRequests(core, applier, config, ports, this::wake);
     this.handle =
         new GroupHandle<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
   }

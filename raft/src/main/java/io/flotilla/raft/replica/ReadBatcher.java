@@ -71,6 +71,11 @@ final class ReadBatcher {
     return rounds.isEmpty();
   }
 
+  /** Whether exactly one read waits. */
+  boolean isLone() {
+    return waiting == 1;
+  }
+
   boolean hasAsked() {
     return !asked.isEmpty();
   }
