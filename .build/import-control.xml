@@ -364,6 +364,7 @@
   </subpackage>
 
   <subpackage name="ycsb">
+    <allow pkg="java.util.concurrent.locks"/>
     <allow class="java.nio.file.Path"/>
   </subpackage>
 

@@ -1,11 +1,12 @@
 package io.flotilla.ycsb;
 
+import static io.flotilla.ycsb.SharedClient.await;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
-import io.flotilla.client.VersionedValue;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,14 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.Vector;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;
 import site.ycsb.DB;
 import site.ycsb.DBException;
 import site.ycsb.Status;
+import site.ycsb.workloads.CoreWorkload;
 
 /**
  * YCSB's operations on a Flotilla cluster. All of them are linearizable for each record, and a
@@ -29,10 +29,10 @@ import site.ycsb.Status;
 public final class FlotillaDb extends DB {
   private static final SharedClient SHARED = new SharedClient();
   private static final int PAGE_ROWS_MAX = 10_000;
-  private static final int CONFLICTS_MAX = 10_000;
   private static final ByteString LEAST_SUFFIX = ByteString.copyFrom(new byte[1]);
 
   private Optional<FlotillaClient> client = Optional.empty();
+  private Optional<Updates> updates = Optional.empty();
 
   /** Fails if the cluster cannot be read, because each operation would wait for its timeout. */
   @Override
@@ -40,6 +40,8 @@ public final class FlotillaDb extends DB {
     try {
       client = Optional.of(SHARED.acquire(new Settings(getProperties(), System.getenv())));
       await(client().get(Records.prefix("")));
+      String writesAll = getProperties().getProperty(CoreWorkload.WRITE_ALL_FIELDS_PROPERTY);
+      updates = Optional.of(new Updates(client(), Boolean.parseBoolean(writesAll)));
     } catch (FlotillaException failure) {
       cleanup();
       DBException refusal = new DBException("flotilla: " + failure.getMessage());
@@ -90,30 +92,13 @@ public final class FlotillaDb extends DB {
         });
   }
 
-  /**
-   * Reads the record, and writes it back if nobody else has written it meanwhile. A plain put would
-   * undo a concurrent update of another field.
-   */
   @Override
   public Status update(String table, String key, Map<String, ByteIterator> values) {
-    ByteString name = Records.key(table, key);
-    Map<String, byte[]> changed = bytes(values);
     return attempt(
-        () -> {
-          for (int conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
-            Optional<VersionedValue> found = await(client().getVersioned(name));
-            if (found.isEmpty()) {
-              return Status.NOT_FOUND;
-            }
-            Map<String, byte[]> fields = Records.decode(found.get().value());
-            fields.putAll(changed);
-            long version = found.get().version();
-            if (await(client().putIfVersion(name, Records.encode(fields), version)).stored()) {
-              return Status.OK;
-            }
-          }
-          throw new FlotillaException(FlotillaException.Code.BUSY, "too many conflicts");
-        });
+        () ->
+            updates.orElseThrow().update(table, Records.key(table, key), bytes(values))
+                ? Status.OK
+                : Status.NOT_FOUND);
   }
 
   /** Replaces a record that exists, so that a load can be repeated. */
@@ -168,14 +153,6 @@ public final class FlotillaDb extends DB {
         case UNREADABLE -> Status.UNEXPECTED_STATE;
         default -> Status.ERROR;
       };
-    }
-  }
-
-  private static <T> T await(CompletableFuture<T> call) {
-    try {
-      return call.join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof FlotillaException known ? known : failure;
     }
   }
 }

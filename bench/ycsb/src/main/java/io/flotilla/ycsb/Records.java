@@ -49,6 +49,13 @@ final class Records {
     return UnsafeByteOperations.unsafeWrap(value);
   }
 
+  /** The record {@code value} with some fields replaced or added. */
+  static ByteString with(ByteString value, Map<String, byte[]> changed) {
+    Map<String, byte[]> fields = decode(value);
+    fields.putAll(changed);
+    return encode(fields);
+  }
+
   static Map<String, byte[]> decode(ByteString value) {
     Map<String, byte[]> fields = new LinkedHashMap<>();
     CodedInputStream in = value.newCodedInput();

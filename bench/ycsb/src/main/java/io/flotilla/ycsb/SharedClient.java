@@ -5,6 +5,8 @@ import io.flotilla.client.FlotillaException;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * One client for all of YCSB's threads, as an application would have. A client batches the requests
@@ -35,6 +37,15 @@ final class SharedClient {
   synchronized void report(FlotillaException failure) {
     if (reported.add(failure.code())) {
       System.err.println("flotilla: " + failure.getMessage());
+    }
+  }
+
+  /** Waits for a call, and throws its own failure. */
+  static <T> T await(CompletableFuture<T> call) {
+    try {
+      return call.join();
+    } catch (CompletionException failure) {
+      throw failure.getCause() instanceof FlotillaException known ? known : failure;
     }
   }
 }

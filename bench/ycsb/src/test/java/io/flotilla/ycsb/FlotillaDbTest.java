@@ -2,12 +2,16 @@ package io.flotilla.ycsb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
+import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.playground.EmbeddedCluster;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,10 +20,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +41,8 @@ import site.ycsb.StringByteIterator;
 @Tag("process")
 final class FlotillaDbTest {
   private static final int COUNT = 200;
+  private static final int THREADS = 256;
+  private static final int ADMIN_PORT_OFFSET = 100;
   private static final Pattern OUTCOME = Pattern.compile("\\[([A-Z-]+)], Return=(\\w+), (\\d+)");
 
   private static EmbeddedCluster cluster;
@@ -45,7 +54,7 @@ final class FlotillaDbTest {
     cluster = EmbeddedCluster.open(1, 2);
     cluster.bootstrap();
     client = FlotillaClient.connect(ClientConfig.of(cluster.endpoints()));
-    db = open();
+    db = open(false);
   }
 
   @AfterAll
@@ -65,6 +74,8 @@ final class FlotillaDbTest {
     assertThat(ycsb("-load", "")).isEqualTo(Map.of("INSERT", COUNT));
     // The workloads that insert come last, because the others assume the loaded records.
     assertVerified(ycsb("-t", "readproportion=0.5 updateproportion=0.5"), "UPDATE");
+    assertVerified(
+        ycsb("-t", "readproportion=0.5 updateproportion=0.5 writeallfields=true"), "UPDATE");
     assertVerified(ycsb("-t", "readproportion=0.95 updateproportion=0.05"), "READ");
     assertVerified(ycsb("-t", "readproportion=1"), "READ");
     assertVerified(ycsb("-t", "readproportion=0.5 readmodifywriteproportion=0.5"), "UPDATE");
@@ -75,35 +86,83 @@ final class FlotillaDbTest {
   }
 
   @Test
-  void concurrentUpdatesOfOtherFieldsAreKept() throws Exception {
+  void updatesOfAHotRecordKeepOtherFieldsAndDoNotConflict() throws Exception {
     db.insert("shared", "row", fields(Map.of("untouched", "old")));
-    List<Callable<Void>> writers = new ArrayList<>();
     Map<String, String> expected = new HashMap<>(Map.of("untouched", "old"));
-    for (int writer = 0; writer < 8; writer++) {
-      List<String> names = List.of("a" + writer, "b" + writer, "c" + writer, "d" + writer);
-      names.forEach(name -> expected.put(name, "new"));
-      writers.add(() -> updateEach(names));
+    IntStream.range(0, THREADS).forEach(writer -> expected.put("field" + writer, "new"));
+    long reads = served("read");
+    long writes = served("write");
+
+    updateAtOnce("shared", false, writer -> Map.of("field" + writer, "new"));
+
+    assertThat(served("write") - writes).isEqualTo(THREADS);
+    assertThat(served("read") - reads).as("one to connect, one to update").isEqualTo(2 * THREADS);
+    assertThat(read("shared", "row", null)).isEqualTo(expected);
+    assertThat(read("shared", "row", Set.of("field1"))).isEqualTo(Map.of("field1", "new"));
+  }
+
+  @Test
+  void anUpdateOfAllFieldsIsOneWriteWithoutARead() throws Exception {
+    FlotillaDb whole = open(true);
+    whole.insert("whole", "row", fields(Map.of("a", "old", "b", "old")));
+    whole.update("whole", "row", fields(Map.of("a", "first", "b", "first")));
+    long reads = served("read");
+    long writes = served("write");
+
+    Map<String, String> values = Map.of("a", "new", "b", "new");
+    assertThat(whole.update("whole", "row", fields(values))).isEqualTo(Status.OK);
+
+    assertThat(served("write") - writes).isOne();
+    assertThat(served("read")).isEqualTo(reads);
+    assertThat(read("whole", "row", null)).isEqualTo(values);
+    assertThat(whole.update("whole", "absent", fields(values))).isEqualTo(Status.NOT_FOUND);
+    assertThat(whole.read("whole", "absent", null, new HashMap<>())).isEqualTo(Status.NOT_FOUND);
+    whole.cleanup();
+  }
+
+  @Test
+  void aRecordOfRelease08KeepsTheFieldsThatTheWorkloadDoesNotKnow() throws Exception {
+    client.put("_bench/ycsb/wide/row", "\1a\3old\1b\3old").join();
+
+    updateAtOnce("wide", true, writer -> Map.of("a", "new"));
+
+    assertThat(read("wide", "row", null)).isEqualTo(Map.of("a", "new", "b", "old"));
+  }
+
+  private static void updateAtOnce(
+      String table, boolean writesAllFields, IntFunction<Map<String, String>> values)
+      throws Exception {
+    CyclicBarrier connected = new CyclicBarrier(THREADS);
+    List<Callable<Status>> writers = new ArrayList<>();
+    for (int writer = 0; writer < THREADS; writer++) {
+      Map<String, ByteIterator> changed = fields(values.apply(writer));
+      FlotillaDb own = open(writesAllFields);
+      writers.add(
+          () -> {
+            connected.await();
+            Status status = own.update(table, "row", changed);
+            own.cleanup();
+            return status;
+          });
     }
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
-      for (Future<Void> done : threads.invokeAll(writers)) {
-        done.get();
+      for (Future<Status> done : threads.invokeAll(writers)) {
+        assertThat(done.get()).isEqualTo(Status.OK);
       }
     } finally {
       threads.shutdown();
     }
-
-    assertThat(read("shared", "row", null)).isEqualTo(expected);
-    assertThat(read("shared", "row", Set.of("a1"))).isEqualTo(Map.of("a1", "new"));
   }
 
-  private static Void updateEach(List<String> names) throws DBException {
-    FlotillaDb own = open();
-    for (String name : names) {
-      assertThat(own.update("shared", "row", fields(Map.of(name, "new")))).isEqualTo(Status.OK);
-    }
-    own.cleanup();
-    return null;
+  /** How many reads or writes the node has served, by its own metrics. */
+  private static long served(String kind) throws IOException {
+    int port = HostAndPort.fromString(cluster.endpoints().get(0)).getPort() + ADMIN_PORT_OFFSET;
+    URL metrics = URI.create("http://127.0.0.1:" + port + "/metrics").toURL();
+    return Resources.readLines(metrics, StandardCharsets.UTF_8).stream()
+        .filter(line -> line.startsWith("flotilla_shard_" + kind + "_seconds_count"))
+        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   @Test
@@ -187,9 +246,10 @@ final class FlotillaDbTest {
     return succeeded;
   }
 
-  private static FlotillaDb open() throws DBException {
+  private static FlotillaDb open(boolean writesAllFields) throws DBException {
     FlotillaDb opened = new FlotillaDb();
     opened.getProperties().setProperty("flotilla.endpoints", cluster.endpoints().get(0));
+    opened.getProperties().setProperty("writeallfields", Boolean.toString(writesAllFields));
     opened.init();
     return opened;
   }
