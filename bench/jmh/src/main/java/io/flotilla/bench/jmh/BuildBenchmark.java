@@ -2,9 +2,11 @@ package io.flotilla.bench.jmh;
 
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.row.Namespace;
+import java.util.Optional;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
@@ -12,24 +14,34 @@ import org.openjdk.jmh.annotations.TearDown;
 public class BuildBenchmark extends NanosPerOperation {
   private static final Namespace SHARD = new Namespace(1, 1);
 
-  private final FiledStore store = new FiledStore();
+  /** The files that the store has before the new one. With twelve or more, it also merges. */
+  @Param("0")
+  public int olderFiles;
 
-  /** Changes every row, so that all of them are written. */
+  private Optional<FiledStore> store = Optional.empty();
+
+  /** Each invocation gets a store of its own, so that all of them do the same work. */
   @Setup(Level.Invocation)
   public void change() {
-    store.put(SHARD, 1);
+    FiledStore fresh = new FiledStore();
+    for (int file = 0; file < olderFiles; file++) {
+      fresh.put(SHARD, 1);
+      fresh.checkpoint();
+    }
+    fresh.put(SHARD, 1);
+    store = Optional.of(fresh);
   }
 
   /** Deletes the files. */
-  @TearDown
+  @TearDown(Level.Invocation)
   public void close() {
-    store.close();
+    store.ifPresent(FiledStore::close);
   }
 
   @Benchmark
   @OperationsPerInvocation(Payloads.KEYS)
   public SortedFileStore build() {
-    store.checkpoint();
-    return store.rows();
+    store.orElseThrow().checkpoint();
+    return store.orElseThrow().rows();
   }
 }

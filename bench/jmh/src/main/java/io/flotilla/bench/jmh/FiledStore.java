@@ -3,6 +3,7 @@ package io.flotilla.bench.jmh;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.raft.LogPosition;
@@ -23,6 +24,7 @@ final class FiledStore implements AutoCloseable {
   private final List<ByteString> keys = Payloads.keys();
   private final Scratch scratch = new Scratch();
   private final SortedFileStore store = Scratch.made(this::open);
+  private boolean isDurable;
 
   SortedFileStore rows() {
     return store;
@@ -35,20 +37,24 @@ final class FiledStore implements AutoCloseable {
     }
   }
 
-  /** Writes out what has changed. */
+  /** Writes out what has changed. The store may put that off, which would look very fast. */
   void checkpoint() {
+    isDurable = false;
     store.checkpoint(
         new SnapshotHeader(new LogPosition(1, 1), Membership.of(List.of(1))),
         ByteString.EMPTY,
         new StateMachine.CheckpointDone() {
           @Override
-          public void durable() {}
+          public void durable() {
+            isDurable = true;
+          }
 
           @Override
           public void failed(DiskException failure) {
             Scratch.BROKEN.accept(failure);
           }
         });
+    Check.that(isDurable, "the checkpoint was not written");
   }
 
   @Override

@@ -66,7 +66,11 @@ public class FrameBenchmark extends NanosPerOperation {
   /** Connects the follower's end. */
   @Setup
   public void listen() {
-    links(FOLLOWER).listen(new InlineLoop(), (group, from, to, arrived) -> received++);
+    links(FOLLOWER)
+        .listen(
+            new InlineLoop(),
+            (group, from, to, arrived) ->
+                received += ((Message.AppendEntries) arrived).entries().size());
   }
 
   private static Message append() {
@@ -86,6 +90,7 @@ public class FrameBenchmark extends NanosPerOperation {
   @Benchmark
   @OperationsPerInvocation(Payloads.BATCH)
   public int send() {
+    wire.sent = ByteString.EMPTY;
     sender.send(GROUP, LEADER.node(), FOLLOWER.node(), message);
     sender.flush();
     return wire.sent.size();

@@ -27,7 +27,7 @@ public class MachineBenchmark extends NanosPerOperation {
 
   private final List<ByteString> values = Payloads.values();
   private final SplittableRandom random = new SplittableRandom(7);
-  private final ServingMachine machine = new ServingMachine();
+  final ServingMachine machine = new ServingMachine();
   private List<ByteString> retries = List.of();
   private long lastSeq;
 

@@ -13,20 +13,40 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A node's log on the real disk. Used by one thread, which waits for the log's thread. */
-final class RealLog implements AutoCloseable {
+final class RealLog implements Meter, AutoCloseable {
   private static final long STORE = 7;
   private static final long STEP_SECONDS_MAX = 60;
 
   private final Scratch scratch = new Scratch();
   private final ThreadEventLoop loop = new ThreadEventLoop("log", Scratch.BROKEN);
   private final FileDisk disk = Scratch.made(() -> FileDisk.open(scratch.directory()));
+  private final AtomicLong bytes = new AtomicLong();
   private Wal wal = recover().wal();
 
   FileDisk disk() {
     return disk;
   }
+
+  /** How many bytes the log has written. */
+  long bytes() {
+    return onLoop(bytes::get);
+  }
+
+  @Override
+  public void count(String name, long increment) {
+    if (name.equals("flotilla_wal_bytes_total")) {
+      bytes.addAndGet(increment);
+    }
+  }
+
+  @Override
+  public void gauge(String name, double value) {}
+
+  @Override
+  public void observe(String name, double value) {}
 
   /** Returns when {@code records} are durable. */
   void append(List<WalRecord> records) throws InterruptedException {
@@ -59,7 +79,7 @@ final class RealLog implements AutoCloseable {
     return onLoop(
         () -> {
           Wal.create(home, WalConfig.DEFAULT);
-          return Wal.open(home, WalConfig.DEFAULT, loop, Meter.NONE, Scratch.BROKEN::accept);
+          return Wal.open(home, WalConfig.DEFAULT, loop, this, Scratch.BROKEN::accept);
         });
   }
 

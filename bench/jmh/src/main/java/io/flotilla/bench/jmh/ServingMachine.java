@@ -11,6 +11,7 @@ import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.resources.StoreSeams;
@@ -43,7 +44,7 @@ final class ServingMachine implements AutoCloseable {
 
   /**
    * Applies commands as the next log entries, after a prefetch as in a real group. Returns the
-   * total number of results so far.
+   * number of operations so far that were not refused.
    */
   long apply(List<ByteString> commands) {
     List<Entry> entries = new ArrayList<>(commands.size());
@@ -53,8 +54,15 @@ final class ServingMachine implements AutoCloseable {
     machine.prefetch(entries, () -> {});
     machine.apply(
         new ApplyBatch<>(
-            entries, entries.get(entries.size() - 1).position(), (command, result) -> answers++));
+            entries,
+            entries.get(entries.size() - 1).position(),
+            (command, result) -> answers += result instanceof KvResult.Answered ? 1 : 0));
     return answers;
+  }
+
+  /** How many changes the shard has seen. */
+  long changes() {
+    return machine.shard(SHARD).tally().counter();
   }
 
   @Override

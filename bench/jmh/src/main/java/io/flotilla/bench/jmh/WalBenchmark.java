@@ -13,6 +13,7 @@ import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
@@ -27,17 +28,14 @@ public class WalBenchmark extends NanosPerOperation {
 
   private static final int RAW_BYTES = 64 << 20;
 
-  /** The size in the log of 300 entries from 300 groups. */
-  private static final int BATCH_BYTES = 123 * 512;
-
   /** The number of groups with entries in a batch. */
   @Param({"1", "300"})
   public int groups;
 
   private final ByteString value = Payloads.value(1);
-  private final RealLog log = new RealLog();
+  final RealLog log = new RealLog();
   private final DiskFile raw = Scratch.made(this::claim);
-  private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
+  private ByteBuffer batch = ByteBuffer.allocate(0);
   private long batches;
   private int rawPosition;
 
@@ -46,6 +44,13 @@ public class WalBenchmark extends NanosPerOperation {
     file.preallocate(RAW_BYTES);
     file.datasync();
     return file;
+  }
+
+  /** Finds out how large a batch is in the log, which depends on its groups. */
+  @Setup
+  public void measureBatch() throws InterruptedException {
+    appendAndSync();
+    batch = ByteBuffer.allocateDirect(Math.toIntExact(log.bytes()));
   }
 
   /** Deletes the log. */
@@ -81,7 +86,8 @@ public class WalBenchmark extends NanosPerOperation {
   @Benchmark
   @OperationsPerInvocation(ENTRIES)
   public int writeAndSync() throws DiskException {
-    rawPosition = rawPosition + 2 * BATCH_BYTES > RAW_BYTES ? 0 : rawPosition + BATCH_BYTES;
+    int bytes = batch.capacity();
+    rawPosition = rawPosition + 2 * bytes > RAW_BYTES ? 0 : rawPosition + bytes;
     raw.write(rawPosition, batch.clear());
     raw.datasync();
     return rawPosition;
