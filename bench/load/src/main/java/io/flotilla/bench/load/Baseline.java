@@ -52,7 +52,7 @@ public final class Baseline {
   }
 
   /** Adds the results of a file, which must have each of the {@code loads}. */
-  public void read(InputStream file, List<ObjectNode> loads) throws IOException {
+  public void read(InputStream file, ResultJson format, List<LoadConfig> loads) throws IOException {
     List<JsonNode> results;
     try {
       results = new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(file).readAll();
@@ -62,15 +62,40 @@ public final class Baseline {
     if (results.isEmpty() || results.stream().anyMatch(each -> slices(each).count() < 2)) {
       throw new IllegalArgumentException(FOREIGN);
     }
-    for (JsonNode load : loads) {
-      List<JsonNode> runs = runsOf(load, results);
+    for (LoadConfig load : loads) {
+      JsonNode options = format.load(load);
+      List<JsonNode> runs = runsOf(options, results);
       if (runs.isEmpty()) {
         throw new IllegalArgumentException(
-            "it has no result for --concurrency " + load.path("concurrency"));
+            "it has no result for --concurrency " + load.concurrency());
       }
-      runs.forEach(run -> requireFit(run, load));
+      for (JsonNode run : runs) {
+        requireFit(run, options);
+        Optional<String> difference = EarlierWork.difference(run, results, load);
+        if (difference.isPresent()) {
+          throw new IllegalArgumentException(
+              "release "
+                  + run.path("release").asText()
+                  + " "
+                  + difference.get()
+                  + "; save a new baseline");
+        }
+      }
     }
     saved.addAll(results);
+  }
+
+  /** Requires that the saved runs met such keys as a run with these warnings will. */
+  public void requireSameKeys(List<String> caveats) {
+    for (String caveat : List.of(StoredValues.ABSENT, StoredValues.LONGER)) {
+      boolean applies = caveats.contains(caveat);
+      if (saved.stream().anyMatch(run -> warnings(run).contains(caveat) != applies)) {
+        throw new IllegalArgumentException(
+            "the work differs, because only in "
+                + (applies ? "this run " : "the baseline ")
+                + caveat);
+      }
+    }
   }
 
   private static void requireFit(JsonNode run, JsonNode load) {
@@ -152,8 +177,13 @@ public final class Baseline {
     if (Math.min(run.path("seconds").asDouble(), result.path("seconds").asDouble()) < SECONDS_MIN) {
       doubts.add("a run of under " + SECONDS_MIN + " s hides noise, so the interval is too short");
     }
-    run.path("warnings").forEach(warning -> doubts.add("in the baseline " + warning.asText()));
+    warnings(run).forEach(warning -> doubts.add("in the baseline " + warning));
+    EarlierWork.doubt(run, result).ifPresent(doubts::add);
     return doubts;
+  }
+
+  private static List<String> warnings(JsonNode run) {
+    return Streams.stream(run.path("warnings")).map(JsonNode::asText).toList();
   }
 
   private static Optional<String> flaw(JsonNode result) {
@@ -162,6 +192,9 @@ public final class Baseline {
     }
     if (result.path("ops").asLong() == 0) {
       return Optional.of("no operation was measured");
+    }
+    if (warnings(result).stream().anyMatch(Misses::isProblem)) {
+      return Optional.of("keys were deleted during the run");
     }
     boolean isUnsteady = result.path("warmup").asText().equals("unsteady");
     return isUnsteady ? Optional.of("the speed was not steady") : Optional.empty();

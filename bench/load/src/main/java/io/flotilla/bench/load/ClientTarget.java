@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
@@ -34,7 +35,7 @@ record ClientTarget(FlotillaClient client) implements Target {
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
-    return client.scan(prefix, limit, Optional.empty()).thenApply(page -> page.rows().size());
+    return client.scan(Range.prefix(prefix).first(limit)).thenApply(page -> page.rows().size());
   }
 
   @Override

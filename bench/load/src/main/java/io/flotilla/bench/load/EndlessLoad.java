@@ -19,6 +19,7 @@ public final class EndlessLoad implements AutoCloseable {
   private final Tally tally = new Tally(0, 0, 0);
 
   private final Slots slots;
+  private Misses checked = new Misses(0, 0);
   private long arrived;
   private long counted;
   private volatile boolean isClosed;
@@ -48,13 +49,18 @@ public final class EndlessLoad implements AutoCloseable {
     counted++;
   }
 
-  /** Leaves out the answers so far, which would otherwise count for the next interval. */
+  /**
+   * Leaves out the answers so far, which would otherwise count for the next interval.
+   *
+   * @throws IllegalStateException if the keys were deleted during the last one
+   */
   public void skipAnswers() {
+    requireKeys();
     arrived = tally.answersInAll();
     counted = arrived;
   }
 
-  /** Waits for the outstanding operations, and fails as {@link #awaitAnswer} does. */
+  /** Waits for the outstanding operations, and fails as the other methods do. */
   @Override
   public void close() {
     isClosed = true;
@@ -62,11 +68,21 @@ public final class EndlessLoad implements AutoCloseable {
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(POLL_MILLIS));
     }
     requireNoFailure();
+    requireKeys();
   }
 
   /** The time is up when the load is closed or has failed, so no further operation starts. */
   private long nowNanos() {
     return isClosed || slots.lastFailure().isPresent() ? END_NANOS : System.nanoTime();
+  }
+
+  private void requireKeys() {
+    Misses now = slots.misses();
+    Optional<String> loss = now.since(checked).problem();
+    checked = now;
+    if (loss.isPresent()) {
+      throw new IllegalStateException("the measurement is not valid: " + loss.get());
+    }
   }
 
   private void requireNoFailure() {

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What one benchmark has found.
@@ -21,6 +22,15 @@ public record Findings(
     List<String> caveats) {
   public Findings with(List<Baseline.Change> compared) {
     return new Findings(trials, gate, search, compared, caveats);
+  }
+
+  public Findings withCaveat(String caveat) {
+    return new Findings(
+        trials,
+        gate,
+        search,
+        changes,
+        Streams.concat(caveats.stream(), Stream.of(caveat)).toList());
   }
 
   public List<LoadReport> reports() {

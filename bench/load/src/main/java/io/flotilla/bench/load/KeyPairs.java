@@ -22,11 +22,11 @@ final class KeyPairs {
   private final Pair probed;
 
   /** Blocks to learn the groups, if the step depends on them. */
-  KeyPairs(Step step, LoadConfig config, KeyChooser chooser, Target target) {
-    this.names = new KeyNames(config.keyBytes());
+  KeyPairs(Step step, int keys, KeyNames names, KeyChooser chooser, Target target) {
+    this.names = names;
     this.chooser = chooser;
     this.suits = filter(step, target);
-    this.probed = probe(step, config.keys());
+    this.probed = probe(step, keys);
   }
 
   Pair next(RandomGenerator random) {

@@ -11,6 +11,7 @@ public record ResultJson(Protocol protocol, int connections) {
   public ObjectNode of(Trial trial, Findings findings, Origin origin) {
     ObjectNode result = trial.report().json();
     result.setAll(load(trial.load()));
+    result.put(EarlierWork.FIELD, EarlierWork.VERSION);
     result.put("client_busy_percent", Math.round(100 * trial.client().thread()));
     result.put("missed", trial.report().missed());
     result.put("warmup", trial.warmUp().end().name().toLowerCase(Locale.ROOT));
@@ -32,7 +33,7 @@ public record ResultJson(Protocol protocol, int connections) {
    * The fields in which two comparable results agree. They have the names of their options. The
    * name of a preset stands for its mix and its distribution, which the results of 0.7 do not have.
    */
-  public ObjectNode load(LoadConfig load) {
+  ObjectNode load(LoadConfig load) {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("workload", load.workload().word());
     if (!load.workload().isPreset()) {
       describe(load.workload(), json);

@@ -22,8 +22,6 @@ import java.util.random.RandomGenerator;
  * starts the next operation on its own thread, so operations need no threads.
  */
 final class Slots {
-  private static final int SCAN_ROWS_MAX = 100;
-
   private final Mix mix;
   private final KeyNames names;
   private final KeyChooser chooser;
@@ -46,20 +44,20 @@ final class Slots {
       Pace pace,
       Tally tally,
       LongSupplier clock) {
+    SplittableRandom random = new SplittableRandom();
     this.mix = config.workload().mix();
-    this.names = new KeyNames(config.keyBytes());
+    this.names = new KeyNames(config, random);
     this.inserts = new Inserts(config.keys());
     this.chooser = KeyChooser.of(config.workload(), config.keys(), inserts);
     for (Step step : mix.steps()) {
       if (step.isTransaction()) {
-        pairs.put(step, new KeyPairs(step, config, chooser, targets.get(0)));
+        pairs.put(step, new KeyPairs(step, config.keys(), names, chooser, targets.get(0)));
       }
     }
     this.pace = pace;
     this.tally = tally;
     this.clock = clock;
     Values values = new Values(config.valueSizes());
-    SplittableRandom random = new SplittableRandom();
     for (int i = 0; i < config.concurrency(); i++) {
       Target target = targets.get(i % targets.size());
       all.add(new Slot(new Caller(target, values, recording, clock), random.split()));
@@ -98,9 +96,9 @@ final class Slots {
     return busy.get() == 0;
   }
 
-  /** How many gets and scans have found nothing. */
-  long misses() {
-    return misses.get();
+  /** How many operations have read nothing, of all that have succeeded. */
+  Misses misses() {
+    return new Misses(misses.get(), tally.answersInAll());
   }
 
   /** The reason of the last operation that did not succeed. */
@@ -170,12 +168,12 @@ final class Slots {
         case INSERT -> caller.write(names.key(insertion()));
         case SCAN ->
             caller.scan(
-                names.neighbourhood(chooser.next(random)), 1 + random.nextInt(SCAN_ROWS_MAX));
+                names.neighbourhood(chooser.next(random)), 1 + random.nextInt(KeyNames.NEIGHBOURS));
         case TXN_LOCAL, TXN_CROSS -> caller.writeBoth(pair());
         case TRANSFER -> caller.transfer(pair());
         case READ_MODIFY_WRITE -> {
           ByteString key = names.key(chooser.next(random));
-          yield caller.read(key).thenCompose(seen -> caller.write(key));
+          yield caller.read(key).thenCompose(seen -> caller.write(key).thenApply(done -> seen));
         }
       };
     }

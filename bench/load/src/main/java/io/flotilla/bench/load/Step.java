@@ -9,7 +9,7 @@ enum Step {
   READ("get"),
   UPDATE("put"),
   SCAN("scan"),
-  /** Puts a key that was not there before the run. */
+  /** Puts a key that was not there. */
   INSERT("insert"),
   /** Reads a key, then puts it. */
   READ_MODIFY_WRITE("rmw"),

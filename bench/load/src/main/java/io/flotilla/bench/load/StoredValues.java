@@ -19,26 +19,60 @@ public final class StoredValues {
   public static final String ABSENT =
       "keys are absent, which makes reads cheaper; leave out --no-preload";
 
+  static final String LONGER =
+      "an earlier run has left longer keys, which scans read instead of this run's; --clean removes"
+          + " them";
+
   private static final int SAMPLED_KEYS_MAX = 64;
+
+  /** With so many keys, an incomplete last hundred costs uniform scans under 1 % of their rows. */
+  private static final int AMPLE_KEYS = 2_000;
 
   private StoredValues() {}
 
   /**
-   * The warnings for the result. Without a preload, it blocks to read a sample of the keys.
+   * The warnings for the result. It blocks to read what earlier runs have left.
    *
    * @throws IllegalArgumentException with one line, if the stored values have other sizes
    */
   public static List<String> check(Target target, LoadConfig load, boolean preloads) {
     Workload workload = load.workload();
-    boolean transfers = workload.mix().steps().contains(Step.TRANSFER);
+    boolean transfers = workload.has(Step.TRANSFER);
     List<String> warnings = new ArrayList<>();
     if (workload.readsValues() && transfers) {
       warnings.add("transfers replace values with short balances, which makes reads cheaper");
+    }
+    if (hasShortScans(load)) {
+      warnings.add(
+          "scans read fewer than 50 rows on average, because the last hundred of keys is incomplete");
+    }
+    if (workload.has(Step.SCAN) && hasLongerKeys(target, load)) {
+      warnings.add(LONGER);
     }
     if (!preloads) {
       checkSample(target, load, workload.readsValues() && !transfers).ifPresent(warnings::add);
     }
     return warnings;
+  }
+
+  static boolean hasShortScans(LoadConfig load) {
+    Workload workload = load.workload();
+    boolean isIncomplete = load.keys() % KeyNames.NEIGHBOURS != 0;
+    return workload.has(Step.SCAN)
+        && (workload.distribution() == Distribution.LATEST
+            ? isIncomplete || workload.has(Step.INSERT)
+            : isIncomplete && load.keys() < AMPLE_KEYS);
+  }
+
+  /** The first key of every run consists of zeros. */
+  private static boolean hasLongerKeys(Target target, LoadConfig load) {
+    ByteString first = new KeyNames(load.keyBytes()).key(0);
+    // The load itself reports a cluster that does not respond.
+    return target
+            .scan(first.concat(ByteString.copyFromUtf8("0")), 1)
+            .exceptionally(unreadable -> 0)
+            .join()
+        > 0;
   }
 
   /** How many keys of the sample exist; empty if they cannot be read. It blocks. */

@@ -2,13 +2,14 @@ package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.PutRequest;
-import io.flotilla.v1.ScanRequest;
-import io.flotilla.v1.ScanResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -33,10 +34,10 @@ record UnaryTarget(UnaryCalls calls) implements Target {
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
-    return calls.ask(
-        PublicApi.Kv.SCAN,
-        ScanRequest.newBuilder().setPrefix(prefix).setLimit(limit).build(),
-        ScanResponse::getRowsCount);
+    return FirstRows.page(
+            Range.prefix(prefix).first(limit),
+            request -> calls.ask(PublicApi.Kv.SCAN, request, ScanPage::of))
+        .thenApply(page -> page.rows().size());
   }
 
   @Override

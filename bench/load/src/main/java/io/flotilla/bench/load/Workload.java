@@ -68,6 +68,10 @@ public record Workload(Mix mix, Distribution distribution) {
     return PRESETS.containsValue(this);
   }
 
+  boolean has(Step step) {
+    return mix.steps().contains(step);
+  }
+
   boolean isTransactional() {
     return mix.steps().stream().anyMatch(Step::isTransaction);
   }

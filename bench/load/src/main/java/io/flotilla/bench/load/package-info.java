@@ -16,13 +16,14 @@
  * │ └ UnaryTarget, EtcdTarget       Flotilla or etcd by plain gRPC
  * │   └ UnaryCalls                  sends those calls
  * └ Tally, ProcessorTime, Progress  outcomes, CPU time, progress reports
- *   └ Backlog                       whether an open loop falls behind
+ *   └ Backlog, Misses               whether an open loop falls behind; whether keys are gone
  * EndlessLoad                       a closed loop whose caller keeps the time, as JMH does
  * WarmUp, RateSearch, Trials        wait for a steady speed; find a rate; what they measure with
  * Gate                              whether an open loop has kept its rate and its p99
  * Findings, LoadPage                all results; the same as HTML
  * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was
  * └ Baseline, ResultJson, Host      compares with saved results; their form; where they ran
+ *   └ EarlierWork                   whether an earlier release did the same work
  * </pre>
  */
 package io.flotilla.bench.load;

@@ -47,9 +47,20 @@ final class EndlessLoadTest {
     assertThatThrownBy(load::close).hasMessageContaining("no leader");
   }
 
+  @Test
+  void anIntervalWhoseKeysWereDeletedFailsItsCaller() {
+    answer(1_000);
+    load.skipAnswers();
+    answer(1);
+    gets.remove().complete(Optional.empty());
+
+    assertThatThrownBy(load::skipAnswers)
+        .hasMessageContaining("50 % of the operations found no key");
+  }
+
   private void answer(int count) {
     for (int i = 0; i < count; i++) {
-      gets.remove().complete(Optional.empty());
+      gets.remove().complete(Optional.of(ByteString.EMPTY));
     }
   }
 

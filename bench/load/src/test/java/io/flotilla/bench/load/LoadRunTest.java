@@ -59,7 +59,9 @@ class LoadRunTest {
     SplittableRandom random = new SplittableRandom(1);
     for (Step step : List.of(Step.TXN_LOCAL, Step.TXN_CROSS)) {
       LoadConfig config = config(Workload.named(step.word()), 0, Optional.empty());
-      KeyPairs pairs = new KeyPairs(step, config, any -> any.nextInt(config.keys()), target);
+      KeyPairs pairs =
+          new KeyPairs(
+              step, config.keys(), new KeyNames(16), any -> any.nextInt(config.keys()), target);
       for (int draw = 0; draw < 2_000; draw++) {
         KeyPairs.Pair pair = pairs.next(random);
         assertThat(pair.first()).isNotEqualTo(pair.second());
@@ -74,7 +76,8 @@ class LoadRunTest {
   @Test
   void aTransactionGetsItsKeysEvenIfTheChosenOnesNeverSuit() {
     LoadConfig config = config(Workload.named("txn-cross"), 0, Optional.empty());
-    KeyPairs pairs = new KeyPairs(Step.TXN_CROSS, config, any -> 7, new MemoryTarget());
+    KeyPairs pairs =
+        new KeyPairs(Step.TXN_CROSS, config.keys(), new KeyNames(16), any -> 7, new MemoryTarget());
 
     KeyPairs.Pair pair = pairs.next(new SplittableRandom(1));
 
@@ -111,6 +114,21 @@ class LoadRunTest {
             .isInstanceOf(InterruptedException.class);
         assertThat(pending).hasValue(0);
       }
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aFastLoadDoesNotHideThatASlowOneHasFoundNoKeys() throws Exception {
+    LoadConfig puts = config(Workload.PUT, 0, Optional.empty());
+    try (LoadRun run = new LoadRun(List.of(new MemoryTarget()), puts, Progress.NONE)) {
+      LoadConfig gets = config(Workload.GET, 1, Optional.empty()).timed(0, SECONDS, 1);
+      while (run.measure(gets).report().ops() == 0) {
+        Thread.yield(); // A busy machine may give a run no time at all.
+      }
+      run.measure(puts);
+
+      assertThat(run.loss().orElseThrow()).startsWith("100 % of the operations found no key");
     }
   }
 

@@ -149,7 +149,7 @@ class SlotsTest {
       target.endNext(Ending.REFUSED).answerOne();
       target.answerOne();
     }
-    assertThat(target.keys().get(0)).isEqualTo("_bench/100");
+    assertThat(target.keys().get(0)).endsWith("00");
   }
 
   @Test
@@ -191,6 +191,17 @@ class SlotsTest {
       assertThat(report.operations()).hasSameSizeAs(Step.values());
     }
     assertThat(target.keys()).allMatch(key -> key.startsWith("_bench/"));
+  }
+
+  @Test
+  void aReadModifyWriteOfAnAbsentKeyIsAMiss() {
+    target.hold();
+    Slots slots = slots(Workload.of("rmw=100", Distribution.UNIFORM), 1, 0);
+    slots.poke();
+    target.answerOne();
+    target.answerOne();
+
+    assertThat(slots.misses()).isEqualTo(new Misses(1, 1));
   }
 
   @Test

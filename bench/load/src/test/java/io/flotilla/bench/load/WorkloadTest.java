@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.io.Resources;
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.page.Origin;
 import io.flotilla.bench.stats.Verdict;
 import java.io.ByteArrayInputStream;
@@ -106,6 +108,79 @@ final class WorkloadTest {
   }
 
   @Test
+  void anEarlierReleaseIsRefusedOnlyWhereItCutItsScansShort() throws IOException {
+    Workload e = Workload.named("e");
+    LoadConfig large = load(e, ValueSizes.of(100 << 10));
+    LoadConfig middling = load(e, ValueSizes.of(6 << 10));
+    String cut = "release 0.8.0 cut scans of such large rows short; save a new baseline";
+
+    baseline(result(large).toString(), large);
+    baseline(earlier(middling).toString(), middling);
+    baseline(earlier(load(B, large.valueSizes())).toString(), load(B, large.valueSizes()));
+    assertUnfit(earlier(large).toString(), large, cut);
+    String manyGroups = "a at b (9 nodes of release 0.8.0, 64 groups, 256 shards)";
+    assertUnfit(earlier(middling).put("cluster", manyGroups).toString(), middling, cut);
+  }
+
+  @Test
+  void anEarlierReleaseIsRefusedOnlyWhereItsInsertsDidOtherWork() throws IOException {
+    LoadConfig d = load(Workload.named("d"), FIXED);
+    LoadConfig few = load(Workload.named("e"), FIXED, 10);
+    String overwrote =
+        "release 0.8.0 overwrote keys instead of inserting them, after its first measurement; save a new baseline";
+    ObjectNode otherPoint = earlier(d).put("concurrency", 8);
+
+    assertThat(baseline(earlier(d) + "\n" + otherPoint, d).compare(result(d), 10).warnings())
+        .anyMatch(warning -> warning.contains("were overwrites if"));
+    baseline(result(d).put("warmup", "steady").toString(), d);
+    assertUnfit(otherPoint + "\n" + earlier(d), d, overwrote);
+    assertUnfit(earlier(d).put("warmup", "steady").toString(), d, overwrote);
+    assertUnfit(
+        earlier(few).toString(),
+        few,
+        "release 0.8.0 filled the last hundred of keys by its inserts, and so scanned more rows; save a new baseline");
+  }
+
+  @Test
+  void aBaselineMustHaveMetTheSameKeys() throws IOException {
+    LoadConfig load = load(B, FIXED);
+    List<String> absent = List.of(StoredValues.ABSENT);
+    ObjectNode partial = result(load);
+    partial.putArray("warnings").add(StoredValues.ABSENT);
+    ObjectNode emptied = result(load);
+    emptied.putArray("warnings").add(new Misses(1, 2).problem().orElseThrow());
+
+    baseline(partial.toString(), load).requireSameKeys(absent);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> baseline(partial.toString(), load).requireSameKeys(List.of()))
+        .withMessageStartingWith("the work differs, because only in the baseline keys are absent");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> baseline(released(), load).requireSameKeys(absent))
+        .withMessageStartingWith("the work differs, because only in this run keys are absent");
+    assertUnfit(
+        emptied.toString(), load, "it is not comparable, because keys were deleted during the run");
+  }
+
+  @Test
+  void scansThatReadFewerOrOtherRowsGiveAWarning() {
+    Workload e = Workload.named("e");
+    MemoryTarget target = preloaded(FIXED);
+
+    assertThat(StoredValues.check(target, load(e, FIXED), true)).isEmpty();
+    assertThat(StoredValues.check(target, load(e, FIXED, 12_345), true)).isEmpty();
+    for (LoadConfig load :
+        List.of(load(e, FIXED, 150), load(new Workload(e.mix(), Distribution.LATEST), FIXED))) {
+      assertThat(StoredValues.check(target, load, true))
+          .singleElement()
+          .asString()
+          .contains("fewer");
+    }
+    target.put(new KeyNames(20).key(0), ByteString.EMPTY).join();
+    assertThat(StoredValues.check(target, load(e, FIXED), true))
+        .containsExactly(StoredValues.LONGER);
+  }
+
+  @Test
   void theValuesOfAnEarlierRunMustHaveTheSizesThatReadsClaim() {
     MemoryTarget fixed = preloaded(FIXED);
     MemoryTarget ranged = preloaded(RANGE);
@@ -153,8 +228,7 @@ final class WorkloadTest {
   private static Baseline baseline(String saved, LoadConfig load) throws IOException {
     Baseline baseline = new Baseline();
     baseline.read(
-        new ByteArrayInputStream(saved.getBytes(StandardCharsets.UTF_8)),
-        List.of(FORMAT.load(load)));
+        new ByteArrayInputStream(saved.getBytes(StandardCharsets.UTF_8)), FORMAT, List.of(load));
     return baseline;
   }
 
@@ -164,7 +238,11 @@ final class WorkloadTest {
         Resources.getResource(WorkloadTest.class, "saved-by-0.7.jsonl"), StandardCharsets.UTF_8);
   }
 
-  private static JsonNode result(LoadConfig load) {
+  private static ObjectNode earlier(LoadConfig load) {
+    return result(load).put("release", "0.8.0").without("work_version");
+  }
+
+  private static ObjectNode result(LoadConfig load) {
     Trial trial = new QueueModel(second -> 100).measure(load);
     Findings findings =
         new Findings(List.of(trial), Optional.empty(), Optional.empty(), List.of(), List.of());
@@ -172,17 +250,11 @@ final class WorkloadTest {
   }
 
   private static LoadConfig load(Workload workload, ValueSizes sizes) {
+    return load(workload, sizes, 1_000);
+  }
+
+  private static LoadConfig load(Workload workload, ValueSizes sizes, int keys) {
     return new LoadConfig(
-        workload,
-        1,
-        10,
-        0,
-        0,
-        1_000,
-        16,
-        sizes,
-        Optional.empty(),
-        Duration.ofSeconds(1),
-        List.of());
+        workload, 1, 10, 0, 0, keys, 16, sizes, Optional.empty(), Duration.ofSeconds(1), List.of());
   }
 }

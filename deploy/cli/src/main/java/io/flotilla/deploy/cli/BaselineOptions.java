@@ -3,6 +3,8 @@ package io.flotilla.deploy.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.load.Baseline;
+import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.ResultJson;
 import io.flotilla.bench.stats.Verdict;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
@@ -55,7 +57,7 @@ final class BaselineOptions {
   }
 
   /** Refuses unfit files before the loads take their time. */
-  void prepare(List<ObjectNode> loads) {
+  void prepare(ResultJson format, List<LoadConfig> loads) {
     if (percent.isPresent() && !compares()) {
       throw CommandFailure.usage("--max-regression needs --baseline");
     }
@@ -64,7 +66,7 @@ final class BaselineOptions {
     }
     for (Path file : files) {
       try (InputStream saved = Files.newInputStream(file)) {
-        baseline.read(saved, loads);
+        baseline.read(saved, format, loads);
       } catch (IOException unreadable) {
         throw CommandFailure.usage("cannot read --baseline: %s", Reasons.of(unreadable));
       } catch (IllegalArgumentException unfit) {
@@ -72,6 +74,15 @@ final class BaselineOptions {
       }
     }
     target.ifPresent(BaselineOptions::requireWritable);
+  }
+
+  /** Refuses a comparison with runs that met other keys, before the loads take their time. */
+  void requireSameKeys(List<String> caveats) {
+    try {
+      baseline.requireSameKeys(caveats);
+    } catch (IllegalArgumentException unfit) {
+      throw CommandFailure.usage("--baseline: %s", Reasons.of(unfit));
+    }
   }
 
   private static void requireWritable(Path file) {

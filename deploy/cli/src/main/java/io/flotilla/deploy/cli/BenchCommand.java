@@ -108,6 +108,9 @@ final class BenchCommand extends EndpointsCommand {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  /** Why the load did not meet the keys that it describes. */
+  private Optional<String> loss = Optional.empty();
+
   BenchCommand(Shell shell) {
     super(shell);
   }
@@ -116,7 +119,7 @@ final class BenchCommand extends EndpointsCommand {
   public Integer call() {
     List<LoadConfig> loads = loads();
     ResultJson format = new ResultJson(protocol(), connections);
-    baseline.prepare(loads.stream().map(format::load).toList());
+    baseline.prepare(format, loads);
     BenchKeys keys = new BenchKeys(shell(), config(), protocol(), cleans);
     try (Crowd clients =
         new Crowd(
@@ -135,6 +138,7 @@ final class BenchCommand extends EndpointsCommand {
   private Findings run(List<Target> targets, List<LoadConfig> loads, BenchKeys keys)
       throws InterruptedException {
     List<String> caveats = checkValues(targets.get(0), loads.get(0));
+    baseline.requireSameKeys(caveats);
     BenchProgress progress = new BenchProgress(shell());
     try (LoadRun run = new LoadRun(targets, loads.get(0), progress);
         SignalStop stop = new SignalStop(shell(), () -> keys.interrupt(run), Exit.UNKNOWN)) {
@@ -152,9 +156,9 @@ final class BenchCommand extends EndpointsCommand {
         long before = isPartial ? sampled.get().orElse(0) : 0;
         Findings findings = options.measure(run, loads, caveats);
         if (!isPartial || sampled.get().orElse(before) < before) {
-          keys.checkMisses(run.missedShare());
+          loss = run.loss();
         }
-        return findings;
+        return loss.map(findings::withCaveat).orElse(findings);
       } finally {
         keys.finish();
       }
@@ -184,7 +188,7 @@ final class BenchCommand extends EndpointsCommand {
         LoadPage.write(origin, findings, sink);
       }
     }
-    requireValid(findings, keys);
+    requireValid(findings);
     findings.answers().forEach((json ? shell().err() : shell().out())::println);
     shell().out().flush();
     findings.warnings().forEach(shell()::warn);
@@ -235,12 +239,12 @@ final class BenchCommand extends EndpointsCommand {
         asks ? Origins.cluster(config()) : "at " + String.join(",", config().endpoints()));
   }
 
-  private void requireValid(Findings findings, BenchKeys keys) {
-    Optional<String> problem = findings.problem().or(keys::loss);
+  private void requireValid(Findings findings) {
+    Optional<String> problem = findings.problem().or(() -> loss);
     if (problem.isPresent() && !allowsErrors) {
       throw CommandFailure.of(Exit.NO, "the measurement is not valid: %s", problem.get());
     }
-    problem.ifPresent(shell()::warn);
+    findings.problem().ifPresent(shell()::warn);
     if (findings.reports().stream().anyMatch(report -> report.ops() == 0)) {
       shell().warn("a load measured no operation, so its figures mean nothing");
     }
@@ -305,7 +309,7 @@ final class BenchCommand extends EndpointsCommand {
     if (connections < 1 || loads.stream().anyMatch(load -> load.concurrency() < connections)) {
       throw CommandFailure.usage("--connections must be 1 to --concurrency");
     }
-    int longest = new KeyNames(first.keyBytes()).key(first.keys() - 1L).size();
+    int longest = KeyNames.longest(first);
     if (longest > first.keyBytes()) {
       shell().warn("with their prefix, the keys have up to " + longest + " bytes");
     }

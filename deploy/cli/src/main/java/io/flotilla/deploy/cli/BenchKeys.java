@@ -16,16 +16,12 @@ import java.util.concurrent.CountDownLatch;
 
 /** What becomes of the keys of {@code flotilla bench}, however it ends. */
 final class BenchKeys {
-  /** Of several copies of a benchmark, one may clean up a moment before the others end. */
-  private static final double MISSED_SHARE_MAX = 0.01;
-
   private final Shell shell;
   private final ClientConfig cluster;
   private final Protocol protocol;
   private final boolean cleans;
   private final CountDownLatch finished = new CountDownLatch(1);
   private Optional<FlotillaException> failure = Optional.empty();
-  private Optional<String> loss = Optional.empty();
 
   BenchKeys(Shell shell, ClientConfig cluster, Protocol protocol, boolean cleans) {
     this.shell = shell;
@@ -45,23 +41,6 @@ final class BenchKeys {
       Uninterruptibles.awaitUninterruptibly(finished);
     }
     sayIfKept();
-  }
-
-  /** A read of a deleted key is cheap, so it would make a gate or a comparison pass. */
-  void checkMisses(double share) {
-    if (share > MISSED_SHARE_MAX) {
-      loss =
-          Optional.of(
-              Math.round(100 * share)
-                  + " % of the operations found no key; something has deleted keys that start with "
-                  + KeyNames.PREFIX
-                  + ", such as another run with --clean");
-    }
-  }
-
-  /** Why the load did not meet the keys that it describes. */
-  Optional<String> loss() {
-    return loss;
   }
 
   /** Removes the keys, if that is wanted. The load must have ended. */

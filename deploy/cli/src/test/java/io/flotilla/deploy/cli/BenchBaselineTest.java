@@ -2,6 +2,7 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.bench.load.StoredValues;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,9 @@ final class BenchBaselineTest {
     bench(edited("concurrency", "7")).refused("no result for --concurrency 1");
     bench(edited("errors", "3")).refused("operations failed");
     bench(edited("warmup", "\"unsteady\"")).refused("not steady");
+    bench(edited("work_version", "3")).refused("counted other work");
+    String absent = "[\"" + StoredValues.ABSENT + "\"]";
+    bench(edited("warnings", absent)).refused("only in the baseline keys are absent");
     bench("--baseline=" + temp.resolve("absent")).refused("cannot read --baseline");
     for (String text : new String[] {"", "null", "{}", "[1]", "{\"ops\":", "words"}) {
       bench("--baseline=" + Files.writeString(temp.resolve("foreign"), text))

@@ -30,7 +30,7 @@ final class BenchKeysTest {
       assertThat(bench(node, "--workload=get").succeeded().err()).contains("_bench/", "--clean");
       assertThat(node.run("count", "--prefix=_bench/").out()).isEqualTo("10\n");
       assertThat(bench(node, "--workload=e --key-bytes=1").succeeded().err())
-          .contains("up to 8 bytes");
+          .contains("up to 16 bytes", "scans read fewer than 50 rows", "left longer keys");
       assertThat(
               bench(
                       node,

@@ -1,0 +1,32 @@
+package io.flotilla.bench.load;
+
+import java.util.Optional;
+
+/**
+ * The operations of one load that have read nothing. A read of a deleted key is cheap, so it would
+ * make a gate or a comparison pass.
+ */
+record Misses(long count, long operations) {
+  /** Of several copies of a benchmark, one may clean up a moment before the others end. */
+  private static final double SHARE_MAX = 0.01;
+
+  private static final String DELETED =
+      " % of the operations found no key; something has deleted keys that start with "
+          + KeyNames.PREFIX
+          + ", such as another run with --clean";
+
+  /** Whether a warning is such a {@link #problem}. */
+  static boolean isProblem(String warning) {
+    return warning.endsWith(DELETED);
+  }
+
+  Misses since(Misses earlier) {
+    return new Misses(count - earlier.count, operations - earlier.operations);
+  }
+
+  /** Why the load did not meet the keys that it describes. */
+  Optional<String> problem() {
+    double share = (double) count / Math.max(1, operations);
+    return share > SHARE_MAX ? Optional.of(Math.round(100 * share) + DELETED) : Optional.empty();
+  }
+}
