@@ -40,7 +40,7 @@
         <configuration>
           <java>
             <includes combine.children="append">
-              <include>peers/src/**/*.java</include>
+              <include>peers/*/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

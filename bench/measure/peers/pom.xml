@@ -2,29 +2,17 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- bench/run builds this when it needs it. It is outside the reactor, because RheaKV brings
-       75 MB of libraries, and a protobuf that is too old for Flotilla. -->
+  <!-- bench/run builds a project below this one when it needs it. They are outside the reactor, and
+       apart from each other, because each store brings many libraries that collide with the others'. -->
   <groupId>io.flotilla</groupId>
   <artifactId>flotilla-peers</artifactId>
   <version>0</version>
+  <packaging>pom</packaging>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
-
-  <dependencies>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-rheakv-core</artifactId>
-      <version>1.3.14</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>1.7.21</version>
-    </dependency>
-  </dependencies>
 
   <build>
     <plugins>

@@ -42,12 +42,13 @@ final class Driver {
   private static final double WARM_STEP_SECONDS = 2;
 
   private static final int FILL_OUTSTANDING = 256;
-  private static final int SHORTENED_KEYS_MAX = 1_000;
+  static final int SHORTENED_KEYS_MAX = 1_000;
 
   private final double scale;
   private final double patience;
   private final Set<String> remarks = new LinkedHashSet<>();
-  private boolean hasGaps;
+  private final Set<String> gaps = new LinkedHashSet<>();
+  private boolean hasFailures;
 
   /** Something that happens beside a load. */
   interface Event {
@@ -77,7 +78,7 @@ final class Driver {
   /** Warms the sides up, and then lets them take turns. */
   List<Turns> compare(List<Side> sides, TurnSchedule schedule) throws InterruptedException {
     for (Side side : schedule.warm() > 0 ? sides : List.<Side>of()) {
-      attempt("The warm-up of " + side.name(), () -> warm(side, schedule.warm()));
+      tolerate("The warm-up of " + side.name(), () -> warm(side, schedule.warm()));
     }
     TurnSchedule scaled =
         new TurnSchedule(
@@ -89,10 +90,13 @@ final class Driver {
     Text.say(
         "The benchmark rounds take up to about %.0f s%s",
         scaled.limit(), calls == 0 ? "" : Text.line(", or as long as %,d calls need", calls));
-    List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::attempt).run();
+    List<Turns> all = new Comparison(Linux.MACHINE, sides, scaled, shareMax, this::tolerate).run();
     for (int i = 0; i < sides.size(); i++) {
       List<String> rates = all.get(i).all().stream().map(Driver::describe).toList();
       Text.say("%s: %s", sides.get(i).name(), String.join("  ", rates));
+      if (rates.isEmpty()) {
+        gaps.add(sides.get(i).name() + " has no result");
+      }
     }
     return all;
   }
@@ -128,8 +132,17 @@ final class Driver {
         side.name(), secondsSince(start), 100 * share);
   }
 
-  /** Runs a step without which a part can go on. Its failure is reported, and fails the command. */
+  /** Runs a step without which a part can go on to its other figures, and fails only at its end. */
   boolean attempt(String what, Event step) {
+    boolean isDone = tolerate(what, step);
+    if (!isDone) {
+      gaps.add(what + " failed");
+    }
+    return isDone;
+  }
+
+  /** Runs a step whose failure need not cost a figure. It is reported, and fails the command. */
+  private boolean tolerate(String what, Event step) {
     try {
       step.run();
       return true;
@@ -142,19 +155,31 @@ final class Driver {
   private synchronized void fail(String what, Throwable failure) {
     Text.say("bench/run: %s failed: %s", what, Text.reason(failure));
     remarks.add(what + " failed.");
-    hasGaps = true;
+    hasFailures = true;
   }
 
-  /** Whether any {@link #attempt} has failed. */
-  synchronized boolean hasGaps() {
-    return hasGaps;
+  /** Whether any step of any part has failed. */
+  synchronized boolean hasFailures() {
+    return hasFailures;
   }
 
-  /** What a reader of the figures since the last call should know. */
-  List<String> takeRemarks() {
-    List<String> taken = List.copyOf(remarks);
+  /** What a reader of this part's figures should know. */
+  List<String> remarks() {
+    return List.copyOf(remarks);
+  }
+
+  /** A table with a gap must not replace a whole one in the manual. */
+  void requireAllFigures() throws IOException {
+    if (!gaps.isEmpty()) {
+      throw new IOException(
+          "figures are missing, so no page is written: " + String.join("; ", gaps));
+    }
+  }
+
+  /** Forgets the remarks and gaps of a part that has ended. */
+  void forgetPart() {
     remarks.clear();
-    return taken;
+    gaps.clear();
   }
 
   /** Writes every key of a load once. */

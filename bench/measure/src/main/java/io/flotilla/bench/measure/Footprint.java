@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  */
 record Footprint(double heap, double process, double files, double cached) {
   static final String FINCORE = "fincore";
-  static final Footprint UNKNOWN = new Footprint(Double.NaN, Double.NaN, Double.NaN, Double.NaN);
 
   /** The directories of the three stores' logs, and of Flotilla's messages. */
   private static final Pattern LOGS = Pattern.compile("wal|raft|logs");
@@ -64,7 +63,10 @@ record Footprint(double heap, double process, double files, double cached) {
       throws IOException, InterruptedException {
     String jcmd = Path.of(ProcessScope.JAVA).resolveSibling("jcmd").toString();
     Matcher total = HEAP_TOTAL.matcher(scope.output(jcmd, "" + pid, "GC.class_histogram"));
-    return total.find() ? Double.parseDouble(total.group(1)) : Double.NaN;
+    if (!total.find()) {
+      throw new IOException("jcmd has not reported the heap of process " + pid);
+    }
+    return Double.parseDouble(total.group(1));
   }
 
   private static List<File> dataFiles(ProcessScope scope) throws IOException {

@@ -24,14 +24,14 @@ final class IsolatedClient implements Target, AutoCloseable {
   private final Closeable calls;
   private final Method get;
   private final Method put;
-  private final Method scan;
+  private final Optional<Method> scan;
 
   IsolatedClient(List<Path> classPath, String className, String addresses)
       throws IOException, ReflectiveOperationException {
     Class<?> type = load(classPath, className);
     get = type.getMethod("get", byte[].class);
     put = type.getMethod("put", byte[].class, byte[].class);
-    scan = type.getMethod("scan", byte[].class);
+    scan = Stream.of(type.getMethods()).filter(method -> method.getName().equals("scan")).findAny();
     ClassLoader ours = Thread.currentThread().getContextClassLoader();
     Thread.currentThread().setContextClassLoader(type.getClassLoader());
     try {
@@ -53,9 +53,10 @@ final class IsolatedClient implements Target, AutoCloseable {
     return loader.loadClass(className);
   }
 
-  /** Some classes, followed by all jars of a directory. */
-  static List<Path> classPath(Path classes, Path lib) throws IOException {
-    try (Stream<Path> files = Files.list(lib)) {
+  /** The classes of a project that Maven has built, followed by the jars of its libraries. */
+  static List<Path> classPath(Path project) throws IOException {
+    Path classes = project.resolve("target/classes");
+    try (Stream<Path> files = Files.list(project.resolve("target/dependency"))) {
       Stream<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).sorted();
       return Stream.concat(Stream.of(classes), jars).toList();
     }
@@ -75,7 +76,10 @@ final class IsolatedClient implements Target, AutoCloseable {
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
-    return call(scan, (Object) prefix.toByteArray())
+    if (scan.isEmpty()) {
+      return Target.super.scan(prefix, limit);
+    }
+    return call(scan.get(), (Object) prefix.toByteArray())
         .thenApply(rows -> Math.min(limit, (Integer) rows));
   }
 

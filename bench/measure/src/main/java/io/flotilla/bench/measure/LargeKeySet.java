@@ -41,12 +41,17 @@ final class LargeKeySet {
 
   /** Writes all keys, and reads some of them back. Any thread. */
   void into(Store store) {
+    into(store, OUTSTANDING);
+  }
+
+  /** The same with so many puts in flight. */
+  void into(Store store, int outstanding) {
     long start = System.nanoTime();
     Target client = store.client();
     int step = store.name().equals(Peers.ETCD) ? TRANSACTION_PUTS : 1;
     Driver.fill(
         (order.length + step - 1) / step,
-        OUTSTANDING / step,
+        outstanding / step,
         call -> {
           if (call > 0 && call * step % REPORTED_KEYS < step) {
             Text.say(

@@ -5,6 +5,9 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -135,6 +138,13 @@ final class Linux {
         Pattern.compile("(?m)^" + name + ": (\\d+)$")
             .matcher(read(Path.of("/proc/" + pid + "/io")));
     return bytes.find() ? Long.parseLong(bytes.group(1)) : 0;
+  }
+
+  /** Whether no other machine can reach this process and its children. */
+  static boolean hasOnlyLoopback() throws SocketException {
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .allMatch(InetAddress::isLoopbackAddress);
   }
 
   static String machine() {

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Replaces the text between the markers of a section, and leaves the rest of the pages alone. */
 record ManualWriter(Path root, Path out) {
@@ -18,17 +19,16 @@ record ManualWriter(Path root, Path out) {
   }
 
   void write(Section section) throws IOException {
-    for (Map.Entry<String, String> block : section.blocks().entrySet()) {
-      if (!replace(marker(block.getKey()), block.getValue())) {
-        Text.say("No page has the marker %s", marker(block.getKey()).strip());
-      }
+    replace(marker(section.part), old -> section.block());
+    if (!section.headline.isEmpty()) {
+      replace(marker(Headline.MARKER), section.headline::mergedInto);
     }
     for (Map.Entry<String, String> file : section.files().entrySet()) {
       save(file.getKey(), file.getValue());
     }
   }
 
-  private boolean replace(String marker, String block) throws IOException {
+  private void replace(String marker, UnaryOperator<String> change) throws IOException {
     for (String page : PAGES) {
       String text = Files.readString((Files.exists(out.resolve(page)) ? out : root).resolve(page));
       if (text.contains(marker)) {
@@ -37,11 +37,12 @@ record ManualWriter(Path root, Path out) {
         if (!text.startsWith(END, to)) {
           throw new IOException(page + " lacks " + END + " after " + marker.strip());
         }
+        String block = change.apply(text.substring(from, to));
         save(page, text.substring(0, from) + "\n" + block + "\n" + text.substring(to));
-        return true;
+        return;
       }
     }
-    return false;
+    Text.say("No page has the marker %s", marker.strip());
   }
 
   private void save(String name, String text) throws IOException {

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public final class Measure implements Callable<Integer> {
   @Parameters(
       paramLabel = "PART",
       description =
-          "${COMPLETION-CANDIDATES}. Default: all but large and jmh. The part scale-out includes hot-tags.")
+          "${COMPLETION-CANDIDATES}. Default: all but ignite, large and jmh. The part scale-out includes hot-tags.")
   private List<Part> chosen = List.of();
 
   @Option(names = "--except", paramLabel = "PART", split = ",", description = "Leave these out.")
@@ -89,14 +90,16 @@ public final class Measure implements Callable<Integer> {
       }
       if (!failed.isEmpty() && !testbed.isClosed()) {
         Text.say("bench/run: %s failed; the servers' logs are in %s", failed, testbed.logs);
-      } else if (testbed.driver.hasGaps() && !testbed.isClosed()) {
-        Text.say("bench/run: some figures are missing; the servers' logs are in %s", testbed.logs);
+      } else if (testbed.driver.hasFailures() && !testbed.isClosed()) {
+        Text.say("bench/run: some rounds failed; the servers' logs are in %s", testbed.logs);
       }
-      return failed.isEmpty() && !testbed.driver.hasGaps() ? testbed.verdict.exitCode() : FAILED;
+      return failed.isEmpty() && !testbed.driver.hasFailures()
+          ? testbed.verdict.exitCode()
+          : FAILED;
     }
   }
 
-  private void check(Set<Part> parts) {
+  private void check(Set<Part> parts) throws SocketException {
     options.check();
     if (writesManual && (options.isSmoke || out.isPresent())) {
       throw new IllegalArgumentException("--write-manual goes with neither --smoke nor --out");
@@ -105,6 +108,10 @@ public final class Measure implements Callable<Integer> {
       throw new IllegalArgumentException("--out: cannot create the directory " + out.get());
     }
     options.checkJmh(parts.contains(Part.JMH));
+    if (parts.contains(Part.IGNITE) && (parts.size() > 1 || !Linux.hasOnlyLoopback())) {
+      throw new IllegalArgumentException(
+          "the part ignite runs alone, without a network; use `bench/run ignite [OPTIONS]`");
+    }
     parts.forEach(part -> part.programs().forEach(Peers::requireInstalled));
   }
 
@@ -120,7 +127,7 @@ public final class Measure implements Callable<Integer> {
     long start = System.nanoTime();
     Text.say("== %s", part);
     try {
-      Section section = testbed.run(part);
+      Section section = testbed.run(part.toString(), results -> part.measure(testbed, results));
       if (testbed.isClosed()) {
         return false;
       }

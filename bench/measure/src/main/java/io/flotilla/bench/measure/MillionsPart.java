@@ -67,10 +67,11 @@ final class MillionsPart {
   private final Map<Store, Long> readBytes = new HashMap<>();
   private final Map<ProcessScope, Long> cachedAt = new HashMap<>();
   private final List<String> uncached = new ArrayList<>();
-  private final Table ratios = speedUps();
+  private final Table ratios =
+      new Table("operation", "Flotilla, ops/s", "speed-up over RheaKV", "speed-up over etcd");
 
   /** For the README. It compares only clients that batch alike, and includes our weak spots. */
-  private final Table headline = speedUps();
+  private final Headline headline;
 
   private final Table rates =
       new Table("operation", "store", "ops/s", "p50, ms", "p99, ms", "server CPU, µs/op");
@@ -106,13 +107,10 @@ final class MillionsPart {
     }
   }
 
-  private MillionsPart(Testbed testbed) {
+  private MillionsPart(Testbed testbed, Headline headline) {
+    this.headline = headline;
     this.testbed = testbed;
     this.keys = testbed.keys();
-  }
-
-  private static Table speedUps() {
-    return new Table("operation", "Flotilla, ops/s", "speed-up over RheaKV", "speed-up over etcd");
   }
 
   private static Table footprintTable() {
@@ -126,7 +124,7 @@ final class MillionsPart {
   }
 
   static void measure(Testbed testbed, Section section) throws Exception {
-    new MillionsPart(testbed).measure(section);
+    new MillionsPart(testbed, section.headline).measure(section);
   }
 
   private void measure(Section section) throws Exception {
@@ -153,8 +151,8 @@ final class MillionsPart {
         .keySet()
         .forEach(store -> readBytes.merge(store, Linux.readBytes(store.pids()), Long::sum));
     compareScans();
-    compare("get, 1 in flight", stores(), overAll(Load.GET_ONE), new TurnSchedule(30, 1, 35));
-    compare("put, 1 in flight", stores(), overAll(Load.PUT_ONE), new TurnSchedule(30, 1, 35));
+    compareSingle("get, 1 in flight", Load.GET_ONE);
+    compareSingle("put, 1 in flight", Load.PUT_ONE);
     measureFootprints();
     compareSmallClients();
     // The last two loads change the rows that the others read.
@@ -289,11 +287,29 @@ final class MillionsPart {
   private Ratio addUnary(String call, Store unary, Map<String, Turns> turns) {
     Turns batched = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
     Turns unbatched = Objects.requireNonNull(turns.get(unary.name()));
-    headline.row(call + ", batched", batched.rate(), cell(batched, turns, Peers.RHEA_KV), "");
-    for (Table table : List.of(ratios, headline)) {
-      table.row(call + ", unbatched", unbatched.rate(), "", cell(unbatched, turns, Peers.ETCD));
-    }
+    ratios.row(call + ", unbatched", unbatched.rate(), "", cell(unbatched, turns, Peers.ETCD));
+    addHeadline(call + ", batched", batched, turns, Peers.RHEA_KV);
+    addHeadline(call + ", unbatched", unbatched, turns, Peers.ETCD);
     return batched.over(unbatched);
+  }
+
+  private void compareSingle(String call, Load load) throws InterruptedException {
+    addHeadlines(call, compare(call, stores(), overAll(load), new TurnSchedule(30, 1, 35)));
+  }
+
+  /** Adds the usual client beside both rivals. */
+  private void addHeadlines(String call, Map<String, Turns> turns) {
+    Turns ours = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
+    addHeadline(call, ours, turns, Peers.RHEA_KV);
+    addHeadline(call, ours, turns, Peers.ETCD);
+  }
+
+  private void addHeadline(String call, Turns ours, Map<String, Turns> turns, String rival) {
+    Turns theirs = turns.get(rival);
+    if (theirs != null) {
+      String release = testbed.releaseNumber();
+      headline.row(testbed.versionOf(rival), call, keys, release, ours.rate(), ours.over(theirs));
+    }
   }
 
   private void compareScans() throws InterruptedException {
@@ -310,7 +326,7 @@ final class MillionsPart {
       String call = "scan of " + IntMath.pow(10, digits) + " rows";
       Map<String, Turns> turns = compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
       if (digits == 2) {
-        addSpeedUps(headline, call, turns);
+        addHeadlines(call, turns);
       }
     }
   }
@@ -351,13 +367,9 @@ final class MillionsPart {
             call, ours.over(turns), name, ours.serverMicrosOver(turns));
       }
     }
-    addSpeedUps(ratios, call, byName);
+    ratios.row(
+        call, ours.rate(), cell(ours, byName, Peers.RHEA_KV), cell(ours, byName, Peers.ETCD));
     return byName;
-  }
-
-  private static void addSpeedUps(Table table, String call, Map<String, Turns> turns) {
-    Turns ours = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
-    table.row(call, ours.rate(), cell(ours, turns, Peers.RHEA_KV), cell(ours, turns, Peers.ETCD));
   }
 
   private void measureFootprints() {
@@ -377,18 +389,8 @@ final class MillionsPart {
                 }));
   }
 
-  private void write(Section section, String memory, Ratio batchedPuts, Ratio batchedGets)
-      throws IOException, InterruptedException {
+  private void write(Section section, String memory, Ratio batchedPuts, Ratio batchedGets) {
     double megabytes = (double) keys * (LoadConfig.KEY_BYTES_DEFAULT + VALUE_BYTES) / 1e6;
-    section.into(Section.HEADLINE);
-    section.add(
-        "Results for {}, with {} keys and {}-byte values:",
-        testbed.releaseName(),
-        keys,
-        VALUE_BYTES);
-    section.add(headline);
-    warnOfDiskReads(section);
-    section.into(Section.MAIN);
     section.add(
         "Each store holds {} keys with {}-byte values. The {} MB data set is {} times the size of"
             + " Flotilla's row cache.",

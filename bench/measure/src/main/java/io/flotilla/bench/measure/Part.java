@@ -12,6 +12,7 @@ import java.util.Set;
 enum Part {
   START,
   MILLIONS,
+  IGNITE,
   REDIS,
   STANDBY,
   BULK,
@@ -25,7 +26,7 @@ enum Part {
 
   /** Those that run if none is named. */
   static Set<Part> usual() {
-    return EnumSet.complementOf(EnumSet.of(LARGE, JMH));
+    return EnumSet.complementOf(EnumSet.of(IGNITE, LARGE, JMH));
   }
 
   /** What answers the question of a part that earlier releases had. */
@@ -52,6 +53,7 @@ enum Part {
   void measure(Testbed testbed, Section section) throws Exception {
     switch (this) {
       case MILLIONS -> MillionsPart.measure(testbed, section);
+      case IGNITE -> IgnitePart.measure(testbed, section);
       case START -> StartPart.measure(testbed, section);
       case REDIS -> RedisPart.measure(testbed, section);
       case STANDBY -> StandbyPart.measure(testbed, section);

@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.base.Joiner;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Protocol;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 /** Starts other stores, each with three servers that sync their writes. They end with the part. */
 final class Peers {
   static final String ETCD = "etcd";
+  static final String IGNITE = "Ignite";
   static final String REDIS = "redis-server";
   static final String RHEA_KV = "RheaKV";
 
@@ -150,26 +153,20 @@ final class Peers {
   }
 
   static Store rheaKv(Testbed testbed, ProcessScope scope, int heapMib) throws Exception {
-    List<Path> classPath = build(testbed);
-    String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(":"));
+    Path project = testbed.root.resolve("bench/measure/peers/rheakv");
+    scope.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
+    List<Path> classPath = IsolatedClient.classPath(project);
+    String jars = Joiner.on(':').join(classPath);
     testbed.uses("RheaKV " + version(jars.substring(jars.indexOf("jraft-rheakv-core"))));
     int base = ProcessScope.freeBase(0, 1, 2);
     String all = String.join(",", addresses(base));
     List<Long> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       Path home = scope.directory("rheakv" + i);
-      ProcessBuilder command =
-          new ProcessBuilder(ProcessScope.JAVA, "-Xmx" + heapMib + "m", "-XX:+UseSerialGC");
-      List<String> words = command.command();
-      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-          .filter(option -> option.matches("--add-opens.*|.*CompilerThreads|-Dsofa.*"))
-          .forEach(words::add);
-      // It unpacks RocksDB's library there, which is none of its data.
-      Path temporary = testbed.scope().directory("rheakv-tmp");
-      words.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + temporary, "-cp", jars));
-      words.addAll(
-          List.of("io.flotilla.peers.RheaServer", addresses(base).get(i), all, home.toString()));
-      servers.add(scope.start("rheakv" + i, command.directory(home.toFile())).pid());
+      ProcessBuilder command = java(testbed, home, jars, heapMib);
+      Collections.addAll(command.command(), "-XX:+UseSerialGC", "io.flotilla.peers.RheaServer");
+      Collections.addAll(command.command(), addresses(base).get(i), all, home.toString());
+      servers.add(scope.start("rheakv" + i, command).pid());
     }
     scope.await(
         "RheaKV listens",
@@ -178,13 +175,49 @@ final class Peers {
     return ready(scope, new Store(RHEA_KV, servers, client));
   }
 
-  /** Builds the project with the code that calls RheaKV, and returns its class path. */
-  private static List<Path> build(Testbed testbed) throws IOException, InterruptedException {
-    Path project = testbed.root.resolve("bench/measure/peers");
-    ProcessScope scope = testbed.scope();
-    scope.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
-    return IsolatedClient.classPath(
-        project.resolve("target/classes"), project.resolve("target/dependency"));
+  /**
+   * Its REST server listens on all addresses. So {@code bench/run} builds its project first, and
+   * then starts this program in a network namespace that has only loopback.
+   */
+  static Store ignite(Testbed testbed, ProcessScope scope, int heapMib) throws Exception {
+    List<Path> classPath =
+        IsolatedClient.classPath(testbed.root.resolve("bench/measure/peers/ignite"));
+    String jars = Joiner.on(':').join(classPath);
+    testbed.uses(IGNITE + " " + version(jars.substring(jars.lastIndexOf("ignite-runner"))));
+    int base = ProcessScope.freeBase(IntStream.range(0, 3 * SERVERS).toArray());
+    List<Long> servers = new ArrayList<>();
+    for (int i = 0; i < SERVERS; i++) {
+      ProcessBuilder command = java(testbed, scope.directory("ignite" + i), jars, heapMib);
+      List<String> words = command.command();
+      // As in the start script of Ignite's package.
+      Collections.addAll(words, "-Xms" + heapMib + "m", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=32m");
+      words.add("-XX:+ExitOnOutOfMemoryError");
+      Collections.addAll(
+          words, "io.flotilla.peers.IgniteNode", "" + i, ProcessScope.HOST, "" + base);
+      servers.add(scope.start("ignite" + i, command).pid());
+    }
+    scope.await(
+        "Ignite listens",
+        () -> IntStream.range(base, base + SERVERS).allMatch(ProcessScope::isListening));
+    Path ready = scope.directory("ignite0").resolve("ready");
+    scope.await("Ignite has its table", () -> Files.exists(ready));
+    String all = String.join(",", addresses(base));
+    Target client = scope.own(new IsolatedClient(classPath, "io.flotilla.peers.IgniteCalls", all));
+    return ready(scope, new Store(IGNITE, servers, client));
+  }
+
+  /** A server's JVM, with the options that {@code bench/run} gives this one for its client. */
+  private static ProcessBuilder java(Testbed testbed, Path home, String jars, int heapMib)
+      throws IOException {
+    ProcessBuilder command = new ProcessBuilder(ProcessScope.JAVA, "-Xmx" + heapMib + "m");
+    List<String> words = command.command();
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.matches("--add-opens.*|.*CompilerThreads|-D(sofa|io.netty).*"))
+        .forEach(words::add);
+    // It unpacks RocksDB's library there, which is none of its data.
+    Path temporary = testbed.scope().directory("peers-tmp");
+    Collections.addAll(words, "-Duser.home=" + home, "-Djava.io.tmpdir=" + temporary, "-cp", jars);
+    return command.directory(home.toFile());
   }
 
   /** Waits until as many puts in a row succeed as there are servers to take them in turn. */

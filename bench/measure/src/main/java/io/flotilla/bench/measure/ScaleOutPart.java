@@ -43,7 +43,7 @@ final class ScaleOutPart {
     }
     Table table =
         new Table("operation", "nodes", "ops/s", "speed-up over 3 nodes", "CPU quota used, %");
-    ScaleOutChart chart = new ScaleOutChart(testbed.releaseName(), CORES_A_NODE);
+    ScaleOutChart chart = new ScaleOutChart("Flotilla " + testbed.releaseNumber(), CORES_A_NODE);
     for (Workload workload : List.of(Workload.PUT, Workload.GET)) {
       List<Side> sides = stores.stream().map(store -> side(testbed, store, workload)).toList();
       List<Turns> all =

@@ -11,28 +11,17 @@ import java.util.stream.Collectors;
 
 /** What one part adds to the manual. */
 final class Section {
-  /** The block whose marker has only the part's name. */
-  static final String MAIN = "";
-
-  /** The block for the README. */
-  static final String HEADLINE = " headline";
-
   /** The part that writes this section. Its marker repeats the name. */
-  private final String part;
+  final String part;
 
-  private final Map<String, List<String>> paragraphs = new LinkedHashMap<>();
+  /** Its rows for the README. */
+  final Headline headline = new Headline();
 
+  private final List<String> paragraphs = new ArrayList<>();
   private final Map<String, String> files = new LinkedHashMap<>();
-
-  private String block = MAIN;
 
   Section(String part) {
     this.part = part;
-  }
-
-  /** Chooses the block for what is added next. */
-  void into(String chosen) {
-    block = chosen;
   }
 
   void add(Table table) {
@@ -60,7 +49,6 @@ final class Section {
 
   /** Ends the section with its command, its machine and its versions. */
   void sign(String options, Collection<String> versions, List<String> remarks) {
-    into(MAIN);
     add(
         "Measured with `bench/run {}` on {}, on {}. Versions: {}, JDK {}.{}",
         part + options,
@@ -71,17 +59,15 @@ final class Section {
         remarks.stream().map(remark -> "\n" + remark).collect(Collectors.joining()));
   }
 
-  /** The texts by the names of their markers. */
-  Map<String, String> blocks() {
-    Map<String, String> blocks = new LinkedHashMap<>();
-    paragraphs.forEach((name, texts) -> blocks.put(part + name, String.join("\n\n", texts) + "\n"));
-    return blocks;
+  /** What stands between its markers. */
+  String block() {
+    return String.join("\n\n", paragraphs) + "\n";
   }
 
   /** It is printed at once, so that a later failure does not lose it. */
   private void append(String paragraph) {
     System.out.println("\n" + paragraph);
-    paragraphs.computeIfAbsent(block, first -> new ArrayList<>()).add(paragraph);
+    paragraphs.add(paragraph);
   }
 
   private static String filled(String text, Object... values) {

@@ -9,9 +9,10 @@ import java.util.stream.IntStream;
 
 /** A Markdown table, padded so that it also reads well in a terminal. */
 final class Table {
+  private static final String INSIGNIFICANT = "†";
+
   private final List<List<String>> rows = new ArrayList<>();
   private final boolean[] isNumeric;
-  private boolean hasInsignificant;
 
   Table(String... columns) {
     rows.add(List.of(columns));
@@ -22,9 +23,7 @@ final class Table {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
       isNumeric[row.size()] |= cell instanceof Number || cell instanceof Ratio;
-      boolean isInsignificant = cell instanceof Ratio ratio && ratio.holds(1);
-      hasInsignificant |= isInsignificant;
-      row.add(Text.of(cell) + (isInsignificant ? " †" : ""));
+      row.add(cell(cell));
     }
     rows.add(row);
   }
@@ -34,11 +33,22 @@ final class Table {
     List<String> lines = new ArrayList<>();
     rows.forEach(row -> lines.add(line(column -> " " + padded(row.get(column), column) + " ")));
     lines.add(1, line(column -> "-".repeat(width(column) + 1) + (isNumeric[column] ? ":" : "-")));
-    if (hasInsignificant) {
-      lines.add(
-          "\n† The difference is not significant, because the confidence interval includes 1.");
-    }
-    return String.join("\n", lines);
+    return withFootnote(lines);
+  }
+
+  static String cell(Object value) {
+    boolean isInsignificant = value instanceof Ratio ratio && ratio.holds(1);
+    return Text.of(value) + (isInsignificant ? " " + INSIGNIFICANT : "");
+  }
+
+  /** Joins the lines of a table, and explains the mark of its cells if any has it. */
+  static String withFootnote(List<String> lines) {
+    String table = String.join("\n", lines);
+    return table.contains(INSIGNIFICANT)
+        ? Text.line(
+            "%s\n\n%s The difference is not significant, because the confidence interval includes 1.",
+            table, INSIGNIFICANT)
+        : table;
   }
 
   private String line(IntFunction<String> cell) {

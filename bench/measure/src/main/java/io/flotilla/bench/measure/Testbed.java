@@ -1,7 +1,6 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.stats.Verdict;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -27,7 +26,13 @@ final class Testbed implements AutoCloseable {
 
   private final ProcessScope own;
   private final Set<String> versions = new LinkedHashSet<>();
+  private String releaseVersion = "";
   private volatile boolean isClosed;
+
+  /** What a part does. */
+  interface Measurement {
+    void into(Section section) throws Exception;
+  }
 
   Testbed(Path root, Options options) {
     this.root = root;
@@ -40,23 +45,23 @@ final class Testbed implements AutoCloseable {
     this.own = new ProcessScope(work.resolve(data), logs);
   }
 
-  /** Runs a part, and ends all that it started. */
-  Section run(Part part) throws Exception {
-    Section section = new Section(part.toString());
+  /** Runs a part, and ends all that it started. It fails if the part lacks a figure. */
+  Section run(String part, Measurement measurement) throws Exception {
+    Section section = new Section(part);
     try {
       versions.clear();
       String commit = own.output("git", "-C", root.toString(), "log", "-1", "--format=%h");
+      releaseVersion = release.version(own);
       uses(
           "Flotilla "
-              + release.version(own)
+              + releaseVersion
               + (commit.matches("\\p{XDigit}+") ? " (commit " + commit + ")" : ""));
-      part.measure(this, section);
-      section.sign(options.changed(), versions, driver.takeRemarks());
+      measurement.into(section);
+      section.sign(options.changed(), versions, driver.remarks());
+      driver.requireAllFigures();
       return section;
-    } catch (Exception failure) {
-      driver.takeRemarks();
-      throw failure;
     } finally {
+      driver.forgetPart();
       own.clear();
     }
   }
@@ -87,13 +92,18 @@ final class Testbed implements AutoCloseable {
   }
 
   /** This release, for results that are shown without the line of versions. */
-  String releaseName() throws IOException, InterruptedException {
-    return "Flotilla " + release.version(own).replace("-SNAPSHOT", " (pre-release)");
+  String releaseNumber() {
+    return releaseVersion.replace("-SNAPSHOT", " (pre-release)");
   }
 
   /** Names a program and its version below the part's tables. */
   void uses(String version) {
     versions.add(version);
+  }
+
+  /** What {@link #uses} was told about a program: its name and its version. */
+  String versionOf(String program) {
+    return versions.stream().filter(each -> each.startsWith(program + " ")).findAny().orElseThrow();
   }
 
   /** An amount of data, or less in a smoke run. */

@@ -19,10 +19,11 @@
  * └ Turn, Turns                       the figures of a turn; of a side
  * Store                               running servers and their clients
  * ├ Servers, Setup, Release           Flotilla as it is shipped; what differs; its command
- * ├ Peers, IsolatedClient             etcd, Redis and RheaKV; a client from bench/measure/peers
+ * ├ Peers, IsolatedClient             the other stores; a client from bench/measure/peers
  * ├ PrefixReader                      a client that scans instead of getting
  * └ RedisLoad, RedisCall              connections that speak the Redis protocol; their commands
  * Section, Table, Text                the results of a part as Markdown
+ * Headline                            its rows in the README's table of rivals
  * ScaleOutChart                       the chart of the part scale-out
  * ManualWriter                        writes them between the markers of the pages
  * </pre>

@@ -44,8 +44,19 @@ final class DriverTest {
 
     assertThat(turns.get(1).rate()).isPositive();
     assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");
-    assertThat(driver.hasGaps()).isTrue();
-    assertThat(driver.takeRemarks()).contains("A benchmark round of a, get, 1 in flight failed.");
+    assertThatThrownBy(driver::requireAllFigures)
+        .hasMessageContaining("a, get, 1 in flight has no result");
+  }
+
+  @Test
+  void aRepeatedRoundIsNotedAndCostsNoFigure() throws Exception {
+    List<Store> stores = List.of(store("a", call -> call == 1), store("b", call -> false));
+
+    driver.compare(stores, GETS, new TurnSchedule(0, 1, 1));
+
+    driver.requireAllFigures();
+    assertThat(driver.hasFailures()).isTrue();
+    assertThat(driver.remarks()).contains("A benchmark round of a, get, 1 in flight failed.");
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ManualWriterTest {
 
   @Test
   void everyPartAndHeadlineHasItsPlaceInTheManual() throws IOException {
-    List<String> names = new ArrayList<>(List.of("millions headline"));
+    List<String> names = new ArrayList<>(List.of(Headline.MARKER));
     Stream.of(Part.values()).forEach(p -> names.add("" + p));
     for (String name : names) {
       new ManualWriter(CHECKOUT, temp).write(section(name, "the result of " + name + "."));
@@ -98,15 +98,38 @@ final class ManualWriterTest {
   }
 
   @Test
-  void theReadmeIsNotSigned() {
-    Section section = section("a", "long");
-    section.into(Section.HEADLINE);
-    section.add("short");
+  void aPartReplacesOnlyItsOwnRivalsInTheTableOfTheReadme() throws IOException {
+    Path root = checkout("<!-- bench/run headline -->\n<!-- end -->\n");
+    ManualWriter manual = new ManualWriter(root, root);
+    Section first = section("ignite", "");
+    first.headline.row("Ignite 3.0.0", "scan", 10, "0.7.0", 1, new Ratio(2, 1.5, 2.5));
+    Section second = section("millions", "");
+    second.headline.row("etcd 3.4.23", "put", 2_000, "0.8.0", 20, new Ratio(1, 0.5, 2));
+    second.headline.row("RheaKV 1.3.14", "put", 2_000, "0.8.0", 30, new Ratio(3, 2, 4));
+    Section third = section("ignite", "");
+    third.headline.row("Ignite 3.1.0", "put", 100, "0.9.0", 40, new Ratio(5, 4, 6));
+    third.headline.row("Ignite 3.1.0", "get", 100, "0.9.0", 50, new Ratio(7, 6, 8));
 
-    section.sign("", List.of("etcd"), List.of("A turn failed."));
+    for (Section section : List.of(first, second, third)) {
+      manual.write(section);
+    }
 
-    assertThat(section.blocks().get("a")).contains("`bench/run a`", "A turn failed.");
-    assertThat(section.blocks()).containsEntry("a headline", "short\n");
+    assertThat(Files.readString(root.resolve(PAGE)).replaceAll(" +", " ").replaceAll("-{3,}", "-"))
+        .isEqualTo(
+            """
+            <!-- bench/run headline -->
+
+            | other store | operation | keys | Flotilla | ops/s | speed-up |
+            |-|-|-:|-|-:|-:|
+            | RheaKV 1.3.14 | put | 2,000 | 0.8.0 | 30.0 | 3.00 (2.00 to 4.00) |
+            | etcd 3.4.23 | put | 2,000 | 0.8.0 | 20.0 | 1.00 (0.500 to 2.00) † |
+            | Ignite 3.1.0 | put | 100 | 0.9.0 | 40.0 | 5.00 (4.00 to 6.00) |
+            | Ignite 3.1.0 | get | 100 | 0.9.0 | 50.0 | 7.00 (6.00 to 8.00) |
+
+            † The difference is not significant, because the confidence interval includes 1.
+
+            <!-- end -->
+            """);
   }
 
   /** A second copy of a block, or one on another page, would keep its old figures. */

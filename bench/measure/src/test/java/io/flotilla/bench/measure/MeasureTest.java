@@ -30,6 +30,7 @@ final class MeasureTest {
             "jmh --previous " + root,
             "bulk --longer 0",
             "release",
+            "ignite bulk",
             "fleet --nodes 31",
             "millions --keys 9",
             "bulk --write-manual --smoke",
@@ -66,18 +67,42 @@ final class MeasureTest {
         .hasMessageContaining("apt install no-such-store");
   }
 
+  /** The start of RheaKV is such a step. */
+  @Test
+  @Tag("process")
+  void aPartThatWentOnAfterAFailedStepYieldsNothingToWrite() throws Exception {
+    installCommand();
+    try (Testbed testbed = new Testbed(root, new Options())) {
+      Driver.Event failing =
+          () -> {
+            throw new IOException("refused");
+          };
+
+      assertThatThrownBy(
+              () -> testbed.run("a", section -> testbed.driver.attempt("A start", failing)))
+          .hasMessage("figures are missing, so no page is written: A start failed");
+      assertThat(testbed.run("b", section -> section.add("whole")).block())
+          .contains("whole")
+          .doesNotContain("failed");
+    }
+  }
+
   @Test
   @Tag("process")
   void aFailedPartFailsTheRunButNotTheNextPart() throws IOException {
-    Path command = Files.createDirectories(root.resolve("deploy/bin")).resolve("flotilla");
-    Files.writeString(
-        command, "#!/bin/sh\necho flotilla 9.9.9; echo $1 >>" + root.resolve("calls") + "\n");
-    assertThat(command.toFile().setExecutable(true)).isTrue();
+    installCommand();
 
     assertThat(new Measure(root).run("bulk", "events")).isEqualTo(1);
 
     assertThat(Files.readAllLines(root.resolve("calls")))
         .filteredOn("--version"::equals)
         .hasSize(2);
+  }
+
+  private void installCommand() throws IOException {
+    Path command = Files.createDirectories(root.resolve("deploy/bin")).resolve("flotilla");
+    Files.writeString(
+        command, "#!/bin/sh\necho flotilla 9.9.9; echo $1 >>" + root.resolve("calls") + "\n");
+    assertThat(command.toFile().setExecutable(true)).isTrue();
   }
 }

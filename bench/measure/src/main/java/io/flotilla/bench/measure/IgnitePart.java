@@ -1,0 +1,101 @@
+package io.flotilla.bench.measure;
+
+import java.util.List;
+
+/**
+ * Flotilla beside Apache Ignite 3. Ignite loads too slowly for the keys of {@link MillionsPart}.
+ * Its client does not batch, and it reads under a lease, so Flotilla also runs in each of these
+ * ways.
+ */
+final class IgnitePart {
+  private static final int KEYS = 100_000;
+  private static final int VALUE_BYTES = 256;
+
+  /** With more, the first puts of a cold Ignite would wait longer than a transaction may last. */
+  private static final int FILL_OUTSTANDING = 256;
+
+  private static final Setup LEASED =
+      Setup.PLAIN.named("Flotilla, lease").with("raft:\n  lease: true");
+
+  /** A warm-up ends when the compilers rest, so these long limits cost time only when needed. */
+  private static final TurnSchedule PUTS = new TurnSchedule(240, 3, 90);
+
+  private static final TurnSchedule GETS = new TurnSchedule(120, 2, 60);
+  private static final TurnSchedule SINGLE_CALLS = new TurnSchedule(120, 1, 45);
+
+  private final Testbed testbed;
+  private final Headline headline;
+  private final long start = System.nanoTime();
+  private final int keys;
+  private final Table table =
+      new Table(
+          "operation",
+          "store",
+          "ops/s",
+          "p50, ms",
+          "p99, ms",
+          "server CPU, µs/op",
+          "speed-up over Ignite");
+
+  private IgnitePart(Testbed testbed, Headline headline) {
+    this.testbed = testbed;
+    this.headline = headline;
+    this.keys = testbed.options.isSmoke ? Driver.SHORTENED_KEYS_MAX : KEYS;
+  }
+
+  static void measure(Testbed testbed, Section section) throws Exception {
+    new IgnitePart(testbed, section.headline).measure(section);
+  }
+
+  private void measure(Section section) throws Exception {
+    Store ignite = Peers.ignite(testbed, testbed.scope().child(), Setup.PLAIN.heapMib());
+    Servers servers = testbed.start(Setup.PLAIN);
+    Store ours = servers.store();
+    Store unary = servers.unary();
+    Store leased = testbed.start(LEASED).store();
+    for (Store store : List.of(ignite, ours, leased)) {
+      new LargeKeySet(keys, VALUE_BYTES).into(store, FILL_OUTSTANDING);
+    }
+    List<Store> busy = List.of(ignite, unary, ours);
+    addHeadline("put, unbatched", compare("put", busy, Load.PUT_MANY, PUTS), 1);
+    addHeadline("get, unbatched", compare("get", busy, Load.GET_MANY, GETS), 1);
+    String put = "put, 1 in flight";
+    addHeadline(put, compare(put, List.of(ignite, ours), Load.PUT_ONE, SINGLE_CALLS), 1);
+    String get = "get, 1 in flight";
+    List<Turns> gets = compare(get, List.of(ignite, ours, leased), Load.GET_ONE, SINGLE_CALLS);
+    addHeadline(get, gets, 1);
+    addHeadline(get + ", lease", gets, 2);
+    section.add("Each store holds {} keys with {}-byte values.", keys, VALUE_BYTES);
+    section.add(table);
+  }
+
+  /** Ignite is the first of the stores. */
+  private List<Turns> compare(String call, List<Store> stores, Load load, TurnSchedule schedule)
+      throws InterruptedException {
+    Text.say("%s, %.0f s after the start", call, Driver.secondsSince(start));
+    List<Turns> all = testbed.driver.compare(stores, load.over(keys, VALUE_BYTES), schedule);
+    for (int i = 0; i < all.size(); i++) {
+      Turns turns = all.get(i);
+      table.row(
+          call,
+          stores.get(i).name(),
+          turns.rate(),
+          turns.p50Millis(),
+          turns.p99Millis(),
+          turns.serverMicros(),
+          i == 0 ? "" : turns.over(all.get(0)));
+    }
+    return all;
+  }
+
+  private void addHeadline(String call, List<Turns> all, int side) {
+    Turns ours = all.get(side);
+    headline.row(
+        testbed.versionOf(Peers.IGNITE),
+        call,
+        keys,
+        testbed.releaseNumber(),
+        ours.rate(),
+        ours.over(all.get(0)));
+  }
+}
