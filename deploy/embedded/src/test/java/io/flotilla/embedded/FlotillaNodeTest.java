@@ -86,6 +86,39 @@ final class FlotillaNodeTest {
     }
   }
 
+  @Test
+  void founderWithoutTheIdFormsNoClusterWithNodesThatHaveIt() {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      FlotillaNode second = hosts.start(2);
+      FlotillaNode third = hosts.start(3, "cluster-id=" + OTHER_ID);
+      FlotillaNode founder = hosts.start(1);
+
+      assertThatThrownBy(() -> founder.awaitReady(Duration.ofSeconds(10)))
+          .hasMessageContaining("node 3 has no data, but expects the existing cluster " + OTHER_ID);
+      assertThat(List.of(founder, second, third)).allMatch(node -> node.clusterId().isEmpty());
+    }
+  }
+
+  @Test
+  void storeThatBeganAloneOutlivesItsFirstNodeOnceItHasThree() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      FlotillaNode alone = hosts.start(1, "controllers=1=127.0.0.1:" + hosts.clientPort(1));
+      alone.awaitReady(PATIENCE);
+      alone.client().blocking().put("greeting", "hello");
+      alone.close();
+
+      List<FlotillaNode> nodes = hosts.serve("cluster-id=" + alone.clusterId().orElseThrow());
+      FlotillaClient client = nodes.get(2).client();
+      assertThat(client.admin().placement().join().getReplicas()).isEqualTo(3);
+      while (!client.admin().placement().join().getBalanced()) {
+        Thread.sleep(100);
+      }
+      nodes.get(0).close();
+
+      assertThat(client.blocking().get("greeting")).contains("hello");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"cluster-id", "cluster"})
   void singleNodeWithAnIdFormsNoCluster(String key) {

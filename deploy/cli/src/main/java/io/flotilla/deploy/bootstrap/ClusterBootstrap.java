@@ -38,8 +38,9 @@ import java.util.random.RandomGenerator;
  * {@code init} is refused if a node already has an identity. One thread.
  */
 public final class ClusterBootstrap {
+  public static final String DEFAULT_NAME = "flotilla";
+
   private static final int SUFFIX_BITS = 24;
-  private static final String DEFAULT_NAME = "flotilla";
 
   /** With its suffix, the longest id that a node takes. */
   private static final int NAME_CHARS_MAX = 112;
@@ -252,11 +253,17 @@ public final class ClusterBootstrap {
   /** Checked for all nodes first: a node that refuses later would leave the cluster half made. */
   private static void requireName(HelloResponse hello, String cluster) {
     Optional<String> mismatch = ClusterName.mismatch(hello.getClusterName(), cluster);
-    if (hello.getCluster().isEmpty() && mismatch.isPresent()) {
-      throw CommandFailure.usage(
-          "node %d: %s by --name or by another node; nothing was changed",
-          hello.getNode(), mismatch.get());
+    if (!hello.getCluster().isEmpty() || mismatch.isEmpty()) {
+      return;
     }
+    if (ClusterName.isId(hello.getClusterName())) {
+      throw CommandFailure.usage(
+          "node %d has no data, but expects the existing cluster %s; nothing was changed",
+          hello.getNode(), Printable.of(hello.getClusterName()));
+    }
+    throw CommandFailure.usage(
+        "node %d: %s by --name or by another node; nothing was changed",
+        hello.getNode(), mismatch.get());
   }
 
   private static void requireInit(int id, Result<InitResponse> answer, String cluster) {

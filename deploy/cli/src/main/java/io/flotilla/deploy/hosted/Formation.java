@@ -13,6 +13,8 @@ import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.SetPlacementRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +29,8 @@ import java.util.SortedMap;
  *
  * <p>But empty disks on all controllers look like a first start. A new cluster would then hand out
  * fencing tokens from 1 again, and serve an empty store as the truth. Only the application can tell
- * the two apart, so a node that was given the cluster's id never forms one.
+ * the two apart, so a node that was given the cluster's id never forms one. Nor does it become part
+ * of a new one: the founder chooses the name, which then fits no such node.
  */
 final class Formation implements AutoCloseable {
   private static final int SHARDS = 256;
@@ -35,14 +38,18 @@ final class Formation implements AutoCloseable {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   private final SortedMap<Integer, String> controllers;
+  private final String name;
+  private final boolean isLowest;
   private final boolean isFounder;
   private final Tls tls;
   private final FlotillaClient client;
 
   Formation(HostedSettings settings, Tls tls, List<String> endpoints) {
     this.controllers = settings.controllers();
-    this.isFounder =
-        settings.clusterId().isEmpty() && controllers.firstKey() == settings.config().node();
+    String configured = settings.config().cluster();
+    this.name = configured.isEmpty() ? ClusterBootstrap.DEFAULT_NAME : configured;
+    this.isLowest = controllers.firstKey() == settings.config().node();
+    this.isFounder = isLowest && settings.clusterId().isEmpty();
     this.tls = tls;
     this.client =
         FlotillaClient.connect(
@@ -68,6 +75,18 @@ final class Formation implements AutoCloseable {
     if (!isOwned(admin)) {
       throw CommandFailure.of(Exit.UNAVAILABLE, "some shards have no group yet");
     }
+    if (isLowest && replicas() > 1) {
+      replicate(admin);
+    }
+  }
+
+  /** Placement would spread the only copies of a store that began alone over its new nodes. */
+  private void replicate(AdminClient admin) {
+    PlacementResponse placement = Await.end(admin.placement());
+    if (placement.getEnabled() && placement.getReplicas() == 1) {
+      var request = SetPlacementRequest.newBuilder().setEnabled(true).setReplicas(replicas());
+      var unused = Await.end(admin.setPlacement(request.build()));
+    }
   }
 
   /** A founder that was interrupted may have initialized too few controllers to get an answer. */
@@ -83,7 +102,7 @@ final class Formation implements AutoCloseable {
   private void initializeControllers() {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos())
-          .carryOut(new ClusterBootstrap.Plan("", controllers, SHARDS, replicas()));
+          .carryOut(new ClusterBootstrap.Plan(name, controllers, SHARDS, replicas()));
     }
   }
 
