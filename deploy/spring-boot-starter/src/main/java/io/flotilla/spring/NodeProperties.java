@@ -1,5 +1,7 @@
 package io.flotilla.spring;
 
+import static java.util.stream.Collectors.joining;
+
 import io.flotilla.spring.FlotillaProperties.TestKit;
 import java.util.List;
 import java.util.Locale;
@@ -46,10 +48,16 @@ final class NodeProperties implements Condition {
           .ifBound(
               values -> {
                 settings.keySet().removeIf(spelling -> lettersOf(spelling).equals(lettersOf(name)));
-                settings.put(name, String.join(",", values));
+                settings.put(
+                    name, values.stream().map(NodeProperties::element).collect(joining(",")));
               });
     }
     return settings;
+  }
+
+  /** The node drops an empty element of a list unless it has quotes. */
+  private static String element(String value) {
+    return value.isEmpty() ? "''" : value;
   }
 
   /** What all spellings of a name share. An element of a list has an index at its end. */

@@ -85,7 +85,9 @@ final class EmbeddedNodeTest {
 
   @Test
   void shutdownReleasesTheLocksBeforeTheNodeStops() throws IOException {
-    ApplicationContextRunner application = withNode(settings(1));
+    // Spring's YAML reader turns "off" into "false".
+    ApplicationContextRunner application =
+        withNode(settings(1)).withPropertyValues("flotilla.server.listen.redis=false");
     for (int start = 0; start < 2; start++) {
       application.run(
           context -> {
@@ -129,6 +131,7 @@ final class EmbeddedNodeTest {
     TestPropertyValues.of(
             "flotilla.server.controllers[0]=1=a:1",
             "flotilla.server.controllers[1]=2=b:1",
+            "flotilla.server.feed.previous-values[0]=",
             "flotilla.server.limits.logTail=1MiB",
             "flotilla.server.limits.disk-reserve=1MiB")
         .applyTo(environment);
@@ -139,6 +142,7 @@ final class EmbeddedNodeTest {
         .isEqualTo(
             Map.of(
                 "controllers", "1=a:1,2=b:1",
+                "feed.previous-values", "''",
                 "limits.log-tail", "1MiB",
                 "limits.disk-reserve", "2MiB",
                 "node.id", "2"));

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import io.flotilla.base.rpc.HostPort;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -58,7 +59,8 @@ public record RedisConfig(
   private static Optional<HostPort> address(Settings settings, Keys key, int place)
       throws ConfigException {
     // The word lets a variable switch off what a package's file has switched on.
-    if (settings.text(key, "off").equals("off")) {
+    // Other programs' YAML readers, such as Spring's, turn it into "false".
+    if (List.of("off", "false").contains(settings.text(key, "off"))) {
       return Optional.empty();
     }
     return Optional.of(settings.address(key, place));
