@@ -1,6 +1,7 @@
 package io.flotilla.client.feed;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
@@ -35,6 +36,11 @@ public record FeedSpec(
   /** The keys that start with {@code prefix}, from now. */
   public static FeedSpec prefix(ByteString prefix) {
     return new FeedSpec(prefix, Optional.empty(), INTERVAL_DEFAULT);
+  }
+
+  /** The same for a prefix in UTF-8. */
+  public static FeedSpec prefix(String prefix) {
+    return prefix(Utf8.encode(prefix));
   }
 
   /** Starts with the first change after {@code position}. */
