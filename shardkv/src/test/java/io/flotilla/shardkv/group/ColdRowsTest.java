@@ -32,6 +32,7 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,6 +129,30 @@ class ColdRowsTest {
     assertThat(heard).containsExactly("fetched");
     assertThat(machine.prefetch(entries(onLargeKey(new Change.Append(bytes("x")))), () -> {}))
         .as("the value is still only in its file")
+        .isTrue();
+  }
+
+  @Test
+  void smallCommandsLoadOnlySomeOfManyLargeValues() {
+    Change largest = new Change.Put(ByteString.copyFrom(new byte[1 << 20]));
+    List<ByteString> keys = IntStream.range(0, 12).mapToObj(i -> bytes("large" + i)).toList();
+    keys.forEach(key -> apply(new KvCommand.Mutate(SHARD, OpId.NONE, key, largest)));
+    checkpointAndReopen();
+    List<Entry> appends =
+        entries(
+            keys.stream()
+                .map(
+                    key ->
+                        new KvCommand.Mutate(SHARD, OpId.NONE, key, new Change.Append(bytes(""))))
+                .toArray(KvCommand[]::new));
+    assertThat(machine.prefetch(appends, () -> heard.add("fetched"))).isTrue();
+    readLoop.run();
+    simulation.runFor(HOUR);
+
+    assertThat(heard).containsExactly("fetched");
+    assertThat(machine.prefetch(appends.subList(0, 1), () -> {})).isFalse();
+    assertThat(machine.prefetch(appends.subList(11, 12), () -> {}))
+        .as("the last value is still only in its file")
         .isTrue();
   }
 

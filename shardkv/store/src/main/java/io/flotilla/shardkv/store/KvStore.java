@@ -93,8 +93,9 @@ public interface KvStore extends CheckedDirectory {
   }
 
   /**
-   * Loads {@code rows} from files into memory, so that a following {@link #get} does not block.
-   * Also prepares one {@link #head} for each of {@code heads}, instead of those prepared earlier.
+   * Loads {@code rows} from files into memory, up to some megabytes, so that a following {@link
+   * #get} does not block. Also prepares one {@link #head} for each of {@code heads}, instead of
+   * those prepared earlier.
    *
    * @return false if there is nothing to wait for, or if too many reads are waiting; otherwise
    *     {@code then} is called later, once, on the loop; the store may be closed by then

@@ -46,6 +46,9 @@ final class OnDiskRows {
 
   private static final long PAUSED_BYTES_A_SECOND = 2 << 20;
 
+  /** A few small commands can name rows of a megabyte each, and together exceed the heap. */
+  private static final long BATCH_BYTES_MAX = 8 << 20;
+
   /** A larger store caches one of so many rows. */
   private static final int CACHED_OF = 7;
 
@@ -202,8 +205,8 @@ final class OnDiskRows {
   /** Receives rows. */
   interface Found {
     /**
-     * One result per requested key. {@code areNewest} is false if the checkpoint was replaced
-     * meanwhile.
+     * One result per requested key, in order, until they exceed {@link #BATCH_BYTES_MAX}. {@code
+     * areNewest} is false if the checkpoint was replaced meanwhile.
      */
     void rows(List<Optional<Row>> rows, boolean areNewest);
   }
@@ -234,8 +237,15 @@ final class OnDiskRows {
           if (isRefusable && seams.backlog().isFull()) {
             return rows;
           }
+          long bytes = 0;
           for (RowKey key : keys) {
-            rows.add(view.get(key.namespace(), key.kind(), key.key()));
+            // A row that is not kept is still read, so that the group's loop finds it in the page
+            // cache.
+            Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
+            if (bytes < BATCH_BYTES_MAX) {
+              rows.add(row);
+              bytes += row.isPresent() ? row.get().value().size() : 0;
+            }
           }
           seams.backlog().add(rows);
           return rows;

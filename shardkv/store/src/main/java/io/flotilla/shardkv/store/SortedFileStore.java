@@ -276,7 +276,7 @@ public final class SortedFileStore implements KvStore {
         heads,
         /* isRefusable= */ false,
         (found, areNewest) -> {
-          for (int i = 0; i < rows.size() && areNewest; i++) {
+          for (int i = 0; i < found.size() && areNewest; i++) {
             RowKey row = rows.get(i);
             recent.remember(row.namespace(), row.kind(), row.key(), found.get(i));
           }
