@@ -119,6 +119,23 @@ final class PreviousValuesTest extends WatchScene {
   }
 
   @Test
+  void smallWritesOverLargeValuesReachTheDiskHistoryOneByOne() {
+    restartWith(KEPT);
+    List<String> keys = IntStream.range(0, 60).mapToObj(i -> KEY + i).toList();
+    String large = "x".repeat(30_000);
+    keys.forEach(key -> put(key, large));
+
+    // Gathered for one write, their previous values would exceed the whole history.
+    keys.stream().map(key -> client.put(key, "small")).toList().forEach(scene::await);
+    scene.pass(2 * SECOND);
+
+    ByteString late = copyFromUtf8(keys.get(50));
+    long version = scene.await(client.getVersioned(late)).orElseThrow().version();
+    WatchReader reader = read(WatchSpec.key(late).withPrevious().afterVersion(version - 1));
+    assertThat(previousOf(reader, 1)).containsExactly(large);
+  }
+
+  @Test
   void aStartOutsideThePrefixesIsRefused() {
     restartWith(KEPT);
 
