@@ -1,6 +1,12 @@
 package io.flotilla.bench.measure;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.bench.load.Target;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Flotilla beside Apache Ignite 3. Ignite loads too slowly for the keys of {@link MillionsPart}.
@@ -37,6 +43,29 @@ final class IgnitePart {
           "server CPU, µs/op",
           "speed-up over Ignite");
 
+  /**
+   * A client whose puts visit all keys in a scattered order. Among so few keys, random puts in
+   * flight would often meet, and Ignite retries the later one without a pause until the key is
+   * free.
+   */
+  private record Apart(Target client, int keys, AtomicLong puts) implements Target {
+    private static final int PRIME = 7_919;
+
+    static Store of(Store store, int keys) {
+      return store.through(store.name(), new Apart(store.client(), keys, new AtomicLong()));
+    }
+
+    @Override
+    public CompletableFuture<Optional<ByteString>> get(ByteString key) {
+      return client.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Void> put(ByteString key, ByteString value) {
+      return client.put(LargeKeySet.key((int) (puts.incrementAndGet() * PRIME % keys)), value);
+    }
+  }
+
   private IgnitePart(Testbed testbed, Headline headline) {
     this.testbed = testbed;
     this.headline = headline;
@@ -56,7 +85,7 @@ final class IgnitePart {
     for (Store store : List.of(ignite, ours, leased)) {
       new LargeKeySet(keys, VALUE_BYTES).into(store, FILL_OUTSTANDING);
     }
-    List<Store> busy = List.of(ignite, unary, ours);
+    List<Store> busy = Stream.of(ignite, unary, ours).map(store -> Apart.of(store, keys)).toList();
     addHeadline("put, unbatched", compare("put", busy, Load.PUT_MANY, PUTS), 1);
     addHeadline("get, unbatched", compare("get", busy, Load.GET_MANY, GETS), 1);
     String put = "put, 1 in flight";

@@ -119,6 +119,10 @@ public final class IgniteNode {
             + " WHERE zone_name = 'BENCH' AND partition_state = 'HEALTHY'";
     try (var rows = ignite.sql().execute(null, query)) {
       return rows.next().longValue(0);
+    } catch (IgniteException early) {
+      // A cold JVM can exceed the time that Ignite allows for planning a query.
+      System.err.println("The replicas cannot be counted yet: " + early);
+      return 0;
     }
   }
 }
