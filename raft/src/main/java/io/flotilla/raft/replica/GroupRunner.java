@@ -359,9 +359,13 @@ public final class GroupRunner<R>
     }
   }
 
-  /** First half of a turn: closes the turn's reads into one round and drains the core. */
-  public Ready takeReady(List<WalRecord> into) {
-    reads.startRounds();
+  /**
+   * First half of a turn: closes the turn's reads into one round and drains the core.
+   *
+   * @param isAlone whether no other replica of the node has work in this turn
+   */
+  public Ready takeReady(List<WalRecord> into, boolean isAlone) {
+    reads.startRounds(isAlone);
     Ready ready = core.ready();
     GroupStatus status = core.status();
     reads.commitSent(status.commitIndex());

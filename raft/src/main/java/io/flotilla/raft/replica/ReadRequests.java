@@ -93,22 +93,26 @@ final class ReadRequests {
     return false;
   }
 
-  /** Closes the turn's reads into one round of each kind. */
-  void startRounds() {
+  /**
+   * Closes the turn's reads into one round of each kind.
+   *
+   * @param isAlone false if other groups have work, whose frames go to all peers anyway
+   */
+  void startRounds(boolean isAlone) {
     core.expectLongReadRounds(timer.areLong());
     if (own.hasAsked()) {
-      startOwn();
+      startOwn(isAlone);
     }
     if (forwarded.hasAsked() && !core.readAnywhere(forwarded.startRound())) {
       forwarded.lose(0);
     }
   }
 
-  private void startOwn() {
+  private void startOwn(boolean isAlone) {
     long round = own.startRound();
     timer.start(round);
     lease.asking(round, core.leaseBasis());
-    if (own.isLone() && !timer.areLong() && core.readWithOnePeer(round)) {
+    if (isAlone && own.isLone() && !timer.areLong() && core.readWithOnePeer(round)) {
       widenAtNanos = loop.nanoTime() + ONE_PEER_NANOS;
       if (widening.isEmpty()) {
         widenWhenDue();
