@@ -35,6 +35,9 @@ public final class Fitness {
    */
   public static final Duration LOG_WAIT_MAX = Duration.ofSeconds(2);
 
+  /** A stalled log whose write waits longer than that commits nothing for them. */
+  public static final Duration LOG_HANGS_AFTER = Duration.ofSeconds(10);
+
   /** So many unplanned restarts make a node unstable. */
   public static final int RESTARTS_UNSTABLE = 3;
 

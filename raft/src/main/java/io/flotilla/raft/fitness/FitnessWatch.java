@@ -36,6 +36,7 @@ public final class FitnessWatch {
   private long millis;
   private int restarts;
   private boolean areCheckpointsFailing;
+  private boolean doCheckpointsBlock;
   private boolean isPortClosed;
   private Runnable onStable = () -> {};
 
@@ -66,6 +67,7 @@ public final class FitnessWatch {
   public void sample(Collection<GroupRunner<?>> active, boolean isPortClosed) {
     this.isPortClosed = isPortClosed;
     areCheckpointsFailing = active.stream().anyMatch(GroupRunner::areCheckpointsFailing);
+    doCheckpointsBlock = active.stream().anyMatch(GroupRunner::doCheckpointsBlock);
     log.sample();
     long now = loop.nanoTime();
     millis += Math.min(STEP_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(now - sampledNanos));
@@ -117,7 +119,8 @@ public final class FitnessWatch {
     FitnessReport.Builder report =
         FitnessReport.newBuilder()
             .setLogStalled(log.isStalled())
-            .setCheckpointsFailing(areCheckpointsFailing)
+            .setCheckpointsFailing(areCheckpointsFailing || doCheckpointsBlock)
+            .setCheckpointsBlock(doCheckpointsBlock)
             .setPortClosed(isPortClosed);
     if (restarts > 0) {
       long leftNanos = Math.max(0, stableNanos - loop.nanoTime());

@@ -101,10 +101,14 @@ public final class GroupHealth {
     return members().hasQuorum(this::works);
   }
 
-  /** Whether its majority needs a lagging voter, so that no write commits until that catches up. */
+  /**
+   * Whether no write commits although it has a majority. That needs a voter that lags or whose log
+   * hangs, or else the leader waits for a checkpoint.
+   */
   public boolean isStalled() {
     return hasMajority()
-        && !members().hasQuorum(voter -> works(voter) && verdict(voter) != Verdict.LAGGING);
+        && (!members().hasQuorum(this::acknowledges)
+            || reportOf(newest.getLeaderNode()).getFitness().getCheckpointsBlock());
   }
 
   public boolean isAvailable() {
@@ -222,6 +226,14 @@ public final class GroupHealth {
   private boolean isLeading(int node) {
     ReplicaStatus replica = replicas.get(node);
     return replica != null && replica.getLeader();
+  }
+
+  private boolean acknowledges(int voter) {
+    NodeHealth node = reportOf(ReplicaNumber.node(voter));
+    boolean hangs =
+        node.getFitness().getLogStalled()
+            && node.getLogWaitMs() > Fitness.LOG_HANGS_AFTER.toMillis();
+    return works(voter) && verdict(voter) != Verdict.LAGGING && !hangs;
   }
 
   private boolean works(int voter) {

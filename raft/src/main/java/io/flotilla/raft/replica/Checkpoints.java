@@ -24,6 +24,9 @@ final class Checkpoints {
   /** Backoff while writes wait for the checkpoint; 1 s. */
   private static final int TICKS_BEFORE_HURRY = 20;
 
+  /** Under load, writes wait for a checkpoint now and then, but not for this long; 20 s. */
+  private static final int TICKS_BEFORE_BLOCKING = 400;
+
   /** A group counts as quiet after this long with few writes; 5 s. */
   private static final int TICKS_BEFORE_QUIET = 100;
 
@@ -49,6 +52,7 @@ final class Checkpoints {
   private long bytesAtQuiet;
   private int ticksQuiet;
   private int ticksToRetry;
+  private int ticksAwaited;
 
   /** The failures since the last success, apart from those for lack of space. */
   private int failuresInRow;
@@ -95,6 +99,23 @@ final class Checkpoints {
     }
     maybeStart();
     checkQuiet();
+  }
+
+  /** Counts a tick in which writes may have waited for this replica's next checkpoint. */
+  void countWait(boolean isLogTooLong) {
+    boolean isAwaited =
+        !isIdle()
+            && (isLogTooLong || machine.room() != StateMachine.Room.ENOUGH)
+            && failure.filter(DiskException.Full.class::isInstance).isEmpty();
+    ticksAwaited = isAwaited ? Math.min(TICKS_BEFORE_BLOCKING, ticksAwaited + 1) : 0;
+  }
+
+  /**
+   * Whether writes have long waited for one checkpoint. That also finds one that hangs, which its
+   * duration alone cannot tell from a large one.
+   */
+  boolean blockWrites() {
+    return ticksAwaited == TICKS_BEFORE_BLOCKING;
   }
 
   private void checkQuiet() {
@@ -195,6 +216,7 @@ final class Checkpoints {
         StateMachine.CheckpointDone.of(
             () -> {
               failure = Optional.empty();
+              ticksAwaited = 0;
               newest = header.position();
               bytesAtNewest = bytes;
               onDurable.accept(newest);

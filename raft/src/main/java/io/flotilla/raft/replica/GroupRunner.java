@@ -186,6 +186,11 @@ public final class GroupRunner<R>
     return !isClosed() && checkpoints.keepsFailing();
   }
 
+  /** Whether writes have long waited for a checkpoint that fails or hangs. */
+  public boolean doCheckpointsBlock() {
+    return !isClosed() && checkpoints.blockWrites();
+  }
+
   /** Writes a checkpoint now, if there is anything new. */
   @Override
   public void checkpoint() {
@@ -309,6 +314,7 @@ public final class GroupRunner<R>
     snapshots.tick();
     retained.tick();
     checkpoints.tick();
+    checkpoints.countWait(ports.budget().isAtBound());
     handle.tick();
     ports.stalls().tick(core, applier, snapshots);
     // No event signals that another group's checkpoint has freed memory, so poll.

@@ -64,7 +64,12 @@ public final class LogBudget {
 
   /** Whether proposals are refused. */
   boolean isSpent() {
-    return isDiskFull || bytes >= bytesMax;
+    return isDiskFull || isAtBound();
+  }
+
+  /** Whether only a checkpoint makes room for more proposals. */
+  boolean isAtBound() {
+    return bytes >= bytesMax;
   }
 
   /** Rises from 0 to 1 over the last quarter of the bound. */

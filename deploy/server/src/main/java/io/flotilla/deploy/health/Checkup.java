@@ -309,6 +309,12 @@ public final class Checkup implements JsonText {
           "flotilla ctl placement --copy-rate unlimited");
     }
     checkUpgrade(controller);
+    // Placement takes a node whose client port it does not reach for one that is down.
+    if (reports.byNode().values().stream()
+        .flatMap(node -> node.getUnreachedList().stream())
+        .anyMatch(reports.byNode()::containsKey)) {
+      return;
+    }
     for (String warning : controller.status().getWarningsList()) {
       // The controller repeats what a slow node has reported itself.
       if (health.problems().stream().noneMatch(warning::startsWith)) {

@@ -142,7 +142,7 @@ final class Diagnosis {
                 node.getFitness().getCheckpointsFailing()
                     || (node.getCheckpointsFailing() && !node.getDiskFull())),
         "checkpoints cannot be written",
-        "flotilla ctl compact --wait reports the cause");
+        "flotilla ctl compact --wait reports the cause; if it hangs too, check the disk");
   }
 
   /** A rejected node has changed nothing, so it leaves the verdict as it is. */
@@ -269,7 +269,9 @@ final class Diagnosis {
 
   private void addSlowness(NodeHealth report) {
     int node = report.getNode();
-    String drain = adviseDrain(", or", node);
+    boolean isEverywhere =
+        nodes.values().stream().allMatch(each -> each.getFitness().getLogStalled());
+    String drain = isEverywhere ? "" : adviseDrain(", or", node);
     if (report.getFitness().getLogStalled()) {
       add(
           Urgency.WARNING,
@@ -323,7 +325,10 @@ final class Diagnosis {
         GroupHealth::isStalled,
         group -> "cannot commit writes" + faults(group),
         Urgency.CRITICAL,
-        group -> "bring the missing replicas back, or wait until the lagging ones have caught up");
+        group ->
+            group.votersThatAre(Verdict.IMPAIRED).isEmpty()
+                ? "bring the missing replicas back, or wait until the lagging ones have caught up"
+                : "repair the disks of those nodes; their data is intact, so force no recovery");
     addProblem(
         group -> !group.diverged().isEmpty(),
         group -> "has replicas that differ, on nodes " + group.diverged(),

@@ -20,6 +20,8 @@ import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes, of which some respond and vote, but have a failing disk or a closed port. */
 @Tag("slow")
@@ -132,6 +135,46 @@ final class HalfBrokenNodeTest {
   }
 
   @Test
+  void nodeWhoseCheckpointHangsStopsLeadingOnceWritesWaitForIt() {
+    int node = scene.leader(1).orElseThrow();
+    node(node).stallCheckpoints(ENDLESS_NANOS);
+    writeUntil(() -> !faultsOf(node).isEmpty());
+    write(10 * SECOND);
+
+    assertThat(faultsOf(node)).containsExactly(NodeFault.FAILING_CHECKPOINTS);
+    assertThat(SlowNode.leads(node(node))).isZero();
+    assertThat(health.groups()).allMatch(group -> group.isAvailable());
+    assertThat(mayStop()).containsExactly(node);
+    keys.forEach(key -> scene.await(SECOND, client.put(key, key)));
+  }
+
+  @Test
+  void groupsAreUnavailableOnceFailingCheckpointsStopAllWrites() {
+    IntStream.rangeClosed(1, 3).forEach(node -> strike(node, NodeFault.FAILING_CHECKPOINTS));
+    writeUntil(() -> health.groups().stream().noneMatch(group -> group.isAvailable()));
+
+    CompletableFuture<?> refused = client.put(keys.get(0), VALUE);
+    simulation.runFor(15 * SECOND);
+    assertThat(refused).isCompletedExceptionally();
+    assertThat(mayStop()).isNotEmpty();
+
+    IntStream.rangeClosed(1, 3).forEach(this::repair);
+    write(25 * SECOND);
+    assertThat(health.groups()).allMatch(group -> group.isAvailable() && !group.isDegraded());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void groupsAreUnavailableIfTheLogsOfAMajorityHang(int hanging) {
+    for (int node = 1; node <= hanging; node++) {
+      scene.node(node).disk().delaySyncs(ENDLESS_NANOS, ENDLESS_NANOS);
+    }
+    write(25 * SECOND);
+
+    assertThat(health.groups()).allMatch(group -> group.isAvailable() == (hanging == 1));
+  }
+
+  @Test
   void oneSlowFsyncIsNoAlarm() {
     scene.node(3).disk().delaySyncs(4 * SECOND, 4 * SECOND);
     assertThat(health.mayStop(1, this::write)).isTrue();
@@ -155,6 +198,13 @@ final class HalfBrokenNodeTest {
       write(STEP_NANOS);
       assertThat(health.groups())
           .allMatch(group -> group.votersThatAre(Verdict.IMPAIRED).isEmpty());
+    }
+  }
+
+  private void writeUntil(BooleanSupplier isReached) {
+    for (int rounds = 0; !isReached.getAsBoolean(); rounds++) {
+      assertThat(rounds).as("rounds of writes").isLessThan(100);
+      write(10 * SECOND);
     }
   }
 
