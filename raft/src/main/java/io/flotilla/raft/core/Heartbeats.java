@@ -2,7 +2,6 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.Quiesce;
-import java.util.Optional;
 
 /**
  * Sends a leader's heartbeats (5.2), periodically and on demand. They carry the commit index and
@@ -14,9 +13,6 @@ final class Heartbeats {
   private final Quiescence quiescence;
   private long dueNanos;
   private boolean isWanted;
-
-  /** The peer whose reply has last confirmed a read, in this heartbeat interval; 0 if none. */
-  private int quickest;
 
   Heartbeats(Replica replica, ProgressTracker peers, Quiescence quiescence) {
     this.replica = replica;
@@ -31,7 +27,6 @@ final class Heartbeats {
     if (now - dueNanos >= 0) {
       dueNanos = now + replica.config().heartbeatNanos();
       isWanted = true;
-      quickest = 0;
       peers.all().forEach(Progress::heartbeatDue);
       quiescence.beat();
     }
@@ -46,25 +41,17 @@ final class Heartbeats {
     return isWanted;
   }
 
-  /** The reply of {@code peer} has completed the quorum of a read round. */
-  void confirmedBy(Progress peer) {
-    quickest = peer.peer();
-  }
-
-  /** The peer that can confirm a read alone, and has just been the first to do so. */
-  Optional<Progress> quickest() {
-    return peers.find(quickest).filter(peers::isQuorumWith);
-  }
-
   /** Sends the scheduled heartbeat, if any, to all peers. */
   void emit(long readRound) {
     if (isWanted) {
       isWanted = false;
+      // Asking only a quorum is slower, even for a lone read, and a stalled follower would delay
+      // it.
       peers.all().forEach(peer -> send(peer, readRound));
     }
   }
 
-  void send(Progress peer, long readRound) {
+  private void send(Progress peer, long readRound) {
     // SAFETY heartbeat-commits-what-matched: a follower commits only what it is known to have
     long commit = Math.min(peer.match(), replica.log().commitIndex());
     peer.removal().told(commit);

@@ -27,8 +27,8 @@ import java.util.TreeMap;
  * The leader of one term: appends, replicates, commits, confirms reads, and steps down when no
  * quorum responds.
  *
- * <p>Proposals and the leader's own reads send nothing themselves, except a lone read. {@link
- * #emit} sends for all of them at the end of the turn, so they share their messages.
+ * <p>Proposals and the leader's own reads send nothing themselves. {@link #emit} sends for all of
+ * them at the end of the turn, so they share their messages.
  */
 final class Leader implements Role {
   /** No extra log is kept for a peer that is silent for this many maximum election timeouts. */
@@ -153,27 +153,6 @@ final class Leader implements Role {
     reads.add(readId);
   }
 
-  /** See {@link RaftCore#readWithOnePeer}. */
-  boolean readWithOnePeer(long readId) {
-    Optional<Progress> peer = heartbeats.quickest();
-    // Under load, each follower is busy at times, and the first of two replies comes sooner.
-    boolean isIdle = reads.isEmpty() && log.commitIndex() == log.lastIndex();
-    if (peer.isEmpty() || !isIdle || !commitment.hasBegun()) {
-      return false;
-    }
-    readIndex(readId);
-    openRound();
-    heartbeats.send(peer.get(), reads.openRound());
-    return true;
-  }
-
-  /** See {@link RaftCore#askAllPeers}. */
-  void askAllPeers() {
-    if (reads.openRound() > 0) {
-      heartbeats.hurry();
-    }
-  }
-
   /** More of the local log is durable; the leader counts like any other voter. */
   void persisted() {
     commitment.advance();
@@ -245,8 +224,9 @@ final class Leader implements Role {
       return;
     }
     if (mayOpenRound()) {
-      openRound();
+      reads.open(replica.nextReadRound(), log.commitIndex());
       heartbeats.hurry();
+      confirmReads();
     }
     if (replicationWanted) {
       replicationWanted = false;
@@ -308,11 +288,7 @@ final class Leader implements Role {
 
   private void heartbeatAnswered(Progress peer, HeartbeatReply reply) {
     peer.acknowledgedRound(reply.readRound());
-    boolean wasOpen = reads.openRound() > 0;
     confirmReads();
-    if (wasOpen && reads.openRound() == 0) {
-      heartbeats.confirmedBy(peer);
-    }
     changes.heardFrom(peer.peer());
     if (peer.heartbeatAnswered()) {
       replicator.ask(peer);
@@ -342,11 +318,6 @@ final class Leader implements Role {
 
   private boolean mayOpenRound() {
     return commitment.hasBegun() && reads.mayOpen(replica.areReadRoundsLong());
-  }
-
-  private void openRound() {
-    reads.open(replica.nextReadRound(), log.commitIndex());
-    confirmReads();
   }
 
   private void confirmReads() {

@@ -205,24 +205,6 @@ public final class RaftCore {
   }
 
   /**
-   * Like {@link #readIndex}, but an idle leader asks only the follower that was first to confirm
-   * the last read. If no grant follows soon, call {@link #askAllPeers}, or the read waits for the
-   * next periodic heartbeat.
-   *
-   * @return false if nothing was requested, because the read needs an ordinary round
-   */
-  public boolean readWithOnePeer(long readId) {
-    return replica.role() instanceof Leader leader && leader.readWithOnePeer(readId);
-  }
-
-  /** Sends the read round that is under way, if any, to all peers. */
-  public void askAllPeers() {
-    if (replica.role() instanceof Leader leader) {
-      leader.askAllPeers();
-    }
-  }
-
-  /**
    * Sets whether a round of reads takes long. Each turn's reads then start their own round at once.
    * Otherwise they gather while two rounds are under way, which saves messages.
    */

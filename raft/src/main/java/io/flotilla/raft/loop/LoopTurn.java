@@ -45,7 +45,7 @@ public final class LoopTurn {
     List<Part> parts = new ArrayList<>(runners.size());
     acks.sendDue();
     for (GroupRunner<?> runner : runners) {
-      Ready ready = runner.takeReady(records, /* isAlone= */ runners.size() == 1);
+      Ready ready = runner.takeReady(records);
       parts.add(new Part(runner, ready, runner.backlog() + ready.committed().size()));
       for (Outbound out : ready.sendNow()) {
         links.send(runner.id(), runner.replica(), out.to(), out.message());

@@ -95,7 +95,7 @@ public final class GroupRunner<R>
             new SnapshotReplica(this, core, machine, applier, checkpoints, records, ports),
             ports.snapshotLoops());
     this.retained = new RetainedLog(id, core, applier, snapshots, ports);
-    this.reads = new ReadRequests(core, applier, config, ports, this::wake);
+    this.reads = new ReadRequests(core, applier, config, ports);
     this.handle =
         new GroupHandle<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
   }
@@ -365,13 +365,9 @@ public final class GroupRunner<R>
     }
   }
 
-  /**
-   * First half of a turn: closes the turn's reads into one round and drains the core.
-   *
-   * @param isAlone whether no other replica of the node has work in this turn
-   */
-  public Ready takeReady(List<WalRecord> into, boolean isAlone) {
-    reads.startRounds(isAlone);
+  /** First half of a turn: closes the turn's reads into one round and drains the core. */
+  public Ready takeReady(List<WalRecord> into) {
+    reads.startRounds();
     Ready ready = core.ready();
     GroupStatus status = core.status();
     reads.commitSent(status.commitIndex());

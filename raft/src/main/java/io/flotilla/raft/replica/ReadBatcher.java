@@ -71,11 +71,6 @@ final class ReadBatcher {
     return rounds.isEmpty();
   }
 
-  /** Whether exactly one read waits. */
-  boolean isLone() {
-    return waiting == 1;
-  }
-
   boolean hasAsked() {
     return !asked.isEmpty();
   }

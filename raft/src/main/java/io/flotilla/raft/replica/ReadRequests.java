@@ -1,7 +1,5 @@
 package io.flotilla.raft.replica;
 
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
@@ -20,16 +18,11 @@ import java.util.Optional;
  * forwarded to the leader. Owned by the loop.
  */
 final class ReadRequests {
-  /** A stalled follower delays a lone read by at most this long. */
-  private static final long ONE_PEER_NANOS = 2_000_000;
-
   private final RaftCore core;
   private final Applier<?> applier;
   private final Lease lease;
   private final PeerLinks links;
   private final RoundTimer timer;
-  private final EventLoop loop;
-  private final Runnable wake;
 
   /** Timeout of a forwarded read, in ticks. */
   private final int ticksWithoutAnswer;
@@ -42,15 +35,7 @@ final class ReadRequests {
   /** The highest commit index that may have been sent to peers. */
   private long sentCommit;
 
-  /** One timer serves many lone reads, because a timer for each would cost what they save. */
-  private Optional<Timeout> widening = Optional.empty();
-
-  private long widenAtNanos;
-
-  ReadRequests(
-      RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports, Runnable wake) {
-    this.loop = ports.loop();
-    this.wake = wake;
+  ReadRequests(RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports) {
     this.core = core;
     this.applier = applier;
     this.lease = ports.lease();
@@ -93,46 +78,23 @@ final class ReadRequests {
     return false;
   }
 
-  /**
-   * Closes the turn's reads into one round of each kind.
-   *
-   * @param isAlone false if other groups have work, whose frames go to all peers anyway
-   */
-  void startRounds(boolean isAlone) {
+  /** Closes the turn's reads into one round of each kind. */
+  void startRounds() {
     core.expectLongReadRounds(timer.areLong());
     if (own.hasAsked()) {
-      startOwn(isAlone);
+      startOwn();
     }
     if (forwarded.hasAsked() && !core.readAnywhere(forwarded.startRound())) {
       forwarded.lose(0);
     }
   }
 
-  private void startOwn(boolean isAlone) {
+  private void startOwn() {
     long round = own.startRound();
     timer.start(round);
     lease.asking(round, core.leaseBasis());
-    if (isAlone && own.isLone() && !timer.areLong() && core.readWithOnePeer(round)) {
-      widenAtNanos = loop.nanoTime() + ONE_PEER_NANOS;
-      if (widening.isEmpty()) {
-        widenWhenDue();
-      }
-    } else if (!core.readIndex(round)) {
+    if (!core.readIndex(round)) {
       own.lose(core.status().leader());
-    }
-  }
-
-  private void widenWhenDue() {
-    widening = Optional.empty();
-    if (own.isIdle()) {
-      return;
-    }
-    long leftNanos = widenAtNanos - loop.nanoTime();
-    if (leftNanos > 0) {
-      widening = Optional.of(loop.schedule(leftNanos, this::widenWhenDue));
-    } else {
-      core.askAllPeers();
-      wake.run();
     }
   }
 
@@ -206,7 +168,6 @@ final class ReadRequests {
 
   /** Refuses all pending reads. */
   void close() {
-    widening.ifPresent(Timeout::cancel);
     own.lose(0);
     forwarded.lose(0);
   }
