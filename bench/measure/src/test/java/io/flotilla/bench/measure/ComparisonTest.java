@@ -151,7 +151,7 @@ final class ComparisonTest {
           machine.compare(MINUTE, machine.store(0, 100, 0), machine.compiling(1, coldSeconds));
 
       assertThat(turns.get(1).over(turns.get(0)).value()).isCloseTo(1, within(1e-9));
-      assertThat(machine.driver.hasGaps()).isFalse();
+      assertThat(machine.driver.hasFailures()).isFalse();
     }
   }
 
@@ -164,7 +164,7 @@ final class ComparisonTest {
 
     assertThat(turns.get(0).rate()).isPositive();
     assertThat(turns.get(1).over(turns.get(0))).hasToString("n/a");
-    assertThat(machine.driver.takeRemarks()).containsExactly("The warm-up of 1 failed.");
+    assertThat(machine.driver.remarks()).containsExactly("The warm-up of 1 failed.");
   }
 
   @Test
@@ -205,7 +205,7 @@ final class ComparisonTest {
     assertThat(turns.get(1).all()).hasSize(90);
     assertThat(turns.get(1).over(turns.get(0)).value()).isCloseTo(10, within(1e-9));
     assertThat(machine.cpuSeconds[0]).isEqualTo(machine.cpuSeconds[1] / 4);
-    assertThat(machine.driver.hasGaps()).isFalse();
+    assertThat(machine.driver.hasFailures()).isFalse();
   }
 
   @Test
@@ -216,7 +216,7 @@ final class ComparisonTest {
 
     assertThat(machine.now)
         .isCloseTo(Comparison.OVERTIME_MAX * MINUTE.limit(), withinPercentage(5));
-    assertThat(machine.driver.takeRemarks()).containsExactly("Reaching 9,000 calls of 1 failed.");
+    assertThat(machine.driver.remarks()).containsExactly("Reaching 9,000 calls of 1 failed.");
   }
 
   @Test

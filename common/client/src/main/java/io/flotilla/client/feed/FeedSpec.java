@@ -1,7 +1,6 @@
 package io.flotilla.client.feed;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
@@ -40,7 +39,7 @@ public record FeedSpec(
 
   /** The same for a prefix in UTF-8. */
   public static FeedSpec prefix(String prefix) {
-    return prefix(Utf8.encode(prefix));
+    return prefix(WatchSpec.prefix(prefix).key());
   }
 
   /** Starts with the first change after {@code position}. */
