@@ -310,9 +310,10 @@ public final class Checkup implements JsonText {
     }
     checkUpgrade(controller);
     // Placement takes a node whose client port it does not reach for one that is down.
-    if (reports.byNode().values().stream()
+    Map<Integer, NodeHealth> responding = reports.byNode();
+    if (responding.values().stream()
         .flatMap(node -> node.getUnreachedList().stream())
-        .anyMatch(reports.byNode()::containsKey)) {
+        .anyMatch(responding::containsKey)) {
       return;
     }
     for (String warning : controller.status().getWarningsList()) {
