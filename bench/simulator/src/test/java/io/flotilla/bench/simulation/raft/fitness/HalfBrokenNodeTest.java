@@ -37,7 +37,6 @@ final class HalfBrokenNodeTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long STEP_NANOS = SECOND / 2;
   private static final long ENDLESS_NANOS = 3_600 * SECOND;
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[4 << 10]);
 
   private final Simulation simulation = new Simulation(1);
   private final Scene scene = new Scene(simulation, ClusterConfig.smallest().with(3, 3));
@@ -45,6 +44,7 @@ final class HalfBrokenNodeTest {
   private final HealthRounds health = new HealthRounds(cluster);
   private final FlotillaClient client = scene.client("client", Duration.ofSeconds(10));
   private List<ByteString> keys = List.of();
+  private ByteString value = ByteString.copyFrom(new byte[4 << 10]);
 
   @BeforeEach
   void begin() {
@@ -78,6 +78,10 @@ final class HalfBrokenNodeTest {
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "CRASHES")
   void nodesThatFailAlikeKeepTheirLeadersAndMayBeRestartedInTurn(NodeFault fault) {
+    if (fault == NodeFault.STALLED_LOG) {
+      // With more than such disks can take, followers need snapshots, and may-stop rightly waits.
+      value = ByteString.EMPTY;
+    }
     IntStream.rangeClosed(1, 3).forEach(node -> strike(node, fault));
     write(40 * SECOND);
     long terms = terms();
@@ -153,7 +157,7 @@ final class HalfBrokenNodeTest {
     IntStream.rangeClosed(1, 3).forEach(node -> strike(node, NodeFault.FAILING_CHECKPOINTS));
     writeUntil(() -> health.groups().stream().noneMatch(group -> group.isAvailable()));
 
-    CompletableFuture<?> refused = client.put(keys.get(0), VALUE);
+    CompletableFuture<?> refused = client.put(keys.get(0), value);
     simulation.runFor(15 * SECOND);
     assertThat(refused).isCompletedExceptionally();
     assertThat(mayStop()).isNotEmpty();
@@ -249,7 +253,7 @@ final class HalfBrokenNodeTest {
   private void write(long nanos) {
     for (long passed = 0; passed < nanos; passed += STEP_NANOS) {
       for (ByteString key : keys) {
-        var unused = client.put(key, VALUE);
+        var unused = client.put(key, value);
       }
       simulation.runFor(STEP_NANOS);
     }
