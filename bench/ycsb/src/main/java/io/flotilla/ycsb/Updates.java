@@ -6,7 +6,6 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.Transaction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -45,13 +44,11 @@ final class Updates {
     this.writesAllFields = writesAllFields;
   }
 
-  /** Returns false, and writes nothing, if the record is absent. */
+  /** Returns false, and writes nothing, if it has had to read the record and found none. */
   boolean update(String table, ByteString key, Map<String, byte[]> changed) {
     if (writesAllFields && areAllFields(table, key, changed.keySet())) {
-      Transaction put =
-          Transaction.when(Transaction.present(key))
-              .then(Transaction.put(key, Records.encode(changed)));
-      return await(client.transact(put)).succeeded();
+      await(client.put(key, Records.encode(changed)));
+      return true;
     }
     Lock turn = TURNS.get(Math.floorMod(key.hashCode(), TURNS.size()));
     if (!Uninterruptibles.tryLockUninterruptibly(turn, WAIT_MAX)) {

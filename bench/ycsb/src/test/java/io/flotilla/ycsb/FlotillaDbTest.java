@@ -115,8 +115,8 @@ final class FlotillaDbTest {
     assertThat(served("write") - writes).isOne();
     assertThat(served("read")).isEqualTo(reads);
     assertThat(read("whole", "row", null)).isEqualTo(values);
-    assertThat(whole.update("whole", "absent", fields(values))).isEqualTo(Status.NOT_FOUND);
-    assertThat(whole.read("whole", "absent", null, new HashMap<>())).isEqualTo(Status.NOT_FOUND);
+    assertThat(whole.update("unloaded", "row", fields(values))).isEqualTo(Status.NOT_FOUND);
+    assertThat(whole.read("unloaded", "row", null, new HashMap<>())).isEqualTo(Status.NOT_FOUND);
     whole.cleanup();
   }
 
