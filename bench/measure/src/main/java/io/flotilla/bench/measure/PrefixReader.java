@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A client whose get reads the first page of a prefix, and fails if that has too few rows. */
+/** A client whose get reads the first rows of a prefix, and fails if it finds too few. */
 record PrefixReader(Target client, Supplier<ByteString> prefix, int limit, int rowsMin)
     implements Target {
   static Store of(String name, Store store, Supplier<ByteString> prefix, int limit, int rowsMin) {
