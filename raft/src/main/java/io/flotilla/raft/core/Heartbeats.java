@@ -45,8 +45,7 @@ final class Heartbeats {
   void emit(long readRound) {
     if (isWanted) {
       isWanted = false;
-      // Asking only a quorum is slower, even for a lone read, and a stalled follower would delay
-      // it.
+      // Asking only a quorum is slower, even for a lone read, and a stalled follower delays it.
       peers.all().forEach(peer -> send(peer, readRound));
     }
   }

@@ -120,8 +120,7 @@ final class ProcessServers implements Servers {
   void stop(int node) throws IOException {
     Process process = process(node);
     // Process.destroy also closes the input. The server would begin to stop for that reason, and
-    // the
-    // signal could then end it halfway, which counts as a crash.
+    // the signal could then end it halfway, which counts as a crash.
     process.toHandle().destroy();
     if (!await(process, EXIT_SECONDS_MAX)) {
       throw new IOException("node " + node + " did not stop after SIGTERM");
