@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.docs.GeneratedParts;
@@ -72,6 +73,16 @@ final class ConfigReferenceTest {
     assertThat(read("feed.previous-values=").previousPrefixes()).isEmpty();
     Files.writeString(file, "feed: {previous-values: ['', 'a, b']}\n", StandardOpenOption.APPEND);
     assertThat(read().previousPrefixes()).containsExactly("", "a, b");
+  }
+
+  @Test
+  void aListWithOneBracketIsRefused() throws ConfigException {
+    for (String list : List.of("[a/, b/", "a/, b/]")) {
+      assertThatThrownBy(() -> read("feed.previous-values=" + list))
+          .hasMessageContaining("only one bracket");
+    }
+    assertThat(read("feed.previous-values='[a',b[1]").previousPrefixes())
+        .containsExactly("[a", "b[1]");
   }
 
   @Test

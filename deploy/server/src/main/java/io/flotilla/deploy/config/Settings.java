@@ -94,9 +94,14 @@ final class Settings {
    * A list of any texts. Outside the file, they may have quotes as in YAML, and only those with
    * quotes can be empty, so that a stray comma adds nothing.
    */
-  List<String> texts(Keys key) {
+  List<String> texts(Keys key) throws ConfigException {
     if (find(key).filter(Setting::isList).isPresent()) {
       return list(key);
+    }
+    String whole = text(key, "").strip();
+    if (whole.startsWith("[") ? !whole.contains("]") : whole.matches("[^\\[]*]")) {
+      throw wrong(
+          key, "'%s' has only one bracket; put a text with a bracket in quotes", key.path());
     }
     return list(key).stream()
         .filter(text -> !text.isEmpty())
