@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
@@ -33,6 +34,7 @@ final class Playground implements AutoCloseable {
   private final boolean isTemporary;
   private Optional<Disk.Lock> lock = Optional.empty();
   private Tls tls = Tls.NONE;
+  private String shape = "";
   private boolean isClosed;
 
   Playground(Layout layout, Servers servers, boolean isTemporary) {
@@ -66,8 +68,20 @@ final class Playground implements AutoCloseable {
     } catch (IOException refused) {
       throw CommandFailure.usage("%s", Reasons.of(refused));
     }
-    new ClusterSetup(layout, tls, new StartWait(servers, layout.nodeIds(), progress)).run();
+    new ClusterSetup(layout, tls, new StartWait(servers, layout.nodeIds(), progress))
+        .run(admin -> shape = shapeOf(admin.query(-1).join()));
     announce();
+  }
+
+  /** After a restart, the cluster has its old groups and shards, whatever the options say. */
+  private static String shapeOf(ShardMap map) {
+    int replicas =
+        map.groups().values().stream().mapToInt(group -> group.nodes().size()).min().orElse(0);
+    return Plural.of(map.groups().size(), "group")
+        + " of "
+        + replicas
+        + ", "
+        + Plural.of(map.shardCount(), "shard");
   }
 
   /** Writes cluster.json. Call it again after a server has restarted. */
@@ -91,12 +105,7 @@ final class Playground implements AutoCloseable {
   /** Prints the addresses and example commands. */
   void greet(Shell shell, String command) {
     shell.print(
-        "playground serves: %s, %s of %d, %s, in %s",
-        Plural.of(layout.nodes(), "node"),
-        Plural.of(layout.groups(), "group"),
-        layout.replicas(),
-        Plural.of(layout.shards(), "shard"),
-        layout.dir());
+        "playground serves: %s, %s, in %s", Plural.of(layout.nodes(), "node"), shape, layout.dir());
     for (int node : layout.nodeIds()) {
       int at = node - 1;
       shell.print(

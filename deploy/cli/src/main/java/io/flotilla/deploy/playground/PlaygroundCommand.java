@@ -85,7 +85,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Give every node this setting; may be repeated.")
+      description = "Give every node this setting for this run; may be repeated for other keys.")
   private List<String> overrides = new ArrayList<>();
 
   @Option(

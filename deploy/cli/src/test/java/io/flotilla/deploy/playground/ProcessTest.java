@@ -56,7 +56,7 @@ final class ProcessTest {
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void acknowledgedWritesSurviveKillsAndAddressChanges() throws Exception {
     Path dir = temp.resolve("cluster");
-    Process playground = start(dir, Ports.base(3));
+    Process playground = start(dir, Ports.base(3), 16);
     JsonNode cluster = served(playground, dir);
     List<ByteString> acknowledged = new ArrayList<>();
     String[] endpoints = texts(cluster.get("endpoints"));
@@ -77,7 +77,7 @@ final class ProcessTest {
     }
 
     // Restart on other ports: a node's identity is in its directory, not its address.
-    Process again = start(dir, Ports.base(3));
+    Process again = start(dir, Ports.base(3), 256);
     JsonNode revived = served(again, dir);
     assertThat(texts(revived.get("endpoints"))).doesNotContain(endpoints);
     try (FlotillaClient client = connect(texts(revived.get("endpoints")))) {
@@ -121,7 +121,7 @@ final class ProcessTest {
         .startsWith("flotilla: log damaged: wal/00000000000000000001.log at offset 0");
   }
 
-  private Process start(Path dir, int base) throws IOException {
+  private Process start(Path dir, int base, int shards) throws IOException {
     Files.createDirectories(dir);
     Process process =
         new ProcessBuilder(
@@ -140,7 +140,7 @@ final class ProcessTest {
                 "--set",
                 "feed.previous-values={it's}/,key-",
                 "--shards",
-                "16")
+                Integer.toString(shards))
             .redirectError(temp.resolve("playground.err").toFile())
             .start();
     started.add(process.toHandle());
@@ -153,7 +153,7 @@ final class ProcessTest {
     String line = said.readLine();
     assertThat(line)
         .as(() -> "what it said; errors: " + read(temp.resolve("playground.err")))
-        .contains("serves");
+        .contains("serves: 3 nodes, 2 groups of 3, 16 shards");
     JsonNode cluster = new ObjectMapper().readTree(dir.resolve("cluster.json").toFile());
     started.addAll(handles(cluster));
     return cluster;
