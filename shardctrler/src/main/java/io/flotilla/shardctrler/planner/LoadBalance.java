@@ -137,13 +137,17 @@ final class LoadBalance {
   /** Among the choices that relieve the node, the one that most lowers the sum of squared loads. */
   private Optional<List<PlacementStep>> best(int from, Stream<List<PlacementStep>> choices) {
     return choices
-        .filter(steps -> relieves(from, loads.shift(steps)))
+        .filter(steps -> relieves(from, steps))
         .min(Comparator.comparingDouble(steps -> addedSquares(loads.shift(steps))));
   }
 
-  private boolean relieves(int from, Map<Integer, Long> shift) {
-    double limit = (1 - STEP_GAIN) * loads.on(from);
-    return shift.entrySet().stream()
+  /** The gain of a transfer must exceed the noise of its group, or equal groups would swap. */
+  private boolean relieves(int from, List<PlacementStep> steps) {
+    PlacementStep first = steps.get(0);
+    double noise =
+        first.cause() == Cause.LEADER_LOAD ? LoadHistory.NOISE_PART * loads.carried(first) : 0;
+    double limit = loads.on(from) - Math.max(STEP_GAIN * loads.on(from), noise);
+    return loads.shift(steps).entrySet().stream()
         .filter(each -> each.getKey() == from || each.getValue() > 0)
         .allMatch(each -> loads.on(each.getKey()) + each.getValue() <= limit);
   }

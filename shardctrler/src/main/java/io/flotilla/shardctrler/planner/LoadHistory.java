@@ -32,7 +32,7 @@ public final class LoadHistory {
   private static final double STEADY_PART = 2.0 / 3;
 
   /** A smaller change is ignored, or noise would cross each threshold of the planner some day. */
-  private static final double NOISE_PART = 0.125;
+  static final double NOISE_PART = 0.125;
 
   private final long sampleNanos;
   private final ArrayDeque<ClusterLoad> samples = new ArrayDeque<>();

@@ -166,7 +166,8 @@ final class NodeLoads {
     }
   }
 
-  private long carried(PlacementStep step) {
+  /** The load that a step of a leader or replica takes along. */
+  long carried(PlacementStep step) {
     Group group = group(step.gid());
     return (group.leader == step.from() ? group.leaderLoad : 0)
         + (step.action() == Action.MOVE_LEADER ? 0 : group.replicaLoad);

@@ -62,6 +62,25 @@ final class LoadBalanceTest {
     assertThat(model.skew()).isEmpty();
   }
 
+  @Test
+  void aBusyLeaderStaysUnlessItsTransferGainsMoreThanNoise() {
+    for (int second : new int[] {300, 1_500}) {
+      LoadModel model = new LoadModel(3, 1).withTwelveGroups();
+      ModelCluster.Group busy = model.groupOf(model.heat(1, 5_000, any -> true).get(0));
+      int hot = busy.leader;
+      model.heat(1, 5_000, group -> group.leader == hot % 3 + 1);
+      int pinned = model.heat(1, second, group -> group.leader == hot && group != busy).get(0);
+      model.groupOf(pinned).isLeaderManual = true;
+      model.run(30);
+
+      ClusterFacts facts = model.facts();
+      List<PlacementStep> steps =
+          new LoadBalance(facts, facts.load().recent()).plan(List.of(), FollowLoad.LEADERS);
+
+      assertThat(steps).as("beside %d calls", second).hasSize(second == 300 ? 0 : 1);
+    }
+  }
+
   @ParameterizedTest(name = "shards of {0} MiB")
   @ValueSource(ints = {0, 300})
   void loadCrossesOverToNodesThatShareNoGroup(int size) {
