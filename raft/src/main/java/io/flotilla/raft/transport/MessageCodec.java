@@ -51,8 +51,8 @@ final class MessageCodec {
   private static final int SNAPSHOT_WANTED = 17;
   private static final int LENT_CHUNK = 18;
 
-  /** Tag, term and all numbers a message without bytes can have, in their longest form. */
-  private static final int FIXED_BYTES_MAX = 128;
+  /** The tag and all numbers of a snapshot chunk, which has the most, in their longest form. */
+  private static final int FIXED_BYTES_MAX = 65;
 
   private MessageCodec() {}
 
