@@ -3,6 +3,8 @@ package ledger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -12,6 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 class Hog {
   private static final long FULL_NANOS = 6_000_000_000L;
   private static final long SETTLE_MILLIS = 8_000;
+  private static final int RECOVERY_SECONDS = 120;
 
   private final ApplicationAvailability availability;
   private volatile Object[] held;
@@ -20,7 +23,7 @@ class Hog {
     this.availability = availability;
   }
 
-  /** Writes the liveness to a file, because the web server may not survive. */
+  /** Writes liveness and readiness to a file, because the web server may not survive. */
   @PutMapping("/hog")
   void hog(@RequestParam String report) throws Exception {
     long startNanos = System.nanoTime();
@@ -35,6 +38,15 @@ class Hog {
     }
     held = null;
     Thread.sleep(SETTLE_MILLIS);
-    Files.writeString(Path.of(report), availability.getLivenessState().name());
+    for (int second = 0; second < RECOVERY_SECONDS && isRecovering(); second++) {
+      Thread.sleep(1_000);
+    }
+    Files.writeString(
+        Path.of(report), availability.getLivenessState() + " " + availability.getReadinessState());
+  }
+
+  private boolean isRecovering() {
+    return availability.getLivenessState() == LivenessState.CORRECT
+        && availability.getReadinessState() == ReadinessState.REFUSING_TRAFFIC;
   }
 }
