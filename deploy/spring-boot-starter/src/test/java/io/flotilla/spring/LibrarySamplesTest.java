@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The embedded node, the test kit, telemetry and the starter offer the signatures of each release.
- * They depend on the module of {@code ReleaseSamplesTest}, which therefore cannot load them.
+ * They depend on the module of {@code InterfaceSamplesTest}, which therefore cannot load them.
  */
 @Tag("process")
 final class LibrarySamplesTest {
-  private static final int FIRST_SAMPLE = 4;
+  private static final List<String> SAMPLES_WITHOUT_LIBRARIES = List.of("1", "2", "3");
 
-  /** deploy/samples/make copies this file into a new sample. */
+  /** deploy/samples/make and deploy/release copy this file into a sample. */
   private static final Path OFFERED = Path.of("target/libraries.txt");
 
   @Test
@@ -36,7 +36,7 @@ final class LibrarySamplesTest {
   private static List<Path> samples() throws IOException {
     try (var all = Files.list(Path.of("../samples"))) {
       return all.filter(Files::isDirectory)
-          .filter(sample -> Integer.parseInt(sample.getFileName().toString()) >= FIRST_SAMPLE)
+          .filter(sample -> !SAMPLES_WITHOUT_LIBRARIES.contains(sample.getFileName().toString()))
           .toList();
     }
   }

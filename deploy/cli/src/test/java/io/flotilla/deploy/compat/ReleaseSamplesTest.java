@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** This build opens what each release stored, and offers what each release offered. */
+/** This build opens what each release stored. */
 @ParameterizedClass
 @MethodSource("samples")
 @Tag("process")
@@ -50,7 +50,7 @@ final class ReleaseSamplesTest {
 
   static List<Path> samples() throws IOException {
     try (var all = Files.list(Path.of("../samples"))) {
-      return all.filter(Files::isDirectory).sorted().toList();
+      return all.filter(each -> each.getFileName().toString().matches("\\d+")).sorted().toList();
     }
   }
 
@@ -194,22 +194,6 @@ final class ReleaseSamplesTest {
   void historyGetsTheSameVerdict() throws IOException {
     assertThat(CommandResult.run("check", path("history.jsonl")).succeeded().out().lines())
         .containsExactlyElementsOf(lines("verdict.txt"));
-  }
-
-  @Test
-  void everyListedInterfaceIsStillOffered() throws Exception {
-    List<String> missing = new ArrayList<>();
-    try (SingleNode node = SingleNode.withRedis(temp)) {
-      for (var list :
-          SampleTool.lists(node.endpoint(), node.admin(), Path.of("../..")).entrySet()) {
-        List<String> promised = Files.readAllLines(sample.resolve(list.getKey()));
-        assertThat(promised).as(list.getKey()).isNotEmpty();
-        promised.stream()
-            .filter(line -> !list.getValue().contains(line))
-            .forEach(line -> missing.add(list.getKey() + ": " + line));
-      }
-    }
-    assertThat(missing).as("offered by %s and not by this build", sample).isEmpty();
   }
 
   private void assertRetriesGetTheirRecordedAnswers(SingleNode node) throws IOException {

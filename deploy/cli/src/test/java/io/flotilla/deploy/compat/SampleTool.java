@@ -18,7 +18,7 @@ import java.util.SortedSet;
 
 /**
  * The steps of deploy/samples/make that no command offers. The script runs them with the jars of a
- * release, and {@code ReleaseSamplesTest} repeats them with this build.
+ * release, and the tests of this package repeat them with this build.
  */
 final class SampleTool {
   private SampleTool() {}
