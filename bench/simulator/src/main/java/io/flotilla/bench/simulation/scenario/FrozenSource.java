@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * takes, and through changes of its leader. Only the controller may let it serve again.
  */
 final class FrozenSource implements Scenario {
-  private static final long SECOND = 1_000_000_000L;
+  /** Long enough for several calls to the destination to time out, one after the other. */
+  private static final long WAIT_NANOS = 20_000_000_000L;
+
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final int SOURCE = 1;
   private static final int DESTINATION = 4;
@@ -36,13 +38,13 @@ final class FrozenSource implements Scenario {
 
     scene.simulation().network().partition(scene.nodes(1, 3), scene.nodes(4, 6));
     CompletableFuture<?> write = client.put(KEY, ByteString.copyFromUtf8("after"));
-    scene.pass(6 * SECOND);
+    scene.pass(WAIT_NANOS);
     scene.require("it stays frozen", scene.phase(SOURCE, shard) == Phase.FROZEN);
     scene.require("the write waits", !write.isDone());
     int leader = scene.leader(SOURCE).orElse(1);
     scene.node(leader).crash(true);
     scene.restart(leader);
-    scene.pass(6 * SECOND);
+    scene.pass(WAIT_NANOS);
     scene.require("it is frozen under its next leader", scene.phase(SOURCE, shard) == Phase.FROZEN);
 
     scene.simulation().network().heal();
