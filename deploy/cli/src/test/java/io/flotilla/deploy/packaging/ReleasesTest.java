@@ -50,27 +50,36 @@ final class ReleasesTest {
   @EnabledOnOs(OS.LINUX)
   void aReleaseIsRecordedAndTheNextBeginsWithoutItsTag(@TempDir Path clone) throws Exception {
     Shell.standIn(clone.resolve(".ci/run"), "test ! -e target/fails");
+    Shell.standIn(clone.resolve("bench/run"), "echo \"$1 of $(cat pom.xml)\" >>tables.md");
     Shell.run(
         clone,
         """
-        mkdir -p deploy/{target,packaging/hosts} target
+        mkdir -p deploy/{target,packaging/hosts,samples/latest} target
+        mkdir -p deploy/{cli/target/interfaces,spring-boot-starter/target}
+        echo old | tee deploy/samples/latest/{java,libraries}.txt
+        echo new | tee deploy/{cli/target/interfaces/java,spring-boot-starter/target/libraries}.txt
         cp "$CHECKOUT"/deploy/{release,find-release,releases.txt} deploy
         cp "$CHECKOUT"/deploy/packaging/hosts/files.sh deploy/packaging/hosts
         echo target/ >.gitignore
         echo '<version>7.1.0-SNAPSHOT</version>' | tee pom.xml >chart.yaml
         echo 'The latest release is 7.0.0, which is old.' >README.md
         echo '<version>7.0.0</version>' >manual.md
-        echo build >.ci/parts && touch target/fails
+        touch tables.md target/fails
         touch deploy/target/flotilla{{,-benchmarks,-ycsb}-7.1.0.{tar.gz,jar},_7.1.0_all.deb,-image.tar}
         """);
     assertThat(Shell.commitAll(clone).exit()).isZero();
 
-    assertThat(Shell.run(clone, "deploy/release 7.1.0 full").exit()).isEqualTo(1);
+    assertThat(Shell.run(clone, "deploy/release 7.1.0 jmh fleet").exit()).isEqualTo(1);
+    assertThat(Shell.run(clone, "cat deploy/samples/latest/*").said()).isEqualTo("old\nold");
     assertThat(Shell.run(clone, "deploy/release 7.2.0-SNAPSHOT").said()).contains("not released");
     String checked = Shell.run(clone, "rm target/fails && git rev-parse HEAD").said();
-    assertThat(Shell.run(clone, "deploy/release 7.1.0 full && git tag -d v7.1.0").exit()).isZero();
+    assertThat(Shell.run(clone, "deploy/release 7.1.0 && git tag -d v7.1.0").exit()).isZero();
+    assertThat(Shell.run(clone, "git show HEAD:deploy/samples/latest/{java,libraries}.txt").said())
+        .isEqualTo("new\nnew");
+    assertThat(Shell.run(clone, "git show %s:tables.md".formatted(checked)).said().lines())
+        .containsExactly("jmh of <version>7.1.0</version>", "fleet of <version>7.1.0</version>");
 
-    assertThat(Shell.run(clone, "deploy/release 7.1.0 full").said()).contains("already released");
+    assertThat(Shell.run(clone, "deploy/release 7.1.0").said()).contains("already released");
     assertThat(Shell.run(clone, "deploy/release 7.2.0-SNAPSHOT").exit()).isZero();
     assertThat(Shell.run(clone, "deploy/find-release").said()).isEqualTo(checked);
     assertThat(Shell.run(clone, ". deploy/packaging/hosts/files.sh; echo $previous_release").said())
