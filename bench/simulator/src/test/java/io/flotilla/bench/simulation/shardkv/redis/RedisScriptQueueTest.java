@@ -91,19 +91,23 @@ class RedisScriptQueueTest {
     assertThat(redis.ask(link, "ZCARD queue:ready; HGET queue:job:600 data")).isEqualTo("600; 600");
   }
 
-  /** A contended key of their slot makes the queue of the scripts dissolve when it cools down. */
+  /**
+   * A contended key of their slot makes the queue of the scripts dissolve when it cools down. The
+   * pipelines are long enough for that to happen many times.
+   */
   @Test
   void pipelinedScriptsKeepTheirOrderWhenTheirQueueDissolves() {
     redis.simulation.network().jitterCalls(60 * RedisScene.MILLI);
+    int count = 1_500;
     String next = "EVAL `for i = 1, 9000 do end return redis.call('incr', KEYS[2])` 2 {q}a# {q}id#";
     List<CompletableFuture<List<String>>> pipelines = new ArrayList<>();
     for (int node = 1; node <= 4; node++) {
       repeat(redis.connect(node), "APPEND {q}hot x");
-      pipelines.add(redis.send(redis.connect(node), times(400, next.replace("#", "" + node))));
+      pipelines.add(redis.send(redis.connect(node), times(count, next.replace("#", "" + node))));
     }
 
     for (CompletableFuture<List<String>> replies : pipelines) {
-      assertThat(String.join("; ", redis.scene.await(replies))).isEqualTo(numbers(1, 400));
+      assertThat(String.join("; ", redis.scene.await(replies))).isEqualTo(numbers(1, count));
     }
   }
 
