@@ -2,6 +2,8 @@ package io.flotilla.client;
 
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.HeldLock;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedList;
@@ -17,8 +19,17 @@ final class ExhaustedApplication {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The collector stops all threads for a while before it gives up. */
   private static final long CALL_NANOS_MAX = TIMEOUT.plusSeconds(3).toNanos();
+
+  /**
+   * The collectors stop all threads for seconds before they give up, and longer on a busy machine.
+   * No client can end a call or renew a lock meanwhile.
+   */
+  private static final GarbageCollectorMXBean[] COLLECTORS =
+      ManagementFactory.getGarbageCollectorMXBeans().toArray(GarbageCollectorMXBean[]::new);
+
+  /** It outlasts the pauses of one round, and still needs renewals between the restarts. */
+  private static final Duration LOCK_TTL = Duration.ofSeconds(30);
 
   private static final int WRITERS = 4;
 
@@ -42,7 +53,7 @@ final class ExhaustedApplication {
   }
 
   private void run() throws InterruptedException {
-    HeldLock lock = store.withDeadline(Duration.ofMinutes(1)).lock("job");
+    HeldLock lock = store.withDeadline(Duration.ofMinutes(1)).withLockTtl(LOCK_TTL).lock("job");
     List<Thread> writers = new ArrayList<>();
     for (int number = 0; number < WRITERS; number++) {
       int writer = number;
@@ -72,7 +83,7 @@ final class ExhaustedApplication {
   private void write(int writer) {
     String key = "ledger/" + writer;
     while (!isOver) {
-      long startNanos = System.nanoTime();
+      long startNanos = unpausedNanos();
       unknown.incrementAndGet(writer);
       try {
         add(writer, key);
@@ -83,8 +94,17 @@ final class ExhaustedApplication {
       } catch (OutOfMemoryError ofAnotherRequest) {
         // A web server answers such a request with an error, and takes the next.
       }
-      longestNanos.set(writer, Math.max(longestNanos.get(writer), System.nanoTime() - startNanos));
+      longestNanos.set(writer, Math.max(longestNanos.get(writer), unpausedNanos() - startNanos));
     }
+  }
+
+  /** A clock that stands still while the collectors stop all threads. */
+  private static long unpausedNanos() {
+    long nanos = System.nanoTime();
+    for (GarbageCollectorMXBean collector : COLLECTORS) {
+      nanos -= collector.getCollectionTime() * 1_000_000;
+    }
+    return nanos;
   }
 
   private void add(int writer, String key) {
