@@ -29,8 +29,11 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("process")
+@TestMethodOrder(OrderAnnotation.class)
 final class LabProcessesTest {
   @TempDir static Path temp;
 
@@ -130,8 +134,13 @@ final class LabProcessesTest {
     assertThat(lab.strokes("alone")).isEqualTo(20);
   }
 
-  /** Each node takes cuts and runs a transaction over all groups, whichever node leads them. */
+  /**
+   * Each node takes cuts and runs a transaction over all groups, whichever node leads them. It runs
+   * first, because nodes that the other cases have killed three times give up their groups, and
+   * then no call has to cross the dead link.
+   */
   @Test
+  @Order(1)
   void oneDeadLinkStopsNothing() {
     List<Integer> gids = List.copyOf(lab.map().groups().keySet());
     for (int node = 1; node <= 2; node++) {
