@@ -2,7 +2,7 @@
 # What `prepare` makes. Read from the root of the checkout.
 
 # deploy/release sets this version.
-latest_release=0.8.0
+latest_release=0.9.0
 
 # The last release with a lower feature level. Move it on when a new level begins.
 previous_level=$(deploy/find-release 0.6)
