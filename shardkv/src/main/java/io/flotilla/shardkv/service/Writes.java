@@ -25,6 +25,7 @@ import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.RequestChecks;
 import io.flotilla.shardkv.service.message.ReservedCalls;
+import io.flotilla.shardkv.service.message.RestoreRefusals;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -181,7 +182,8 @@ final class Writes {
       KvCommand.Decide decide =
           TransactionIntake.decide(request, operation.mayWaitForLock(), now, level.getAsInt());
       boolean mustAbort =
-          locks.mustYield(operation, decide.part())
+          RestoreRefusals.mustAbort(group.machine(), request)
+              || locks.mustYield(operation, decide.part())
               || expiry.missesHeldLease(group, decide.part(), now);
       return mustAbort ? decide.aborted() : decide;
     }
@@ -218,13 +220,14 @@ final class Writes {
       if (outcome.hasDecide()) {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }
+      outcome = RestoreRefusals.explained(group.machine(), operation.request(), outcome);
       operation.complete(SuccessorRefusals.named(group.machine(), operation.request(), outcome));
     } else if (result instanceof KvResult.Prepared prepared) {
       Outcome vote =
           TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
       // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
       vote = SuccessorRefusals.refusalOfRead(group.machine(), operation.request()).orElse(vote);
-      operation.complete(vote);
+      operation.complete(RestoreRefusals.ofRead(group.machine(), operation.request()).orElse(vote));
     } else if (result instanceof KvResult.WrongOwner wrong) {
       operation.complete(Refusals.wrongOwner(wrong.forward()));
     } else if (result instanceof KvResult.Refused refused) {

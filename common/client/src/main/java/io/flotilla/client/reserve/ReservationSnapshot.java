@@ -56,7 +56,12 @@ public record ReservationSnapshot(List<ReservationResponse> shards) {
 
   /** Whether the newest writer came from {@link Reservations#nextBrief}. */
   public boolean hasBriefWriter() {
-    return (writer() & Reservations.BRIEF) != 0;
+    return role() != ClusterRole.RESTORING && (writer() & Reservations.MARK) != 0;
+  }
+
+  /** Whether a restore keeps readers out. */
+  public boolean isClosed() {
+    return role() == ClusterRole.RESTORING && Reservations.isClosing(writer());
   }
 
   /** No key has a higher version. */

@@ -24,8 +24,8 @@ public final class Reservations {
   /** The low bits of a writer's id are drawn, so that two that start at once differ. */
   private static final int DRAWN_BITS = 32;
 
-  /** No draw sets this bit. */
-  static final long BRIEF = 1L << (DRAWN_BITS - 1);
+  /** No draw sets this bit. It marks a brief writer, and in a restore a closing one. */
+  static final long MARK = 1L << (DRAWN_BITS - 1);
 
   /** Sends an operation to the shard of a slot, and retries it until the deadline. */
   public interface Sender {
@@ -99,7 +99,17 @@ public final class Reservations {
 
   /** The same for a command that ends soon, so that a mirror waits for it. */
   public CompletableFuture<ReservedWriter> nextBrief(ReservationSnapshot seen) {
-    return draw(seen, BRIEF);
+    return draw(seen, MARK);
+  }
+
+  /** The same for a restore whose shards refuse reads too, until they are released. */
+  public CompletableFuture<ReservedWriter> nextClosing(ReservationSnapshot seen) {
+    return draw(seen, MARK);
+  }
+
+  /** Whether the writer of a restore came from {@link #nextClosing}. */
+  public static boolean isClosing(long writer) {
+    return (writer & MARK) != 0;
   }
 
   private CompletableFuture<ReservedWriter> draw(ReservationSnapshot seen, long mark) {

@@ -58,9 +58,7 @@ public final class Answers {
       case DEMOTED ->
           Refusals.reserved(
               "this cluster was demoted, and takes no writes; 'ctl promote --if-demoted' undoes that");
-      case RESTORING ->
-          Refusals.reserved(
-              "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
+      case RESTORING -> Refusals.restoring();
       case RANGE_ENDED, RANGE_GOES_ON, RANGE_CHANGED ->
           RangeSteps.outcome(operation, answer, ByteString.EMPTY, false);
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);

@@ -52,6 +52,11 @@ public final class Refusals {
         .build();
   }
 
+  static Outcome restoring() {
+    return reserved(
+        "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
+  }
+
   static Outcome superseded(Lineage lineage) {
     String message =
         "this cluster is no longer the primary; use its successor at "

@@ -11,6 +11,7 @@
  * RangeSteps            converts the steps of range deletes
  * ReservedCalls         validates and answers the calls about reservations
  * SuccessorRefusals     refuses calls in the name of a successor
+ * RestoreRefusals       refuses reads during a restore
  * OperationRights       the rights that an operation needs
  * Answers, Refusals     build outcomes
  * └ TransactionAnswers  for transactions
