@@ -52,6 +52,24 @@ public interface StateMachine<R> {
   void apply(ApplyBatch<R> batch);
 
   /**
+   * Applies at least the first command, and returns the position up to which it has applied the
+   * batch. A machine whose small commands can read or write much stops early. The rest is then
+   * prefetched again, and waits for {@link #room} and for the turns of other groups.
+   */
+  default LogPosition applyStep(ApplyBatch<R> batch) {
+    apply(batch);
+    return batch.last();
+  }
+
+  /**
+   * Whether applying must wait for work that earlier commands have caused. Unlike {@link
+   * Room#NONE}, this refuses no proposal. It is asked again at the next tick.
+   */
+  default boolean isCongested() {
+    return false;
+  }
+
+  /**
    * Writes the state as of the last applied batch to durable files, all or nothing; applying goes
    * on meanwhile. At most one at a time, unless the owner of the group calls {@link
    * RaftGroup#checkpointNow}. Only after {@code done} may the log before {@code header.position()}

@@ -2,10 +2,12 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.WriteOptions;
+import io.flotilla.client.transaction.ExtendedValues;
 import io.flotilla.client.transaction.Votes;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
@@ -16,11 +18,13 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Executes the fake's transactions. All limits are checked before the first write. */
@@ -59,6 +63,7 @@ final class FakeTransactions {
                 .toList());
     long bytes = read.stream().mapToLong(row -> row.getValue().size()).sum();
     Refusals.require(bytes <= TransactionLimits.TOTAL_BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
+    requireSmallAppends(request);
     Optional<FailedCondition> failed = failedCondition(request);
     boolean succeeded = failed.isEmpty();
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();
@@ -70,6 +75,20 @@ final class FakeTransactions {
         read,
         failed,
         writes.stream().filter(Write::getReport).map(this::report).toList());
+  }
+
+  private void requireSmallAppends(TransactRequest request) {
+    ExtendedValues values = new ExtendedValues(0);
+    for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
+      Set<ByteString> written = new HashSet<>();
+      for (Write write : branch) {
+        ByteString key = write.getKey();
+        if (written.add(key) && write.hasAppend()) {
+          values.add(KeySlot.shard(key, SHARDS), rows.get(key).getValue().size());
+        }
+      }
+    }
+    Refusals.requireNo(values.problem());
   }
 
   private Optional<FailedCondition> failedCondition(TransactRequest request) {

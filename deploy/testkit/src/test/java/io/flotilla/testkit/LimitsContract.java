@@ -23,8 +23,10 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +112,23 @@ interface LimitsContract {
     assertThat(store().transact(Transaction.always().read(nCopies(16, key))).join().rows())
         .hasSize(16);
     assertInvalid(store().transact(Transaction.always().read(nCopies(17, key))));
+  }
+
+  @Test
+  default void aTransactionAppendsToAtMost8MebibytesOfOneTag() {
+    List<Write> appends = new ArrayList<>();
+    for (int i = 0; i < 9; i++) {
+      ByteString key = copyFromUtf8("{extended}" + i);
+      store().put(key, LARGEST.substring(2)).join();
+      appends.add(Transaction.append(key, A));
+    }
+
+    assertInvalid(store().transact(Transaction.always().then(appends)));
+    assertThat(
+            store().transact(Transaction.always().then(appends.subList(0, 8))).join().succeeded())
+        .isTrue();
+    assertThat(store().get(appends.get(0).getKey()).join().orElseThrow().size())
+        .isEqualTo(LARGEST.size() - 1);
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.List;
  * group's backlog cannot delay another group's heartbeats. Owned by the loop.
  */
 final class Applier<R> {
-  /** Entries applied between two checks of the clock; an entry may copy a large value. */
+  /** The most entries between two checks of the clock. The machine may end a step sooner. */
   private static final int ENTRIES_PER_STEP = 64;
 
   /**
@@ -99,16 +99,23 @@ final class Applier<R> {
     List<Entry> commands = new ArrayList<>(Math.min(committed.size(), ENTRIES_PER_STEP));
     Entry last = committed.element();
     long end = Math.min(fetched, last.index() - 1 + ENTRIES_PER_STEP);
-    while (!committed.isEmpty() && committed.element().index() <= end) {
-      last = committed.remove();
-      bytesApplied += last.sizeBytes();
-      if (last.kind() == Entry.Kind.COMMAND) {
-        commands.add(last);
+    for (Entry entry : committed) {
+      if (entry.index() > end) {
+        break;
+      }
+      last = entry;
+      if (entry.kind() == Entry.Kind.COMMAND) {
+        commands.add(entry);
       }
     }
-    machine.apply(new ApplyBatch<>(commands, last.position(), proposals::complete));
-    // Only now: a callback may read under the lease, and would miss the rest of the batch.
-    applied = last.position();
+    // Only afterwards: a callback may read under the lease, and would miss the rest of the batch.
+    applied = machine.applyStep(new ApplyBatch<>(commands, last.position(), proposals::complete));
+    while (!committed.isEmpty() && committed.element().index() <= applied.index()) {
+      bytesApplied += committed.remove().sizeBytes();
+    }
+    if (applied.index() < last.index()) {
+      fetched = applied.index();
+    }
   }
 
   /** Whether no entry is queued and applying is not suspended. */
@@ -125,7 +132,8 @@ final class Applier<R> {
     return !isHeld
         && !isFetching
         && !committed.isEmpty()
-        && machine.room() != StateMachine.Room.NONE;
+        && machine.room() != StateMachine.Room.NONE
+        && !machine.isCongested();
   }
 
   /** What applying may wait for, for the operator. */
@@ -133,6 +141,7 @@ final class Applier<R> {
     return committed.size()
         + " to apply, room "
         + machine.room()
+        + (machine.isCongested() ? ", congested" : "")
         + (isFetching ? ", waits for reads from files" : "");
   }
 

@@ -32,6 +32,10 @@ import java.util.stream.IntStream;
  */
 public final class Reaper {
   private static final int ROWS_PER_ENTRY = 128;
+
+  /** Starting a TTL again writes its whole value, which a removal does not even read. */
+  private static final int REWRITE_ROWS_MAX = (8 << 20) / Limits.REAP_BYTES_PER_ROW;
+
   private static final int SHARDS_PER_ENTRY = 256;
 
   /** One read has at most so many keys removed at a time, each by an entry of its own. */
@@ -227,8 +231,10 @@ public final class Reaper {
     List<Integer> shards = pass.stream().limit(SHARDS_PER_ENTRY).toList();
     // The clocks may have been set back during the pass.
     passTime = Math.min(passTime, now.earliest());
-    KvCommand reap =
-        new KvCommand.Reap(passTime, ROWS_PER_ENTRY + credit, shards, clock.marksRewrites());
+    boolean rewrites = shards.stream().anyMatch(shard -> isAhead(shard, now));
+    int rows =
+        Math.min(ROWS_PER_ENTRY + credit, rewrites ? REWRITE_ROWS_MAX : Limits.REAP_ROWS_MAX);
+    KvCommand reap = new KvCommand.Reap(passTime, rows, shards, clock.marksRewrites());
     credit = 0;
     raft.propose(KvCommandCodec.encode(clock.dated(now, reap)), this::proposed);
   }

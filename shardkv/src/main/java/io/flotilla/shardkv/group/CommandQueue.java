@@ -32,7 +32,7 @@ final class CommandQueue {
     return KvCommandCodec.decode(entry.data());
   }
 
-  /** Drops commands that will never be applied. */
+  /** Drops commands that will never be applied, or are about to be added again. */
   void clear() {
     waiting.clear();
   }

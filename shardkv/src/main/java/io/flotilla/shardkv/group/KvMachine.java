@@ -51,6 +51,9 @@ import java.util.function.Consumer;
  * apply stops the group; a read throws it as {@link StoreDamage}.
  */
 public final class KvMachine implements StateMachine<KvResult> {
+  /** A step ends with the entry that has read and written so much, like a prefetch. */
+  private static final long STEP_BYTES = 8 << 20;
+
   private final GroupId group;
   private final KvStore store;
   private final MoveSizes sizes;
@@ -114,6 +117,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
+    queue.clear();
     return guard.damage().isEmpty() && newPrefetch(then).begin(commands, this::isOpen);
   }
 
@@ -123,22 +127,44 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public void apply(ApplyBatch<KvResult> batch) {
+    apply(batch, Long.MAX_VALUE);
+  }
+
+  @Override
+  public LogPosition applyStep(ApplyBatch<KvResult> batch) {
+    return apply(batch, STEP_BYTES);
+  }
+
+  @Override
+  public boolean isCongested() {
+    return listeners.areBehind();
+  }
+
+  private LogPosition apply(ApplyBatch<KvResult> batch, long bytesMax) {
+    long bytesBefore = rows.valueBytes();
+    LogPosition last = batch.last();
     for (Entry entry : batch.commands()) {
+      // SAFETY steps-end-by-bytes: each of these small entries may copy a large value
+      if (rows.valueBytes() - bytesBefore >= bytesMax) {
+        last = applied;
+        break;
+      }
       marks.passed(entry.index() - 1, chain());
       KvResult result;
       try {
         result = guard.ask(() -> apply(entry));
       } catch (StoreDamage found) {
-        return;
+        return last;
       }
       applied = entry.position();
       events.mixInto(rows.chain());
       events.publish();
       batch.answers().answer(entry, result);
     }
-    applied = batch.last();
+    applied = last;
     marks.passed(applied.index(), chain());
     listeners.batchApplied();
+    return last;
   }
 
   private KvResult apply(Entry entry) throws StoreDamage {
@@ -378,6 +404,11 @@ public final class KvMachine implements StateMachine<KvResult> {
     if (isClosed || !newPrefetch(then).begin(part)) {
       then.run();
     }
+  }
+
+  /** See {@link PartRules#isServed}. */
+  public boolean serves(Part part) {
+    return rules.parts().isServed(part);
   }
 
   /** See {@link PartRules#look}. */

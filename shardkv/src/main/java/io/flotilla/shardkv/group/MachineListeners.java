@@ -12,6 +12,7 @@ import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +31,7 @@ public final class MachineListeners {
 
   private PreviousValues previous = PreviousValues.NONE;
   private KeyListener ofPrevious = KeyListener.NONE;
+  private BooleanSupplier isBehind = () -> false;
 
   MachineListeners() {}
 
@@ -78,6 +80,11 @@ public final class MachineListeners {
   /** Adds a listener that runs after each batch of entries. */
   public void onApplied(Runnable listener) {
     ofBatches.add(listener);
+  }
+
+  /** Sets the only listener for which applying waits while it is behind. */
+  public void waitWhile(BooleanSupplier isListenerBehind) {
+    isBehind = isListenerBehind;
   }
 
   /** Adds a listener that runs before a checkpoint gives its first task to the file loop. */
@@ -134,6 +141,10 @@ public final class MachineListeners {
 
   void restored() {
     ofRestores.forEach(Runnable::run);
+  }
+
+  boolean areBehind() {
+    return isBehind.getAsBoolean();
   }
 
   void batchApplied() {

@@ -1,16 +1,21 @@
 package io.flotilla.shardkv.group;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.transaction.ExtendedValues;
 import io.flotilla.shardkv.group.ServedShards.Served;
 import io.flotilla.shardkv.rules.ExpiryIndex;
 import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.PieceBuilder;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.PieceCursor;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.ShardState.Tally;
@@ -25,11 +30,14 @@ import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -65,6 +73,13 @@ public final class ShardReads {
         .filter(row -> !row.isTombstone());
   }
 
+  /** That row without its value, which may be large. */
+  public Optional<RowHead> head(int shard, ByteString key) throws StoreDamage {
+    ShardState state = states.get().get(shard);
+    Check.that(state.phase().serves(), "read of shard %d, which is %s", shard, state.phase());
+    return guard.ask(() -> store.head(state.namespace(shard), key));
+  }
+
   /** The row of a key of a shard that is served here, tombstones included: {@link KvStore#read}. */
   public boolean read(int shard, ByteString key, KvStore.RowReader reader) {
     ShardState state = states.get().get(shard);
@@ -82,6 +97,30 @@ public final class ShardReads {
     return state.phase().serves() && guard.damage().isEmpty()
         ? store.hint(state.namespace(shard), key, applied)
         : Optional.empty();
+  }
+
+  /** Counts the values that the appends of a branch extend, in the shards that are served here. */
+  public void addExtended(List<Part.Write> branch, ExtendedValues values) {
+    if (!Iterables.any(branch, write -> write.change() instanceof Change.Append)) {
+      return;
+    }
+    Set<Part.Key> written = new LinkedHashSet<>();
+    for (Part.Write write : branch) {
+      if (written.add(write.key()) && write.change() instanceof Change.Append) {
+        values.add(write.key().shard(), valueBytes(write.key()));
+      }
+    }
+  }
+
+  /** Damage closes the replica, so the largest size is a safe answer until then. */
+  private int valueBytes(Part.Key key) {
+    try {
+      return states.get().get(key.shard()).phase().serves()
+          ? head(key.shard(), key.bytes()).map(RowHead::valueBytes).orElse(0)
+          : 0;
+    } catch (StoreDamage damage) {
+      return KeyLimits.VALUE_BYTES_MAX;
+    }
   }
 
   /** Whether an operation of a served shard may have been executed, and will not be again. */

@@ -16,10 +16,11 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows in a store. Every change is also mixed into the chain. */
+/** The rows in a store. Every change is also mixed into the chain, and values are counted. */
 final class StoreRows implements ShardRows {
   private final KvStore store;
   private EffectChain chain = new EffectChain(0);
+  private long valueBytes;
 
   StoreRows(KvStore store) {
     this.store = store;
@@ -29,6 +30,11 @@ final class StoreRows implements ShardRows {
     return chain;
   }
 
+  /** The bytes of all values of keys that were read or written. */
+  long valueBytes() {
+    return valueBytes;
+  }
+
   /** Resumes from the chain of a checkpoint. */
   void resume(EffectChain recovered) {
     chain = recovered;
@@ -36,7 +42,11 @@ final class StoreRows implements ShardRows {
 
   @Override
   public Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
-    return store.get(namespace, kind, key);
+    Optional<Row> row = store.get(namespace, kind, key);
+    if (kind == RowKind.DATA && row.isPresent()) {
+      valueBytes += row.get().value().size();
+    }
+    return row;
   }
 
   @Override
@@ -75,6 +85,7 @@ final class StoreRows implements ShardRows {
 
   private void mix(Namespace namespace, RowKind kind, ByteString key, Row row) {
     mix(namespace, kind, key);
+    valueBytes += kind == RowKind.DATA ? row.value().size() : 0;
     chain.mix(row.value());
     chain.mix(row.counter());
     chain.mix(row.lifetime());

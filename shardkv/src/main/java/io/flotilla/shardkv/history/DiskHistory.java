@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.history;
 
+import com.google.common.primitives.Longs;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.Seams;
@@ -17,6 +18,10 @@ import java.util.stream.Stream;
 /**
  * The changes that this node has applied, on disk. It gathers them into runs of one shard, which
  * the file loop writes in batches. Owned by the loop.
+ *
+ * <p>Small commands can change large values much faster than a disk writes them. Dropping the
+ * excess would leave the same gap on all replicas, so applying waits while the history {@link
+ * #isBehind}. Only a stuck disk costs changes, because it must not stop the groups.
  */
 public final class DiskHistory {
   /** The folder of the files, in the node's data directory. */
@@ -30,8 +35,10 @@ public final class DiskHistory {
   /** The log can supply unwritten changes, but not once a snapshot has replaced it. */
   private static final int UNWRITTEN_TICKS_MAX = 5;
 
-  /** With more than this waiting for a stuck file loop, batches are dropped. */
   private static final long WRITING_BYTES_MAX = 64 << 20;
+
+  /** A file loop that has written no batch for this long is stuck, and holds up nobody. */
+  private static final long STUCK_NANOS = 3_000_000_000L;
 
   /** After a failed read, readers turn to the other nodes for this long. */
   private static final long RETRY_NANOS = 5_000_000_000L;
@@ -40,6 +47,7 @@ public final class DiskHistory {
   private final HistoryLimits limits;
   private final WallClock clock;
   private final DiskSpace space;
+  private final long writingBytesMax;
   private final HistoryFiles files;
   private final Catalog catalog = new Catalog();
   private final Deque<List<StoredRun>> writing = new ArrayDeque<>();
@@ -50,14 +58,20 @@ public final class DiskHistory {
 
   private long gatheredBytes;
   private long writingBytes;
+
+  /** Since when the oldest batch in {@link #writing} has been the next to be written. */
+  private long writingSinceNanos;
+
   private long storedBytes;
   private Optional<Long> oldestMillis = Optional.empty();
   private int unwrittenTicks;
   private boolean isTrimming;
   private boolean isStopped;
 
-  private DiskHistory(Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space) {
+  private DiskHistory(
+      Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space, long memoryBytes) {
     this.seams = seams;
+    this.writingBytesMax = Longs.constrainToRange(memoryBytes / 4, BATCH_BYTES, WRITING_BYTES_MAX);
     this.limits = limits;
     this.clock = clock;
     this.space = space;
@@ -67,10 +81,12 @@ public final class DiskHistory {
   /**
    * Begins to read the directory, before any later task of the file loop. If the limits turn the
    * history off, it deletes the files of earlier runs and returns nothing.
+   *
+   * @param memoryBytes the node's budget for rows. Unwritten changes may take a quarter as much
    */
   public static Optional<DiskHistory> open(
-      Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space) {
-    DiskHistory history = new DiskHistory(seams, limits, clock, space);
+      Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space, long memoryBytes) {
+    DiskHistory history = new DiskHistory(seams, limits, clock, space, memoryBytes);
     boolean isOn = limits.bytes() > 0;
     history.trim(isOn ? limits.bytes() : -1);
     return isOn ? Optional.of(history) : Optional.empty();
@@ -102,6 +118,16 @@ public final class DiskHistory {
     if (gatheredBytes >= Math.min(BATCH_BYTES, limits.fileBytes())) {
       write();
     }
+  }
+
+  /** Whether no more changes should be applied until the file loop has written some. */
+  public boolean isBehind() {
+    // SAFETY bursts-wait-for-the-history: their changes would exceed the heap
+    return writingBytes >= writingBytesMax && !isStuck();
+  }
+
+  private boolean isStuck() {
+    return seams.loop().nanoTime() - writingSinceNanos >= STUCK_NANOS;
   }
 
   /** Makes all changes durable before any later task of the file loop runs. */
@@ -202,7 +228,9 @@ public final class DiskHistory {
     gathered = new ArrayList<>();
     gatheredBytes = 0;
     batch.forEach(run -> growing[run.shard] = null);
-    if (writingBytes >= WRITING_BYTES_MAX) {
+    if (writing.isEmpty()) {
+      writingSinceNanos = seams.loop().nanoTime();
+    } else if (writingBytes >= writingBytesMax && isStuck()) {
       seams.meter().count(HistoryFiles.DROPS, 1);
       return;
     }
@@ -215,6 +243,7 @@ public final class DiskHistory {
         () -> {
           writing.removeFirst();
           writingBytes -= bytes;
+          writingSinceNanos = seams.loop().nanoTime();
         });
   }
 

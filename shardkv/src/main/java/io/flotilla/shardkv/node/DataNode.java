@@ -128,7 +128,8 @@ public final class DataNode {
     FlotillaClient scans = plainCalls(scope, clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, scope, controllers);
     Optional<DiskHistory> disk =
-        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, space));
+        onDisk.flatMap(
+            limits -> DiskHistory.open(seams, limits, steady, space, store.memoryBytes()));
     this.watches = watchService(clientSeams, historyBytes, disk, previous);
     this.recorder = new JournalRecorder(node, scope, nodeState, clocks);
     KvService kv =

@@ -11,7 +11,7 @@ import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.RequestedLifetime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.Lifetime;
-import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ final class BranchRules {
     }
     // SAFETY increments-are-checked-first: after the decision, one could no longer be refused
     if (hasIncrement(writes)) {
-      return NetWrites.of(started(writes), this::row).obstacle();
+      return NetWrites.of(started(writes), keys).obstacle();
     }
     return Optional.empty();
   }
@@ -91,8 +91,8 @@ final class BranchRules {
     return false;
   }
 
-  private Optional<Row> row(Part.Key key) throws StoreDamage {
-    return keys.get(key.shard(), key.bytes());
+  private Optional<RowHead> head(Part.Key key) throws StoreDamage {
+    return keys.head(key.shard(), key.bytes());
   }
 
   /** Removes the due keys of a part; false if the command lacks the time for that. */
@@ -136,7 +136,7 @@ final class BranchRules {
   void apply(List<Part.Write> writes) throws StoreDamage {
     // SAFETY one-change-a-key: watchers would get values that no read can return
     if (reaping.isDated() || hasIncrement(writes)) {
-      for (Part.Write write : NetWrites.of(writes, this::row).writes()) {
+      for (Part.Write write : NetWrites.of(writes, keys).writes()) {
         applyNet(write);
       }
       return;
@@ -151,9 +151,9 @@ final class BranchRules {
       apply(write);
       return;
     }
-    Optional<Row> row = keys.get(write.key().shard(), write.key().bytes());
+    Optional<RowHead> row = head(write.key());
     if (row.isPresent()) {
-      keys.expire(write.key().shard(), write.key().bytes(), row.get().head());
+      keys.expire(write.key().shard(), write.key().bytes(), row.get());
     }
   }
 
@@ -163,12 +163,14 @@ final class BranchRules {
     if (write.change() instanceof Change.Timed timed) {
       // A row that has become due under its lock is written too. Its next user removes it.
       Lifetime lifetime = lifetime(shard, timed).ofCollection(write.isCollection());
-      keys.put(shard, key, keys.get(shard, key), write.value(), lifetime);
+      keys.put(shard, key, head(write.key()), write.value(), lifetime);
     } else if (write.isCollection()) {
-      Optional<Row> before = keys.get(shard, key);
+      Optional<RowHead> before = head(write.key());
       Lifetime lifetime =
-          write.change() instanceof Change.Replace ? Lifetime.of(before) : Lifetime.FOREVER;
+          write.change() instanceof Change.Replace ? RowHead.lifetimeOf(before) : Lifetime.FOREVER;
       keys.put(shard, key, before, write.value(), lifetime.ofCollection(true));
+    } else if (write.change() instanceof Change.Delete) {
+      keys.remove(shard, key);
     } else {
       changes.apply(shard, key, write.change());
     }
@@ -193,12 +195,10 @@ final class BranchRules {
   }
 
   private Planned stored(Part.Key key) throws StoreDamage {
-    Optional<Row> row = row(key);
-    Lifetime lifetime = Lifetime.of(row);
+    Optional<RowHead> row = head(key);
+    Lifetime lifetime = RowHead.lifetimeOf(row);
     return new Planned(
-        row.map(found -> found.value().size()).orElse(0),
-        lifetime.lease(),
-        lifetime.isCollection());
+        row.map(RowHead::valueBytes).orElse(0), lifetime.lease(), lifetime.isCollection());
   }
 
   private Optional<Kind> leaseObstacle(Part.Write write, long holder, List<Part.Write> branch)

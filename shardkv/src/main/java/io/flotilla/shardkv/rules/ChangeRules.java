@@ -16,6 +16,7 @@ import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.HeadHint;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -107,7 +108,7 @@ final class ChangeRules {
     public Answer write(ByteString value, Lifetime lifetime, Kind kind) throws StoreDamage {
       return value.size() > KeyLimits.VALUE_BYTES_MAX
           ? Answer.of(Kind.VALUE_LIMIT)
-          : new Answer(kind, keys.put(shard, key, row(), value, lifetime));
+          : new Answer(kind, keys.put(shard, key, RowHead.of(row()), value, lifetime));
     }
 
     @Override
@@ -143,7 +144,8 @@ final class ChangeRules {
       if ((sum < old.getAsLong()) != (delta < 0)) {
         return Answer.of(Kind.OVERFLOW);
       }
-      keys.put(shard, key, row, DecimalValue.of(sum), row.map(Row::lifetime).orElse(ifNew));
+      keys.put(
+          shard, key, RowHead.of(row), DecimalValue.of(sum), row.map(Row::lifetime).orElse(ifNew));
       return new Answer(Kind.INCREMENTED, sum);
     }
 

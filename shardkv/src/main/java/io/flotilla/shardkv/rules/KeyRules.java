@@ -52,18 +52,18 @@ final class KeyRules {
   /**
    * Writes a key and returns its new version.
    *
-   * @param before the current result of {@link #get}
+   * @param before the current result of {@link #head}
    */
-  long put(int shard, ByteString key, Optional<Row> before, ByteString value, Lifetime lifetime)
+  long put(int shard, ByteString key, Optional<RowHead> before, ByteString value, Lifetime lifetime)
       throws StoreDamage {
-    if (lifetime.isCollection() && isHead(key, Lifetime.of(before))) {
-      long id = CollectionRows.idOf(before.orElseThrow().value());
+    if (lifetime.isCollection() && before.isPresent() && isHead(key, before.get().lifetime())) {
+      long id = CollectionRows.idOf(get(shard, key).orElseThrow().value());
       if (id != 0 && id != CollectionRows.idOf(value)) {
         listener.collectionEnded(shard, key);
       }
     }
     // A write may keep the lifetime of a rewritten row, and must not look as old as that.
-    return replace(shard, key, RowHead.of(before), value, lifetime.writtenAt(0));
+    return replace(shard, key, before, value, lifetime.writtenAt(0));
   }
 
   /** Writes a key without reading its old value, and returns its new version. */

@@ -7,7 +7,7 @@ import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.RequestedLifetime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
-import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -23,12 +23,12 @@ import java.util.OptionalLong;
  * @param obstacle why an increment cannot add
  */
 record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) {
-  /** Reads a key as it was before the branch. */
-  interface Rows {
-    Optional<Row> get(Part.Key key) throws StoreDamage;
+  /** Reads a key as it was before the branch, as a put or a delete. */
+  private interface Stored {
+    Change of(Part.Key key) throws StoreDamage;
   }
 
-  static NetWrites of(List<Part.Write> writes, Rows rows) throws StoreDamage {
+  static NetWrites of(List<Part.Write> writes, KeyRules keys) throws StoreDamage {
     if (writes.size() == 1 && !writes.get(0).isIncrement()) {
       return new NetWrites(writes, Optional.empty());
     }
@@ -37,7 +37,7 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
       Optional<Part.Write> before = Optional.ofNullable(net.remove(write.key()));
       Change change = write.change();
       if (change instanceof Change.Increment increment) {
-        Part.Write base = whole(write.key(), before, rows);
+        Part.Write base = whole(write.key(), before, key -> rowOf(key, keys));
         OptionalLong old =
             base.change() instanceof Change.Delete
                 ? OptionalLong.of(0)
@@ -51,7 +51,7 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
         }
         change = replaced(base, DecimalValue.of(sum));
       } else if (change instanceof Change.Replace) {
-        change = replaced(whole(write.key(), before, rows), write.value());
+        change = replaced(whole(write.key(), before, key -> lifetimeOf(key, keys)), write.value());
       } else if (before.isPresent() && change instanceof Change.Append) {
         change = appended(before.get(), write.value());
       }
@@ -61,21 +61,32 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
   }
 
   /** A put of the value and lifetime that the key has after {@code before}, or a delete. */
-  private static Part.Write whole(Part.Key key, Optional<Part.Write> before, Rows rows)
+  private static Part.Write whole(Part.Key key, Optional<Part.Write> before, Stored rows)
       throws StoreDamage {
     if (before.isPresent() && !(before.get().change() instanceof Change.Append)) {
       return isPast(before.get()) ? new Part.Write(key, new Change.Delete()) : before.get();
     }
-    Part.Write stored =
-        new Part.Write(key, rows.get(key).map(NetWrites::putOf).orElse(new Change.Delete()));
+    Part.Write stored = new Part.Write(key, rows.of(key));
     return before
         .map(append -> new Part.Write(key, appended(stored, append.value())))
         .orElse(stored);
   }
 
-  private static Change putOf(Row row) {
-    return new Change.PutWith(
-        TimeBounds.UNKNOWN, RequestedLifetime.of(row.lifetime()), row.value());
+  private static Change rowOf(Part.Key key, KeyRules keys) throws StoreDamage {
+    return keys.get(key.shard(), key.bytes())
+        .map(row -> putOf(row.lifetime(), row.value()))
+        .orElse(new Change.Delete());
+  }
+
+  /** Leaves out the value, which may be large and is about to be replaced. */
+  private static Change lifetimeOf(Part.Key key, KeyRules keys) throws StoreDamage {
+    return keys.head(key.shard(), key.bytes())
+        .map(head -> putOf(head.lifetime(), ByteString.EMPTY))
+        .orElse(new Change.Delete());
+  }
+
+  private static Change putOf(Lifetime lifetime, ByteString value) {
+    return new Change.PutWith(TimeBounds.UNKNOWN, RequestedLifetime.of(lifetime), value);
   }
 
   /** Whether the write's deadline had passed when it was made, so that it only removes its key. */

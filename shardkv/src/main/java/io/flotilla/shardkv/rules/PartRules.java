@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.rules;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.Change;
@@ -10,6 +11,7 @@ import io.flotilla.shardkv.rules.command.Unmet;
 import io.flotilla.shardkv.rules.command.Vote;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +24,9 @@ import java.util.Optional;
  *
  * <p>A transaction depends on a range by the number of its keys and their highest version. Every
  * write gives a higher version, so these two numbers show whether the range is unchanged.
+ *
+ * <p>A small part can name gigabytes of values. So these rules, and those of its branches, look at
+ * the heads of rows wherever that is enough.
  */
 public final class PartRules {
   /**
@@ -61,8 +66,8 @@ public final class PartRules {
     }
     List<Long> marks = new ArrayList<>();
     for (Part.Claim claim : part.claims()) {
-      Optional<Row> row = get(claim.key());
-      long mark = row.map(Row::counter).orElse(0L);
+      Optional<RowHead> row = head(claim.key());
+      long mark = row.map(RowHead::counter).orElse(0L);
       // SAFETY absent-keys-mark-the-shard: the key may have come and gone between two looks
       if (row.isEmpty() || claim.range().isPresent()) {
         mark = ~states.get(claim.key().shard()).tally().counter();
@@ -72,7 +77,8 @@ public final class PartRules {
     return Optional.of(new Look(vote(part), marks));
   }
 
-  boolean isServed(Part part) {
+  /** Whether this group serves the shards of all its keys. */
+  public boolean isServed(Part part) {
     for (Part.Claim claim : part.claims()) {
       if (!states.get(claim.key().shard()).phase().serves()) {
         return false;
@@ -108,8 +114,11 @@ public final class PartRules {
 
   Vote vote(Part part) throws StoreDamage {
     List<Optional<Row>> rows = new ArrayList<>();
-    for (Part.Key key : part.reads()) {
-      rows.add(get(key));
+    long bytes = 0;
+    for (int i = 0; i < part.reads().size() && bytes <= Vote.BYTES_MAX; i++) {
+      Optional<Row> row = get(part.reads().get(i));
+      rows.add(row);
+      bytes += row.isPresent() ? row.get().value().size() : 0;
     }
     return new Vote(unmet(part), rows);
   }
@@ -132,7 +141,7 @@ public final class PartRules {
 
   Optional<Unmet> unmet(List<Part.Compare> compares) throws StoreDamage {
     for (Part.Compare compare : compares) {
-      if (!compare.holds(get(compare.key()))) {
+      if (!compare.holds(head(compare.key()), this::value)) {
         return Optional.of(new Unmet(compare.key().bytes(), compare instanceof Part.SumWithin));
       }
     }
@@ -182,12 +191,20 @@ public final class PartRules {
       return List.of();
     }
     Map<Part.Key, Report> written = new LinkedHashMap<>();
-    for (Part.Write write : NetWrites.of(part.then(), this::get).writes()) {
+    for (Part.Write write : NetWrites.of(part.then(), keys).writes()) {
       if (!(write.change() instanceof Change.Delete) && !NetWrites.isPast(write)) {
         written.put(write.key(), Report.of(Report.PENDING, write.value()));
       }
     }
     return part.reported().stream().map(key -> written.getOrDefault(key, Report.REMOVED)).toList();
+  }
+
+  private Optional<RowHead> head(Part.Key key) throws StoreDamage {
+    return keys.head(key.shard(), key.bytes());
+  }
+
+  private ByteString value(Part.Key key) throws StoreDamage {
+    return get(key).orElseThrow().value();
   }
 
   private Optional<Row> get(Part.Key key) throws StoreDamage {

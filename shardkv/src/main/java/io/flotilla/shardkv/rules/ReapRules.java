@@ -68,7 +68,7 @@ final class ReapRules {
   boolean clear(int shard, ByteString key) throws StoreDamage {
     if (date.isEmpty()
         || !states.time(shard).hasDeadlines()
-        || !Lifetime.of(keys.get(shard, key)).isLimited()) {
+        || !RowHead.lifetimeOf(keys.head(shard, key)).isLimited()) {
       return true;
     }
     // SAFETY lifetimes-need-the-time: the leader may not have applied this lifetime yet
@@ -136,7 +136,7 @@ final class ReapRules {
   /** Removes a key if it is due; false if a lock prevents that. */
   boolean reapKey(int shard, ByteString key) throws StoreDamage {
     Optional<RowHead> row = keys.head(shard, key);
-    Lifetime lifetime = row.map(RowHead::lifetime).orElse(Lifetime.FOREVER);
+    Lifetime lifetime = RowHead.lifetimeOf(row);
     if (lifetime.lease() != 0) {
       return reapLease(shard, lifetime.lease());
     }

@@ -14,6 +14,7 @@ import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.gate.AppendGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.LevelGate;
 import io.flotilla.shardkv.service.gate.ShardGate;
@@ -55,6 +56,7 @@ public final class Operations {
   private final NodeState nodeState;
   private final WaitQueue parked;
   private final ShardGate shards;
+  private final AppendGate appends;
   private final WriteThrottle throttle;
   private final SpaceGate space;
   private final Shortages shortages;
@@ -77,6 +79,7 @@ public final class Operations {
     this.loop = loop;
     this.parked = room.queue(Reason.MOVE);
     this.shards = new ShardGate(parked, nodeState, admission);
+    this.appends = new AppendGate(admission, level);
     this.throttle = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
     this.expiry =
@@ -88,7 +91,7 @@ public final class Operations {
     Scans scans = new Scans(loop, nodeState);
     this.reads = new Reads(loop, shards, expiry, scans, lockedReads, level);
     this.followerReads = new FollowerReads(loop, scans, time, meter);
-    this.writes = new Writes(loop, expiry, admission, locks, space, traffic, meter, level);
+    this.writes = new Writes(loop, expiry, admission, locks, space, appends, traffic, meter, level);
   }
 
   /** A replica was opened here. */
@@ -269,6 +272,9 @@ public final class Operations {
   private void admitWrite(OpenGroup group, PendingOperation operation, boolean mayDelay) {
     if (!shards.pass(group, operation)) {
       return; // The shard is moving, or belongs to another group.
+    }
+    if (!appends.pass(group, operation, mayDelay)) {
+      return; // A transaction's appends would store too much, or their rows are being read.
     }
     if (mayDelay && !group.log().pass(operation, admission)) {
       return; // The group's log is filling up, so writes take turns.

@@ -16,6 +16,7 @@ import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
+import io.flotilla.shardkv.service.gate.AppendGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.SpaceGate;
 import io.flotilla.shardkv.service.lock.LockQueues;
@@ -46,6 +47,7 @@ final class Writes {
   private final Admission admission;
   private final LockQueues locks;
   private final SpaceGate space;
+  private final AppendGate appends;
   private final Traffic traffic;
   private final Meter meter;
   private final IntSupplier level;
@@ -61,12 +63,14 @@ final class Writes {
       Admission admission,
       LockQueues locks,
       SpaceGate space,
+      AppendGate appends,
       Traffic traffic,
       Meter meter,
       IntSupplier level) {
     this.loop = loop;
     this.level = level;
     this.space = space;
+    this.appends = appends;
     this.traffic = traffic;
     this.locks = locks;
     this.meter = meter;
@@ -117,8 +121,10 @@ final class Writes {
             unreserve.run();
             proposed(group, operation, result);
           };
+      // An entry holds the votes of all its prepares at once, and each may have 1 MiB of values.
+      boolean hasValues = !prepare.part().reads().isEmpty();
       // SAFETY shared-prepares-wait-for-the-level: an older replica would stop at the command
-      if (level.getAsInt() >= FeatureLevel.SHARED_PREPARES) {
+      if (level.getAsInt() >= FeatureLevel.SHARED_PREPARES && !hasValues) {
         proposeShared(group.raft(), operation, entry, then);
       } else {
         group.raft().propose(operation, entry, then);
@@ -185,7 +191,7 @@ final class Writes {
           RestoreRefusals.mustAbort(group.machine(), request)
               || locks.mustYield(operation, decide.part())
               || expiry.missesHeldLease(group, decide.part(), now);
-      return mustAbort ? decide.aborted() : decide;
+      return appends.bounded(group, operation, mustAbort ? decide.aborted() : decide);
     }
     return request.hasPrepare()
         ? TransactionIntake.prepare(request, now, level.getAsInt())
@@ -221,10 +227,12 @@ final class Writes {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }
       outcome = RestoreRefusals.explained(group.machine(), operation.request(), outcome);
+      outcome = AppendGate.explained(operation, outcome);
       operation.complete(SuccessorRefusals.named(group.machine(), operation.request(), outcome));
     } else if (result instanceof KvResult.Prepared prepared) {
       Outcome vote =
           TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
+      vote = appends.counted(group, operation, vote);
       // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
       vote = SuccessorRefusals.refusalOfRead(group.machine(), operation.request()).orElse(vote);
       operation.complete(RestoreRefusals.ofRead(group.machine(), operation.request()).orElse(vote));

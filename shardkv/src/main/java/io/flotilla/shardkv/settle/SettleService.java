@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.transaction.ExtendedValues;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.ProposeResult;
@@ -11,7 +12,6 @@ import io.flotilla.raft.RaftGroup.ProposeCallback;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
-import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Step;
 import io.flotilla.shardkv.rules.command.TransactionReader;
@@ -147,13 +147,22 @@ final class SettleService {
 
   private static KvCommand.Settle firstEntry(OpenGroup group, List<Step> steps) {
     LockIndex locks = group.machine().transactions().index();
+    ExtendedValues extended = new ExtendedValues(0);
     long bytes = 0;
     int count = 0;
-    while (count < steps.size() && bytes < WRITTEN_BYTES) {
+    // A new leader may not know the locks yet.
+    int countMax = group.isCurrent() ? steps.size() : Math.min(1, steps.size());
+    while (count < countMax && bytes + extended.bytes() < WRITTEN_BYTES) {
       if (steps.get(count++) instanceof Step.Resolve resolve) {
-        Optional<Lock> lock = locks.get(resolve.lock());
-        for (Part.Write write :
-            lock.map(it -> it.writes(resolve.verdict().branch())).orElse(List.of())) {
+        List<Part.Write> writes =
+            locks
+                .get(resolve.lock())
+                .map(it -> it.writes(resolve.verdict().branch()))
+                .orElse(List.of());
+        if (group.machine().isOpen()) {
+          group.machine().reads().addExtended(writes, extended);
+        }
+        for (Part.Write write : writes) {
           bytes += WRITE_BYTES + write.key().bytes().size() + write.value().size();
         }
       }

@@ -79,6 +79,7 @@ final class WatchedReplica implements KeyListener {
 
   private void keepOn(DiskHistory files) {
     group.machine().listeners().onApplied(files::applied);
+    group.machine().listeners().waitWhile(files::isBehind);
     group.machine().listeners().beforeCheckpoint(() -> beforeCheckpoint(files));
   }
 
@@ -231,10 +232,6 @@ final class WatchedReplica implements KeyListener {
   private void turnToEntry() {
     // While an entry is applied, the applied index stays at an earlier one and so identifies it.
     if (lastApplied != group.machine().applied().index()) {
-      if (previousBytes > 0) {
-        // Small entries can keep large values, and those of a whole batch could exceed the heap.
-        disk.ifPresent(DiskHistory::applied);
-      }
       lastApplied = group.machine().applied().index();
       shardsOfEntry.clear();
       previousBytes = 0;

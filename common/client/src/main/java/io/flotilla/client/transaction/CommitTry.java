@@ -245,7 +245,7 @@ final class CommitTry {
         continue;
       }
       if (!portioned.get(shards.get(i))) {
-        count(response.getVote());
+        count(response);
       }
       // SAFETY decide-names-every-lock: an unnamed lock is released without its writes
       decide.addParticipants(
@@ -289,13 +289,15 @@ final class CommitTry {
           } else if (isLast) {
             prepareNext();
           } else {
-            count(outcome.getPrepare().getVote());
+            count(outcome.getPrepare());
             sendPortions(shard, rest, number + 1);
           }
         });
   }
 
-  private void count(TransactResponse vote) {
+  private void count(PrepareResponse response) {
+    TransactResponse vote = response.getVote();
+    decide.setExtendedBytes(decide.getExtendedBytes() + response.getExtendedBytes());
     // SAFETY one-false-vote-decides: home sees only its own compares
     if (!vote.getSucceeded()) {
       decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);

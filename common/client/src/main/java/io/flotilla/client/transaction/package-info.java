@@ -8,6 +8,7 @@
  * ├ Portions           divides the part of a shard among several calls
  * ├ Votes              puts the answers of the shards together
  * └ TransactionParts   divides the transaction among its shards
+ * ExtendedValues       the limits of what its appends store, which leaders check
  * </pre>
  */
 package io.flotilla.client.transaction;

@@ -264,6 +264,11 @@ public sealed interface KvCommand {
           shard, id, part, readVersions, votes, participants, mayWait, isLarge, Optional.of(given));
     }
 
+    /** The same try, which leaves all its locks to {@link Settle}. */
+    public Decide large() {
+      return new Decide(shard, id, part, readVersions, votes, participants, mayWait, true, request);
+    }
+
     /** A decide that aborts this try and frees its locks. */
     public Decide aborted() {
       return new Decide(shard, id, Part.EMPTY, List.of(), Branch.NONE, participants, false);

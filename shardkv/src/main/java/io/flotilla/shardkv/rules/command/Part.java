@@ -3,7 +3,8 @@ package io.flotilla.shardkv.rules.command;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.store.row.KeyRange;
-import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,17 +132,23 @@ public record Part(
     }
   }
 
+  /** Reads the value of a key that exists. */
+  public interface StoredValue {
+    ByteString of(Key key) throws StoreDamage;
+  }
+
   /** A condition on a key. */
   public sealed interface Compare {
     Key key();
 
-    boolean holds(Optional<Row> row);
+    /** Reads {@code value} only if it is no longer than what the condition compares it with. */
+    boolean holds(Optional<RowHead> row, StoredValue value) throws StoreDamage;
   }
 
   /** The key has this version; 0 means that it is absent. */
   public record HasVersion(Key key, long version) implements Compare {
     @Override
-    public boolean holds(Optional<Row> row) {
+    public boolean holds(Optional<RowHead> row, StoredValue value) {
       return version == (row.isPresent() ? row.get().counter() : 0);
     }
   }
@@ -149,7 +156,7 @@ public record Part(
   /** The key exists. */
   public record Exists(Key key) implements Compare {
     @Override
-    public boolean holds(Optional<Row> row) {
+    public boolean holds(Optional<RowHead> row, StoredValue value) {
       return row.isPresent();
     }
   }
@@ -157,8 +164,10 @@ public record Part(
   /** The key exists with this value. */
   public record HasValue(Key key, ByteString value) implements Compare {
     @Override
-    public boolean holds(Optional<Row> row) {
-      return row.isPresent() && row.get().value().equals(value);
+    public boolean holds(Optional<RowHead> row, StoredValue stored) throws StoreDamage {
+      return row.isPresent()
+          && row.get().valueBytes() == value.size()
+          && stored.of(key).equals(value);
     }
   }
 
@@ -168,9 +177,11 @@ public record Part(
    */
   public record SumWithin(Key key, long delta, long min, long max) implements Compare {
     @Override
-    public boolean holds(Optional<Row> row) {
-      OptionalLong old =
-          row.isPresent() ? DecimalValue.parse(row.get().value()) : OptionalLong.of(0);
+    public boolean holds(Optional<RowHead> row, StoredValue value) throws StoreDamage {
+      if (row.isPresent() && row.get().valueBytes() > DecimalValue.BYTES_MAX) {
+        return true;
+      }
+      OptionalLong old = row.isPresent() ? DecimalValue.parse(value.of(key)) : OptionalLong.of(0);
       return old.stream().map(number -> number + delta).allMatch(sum -> min <= sum && sum <= max);
     }
   }

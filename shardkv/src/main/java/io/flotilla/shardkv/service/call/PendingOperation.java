@@ -28,6 +28,8 @@ public final class PendingOperation {
   private boolean hasHadPriority;
   private boolean wasExecuted;
   private boolean isForwarded;
+  private boolean isFetched;
+  private Optional<String> excess = Optional.empty();
   private short lockQueues;
   private short lockShard = -1;
   private long lockTurn;
@@ -178,6 +180,27 @@ public final class PendingOperation {
 
   public boolean wasExecuted() {
     return wasExecuted;
+  }
+
+  /** True only the first time, when the caller must load the rows whose sizes it will count. */
+  public boolean beginsFetch() {
+    boolean isFirst = !isFetched;
+    isFetched = true;
+    return isFirst;
+  }
+
+  /** Whether it is a call of a transaction with appends. */
+  public boolean wasCounted() {
+    return isFetched;
+  }
+
+  /** Notes which limit the values that the call's appends extend are past, if any. */
+  public void counted(Optional<String> problem) {
+    excess = problem;
+  }
+
+  public Optional<String> excess() {
+    return excess;
   }
 
   /** Another node executes the call. */

@@ -7,6 +7,7 @@ import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +31,7 @@ final class Deadlines {
 
   /** Adds the lifetime that a key of a served shard has now. */
   void addKey(int shard, ByteString key) throws StoreDamage {
-    add(shard, key, Lifetime.of(machine.reads().get(shard, key)));
+    add(shard, key, RowHead.lifetimeOf(machine.reads().head(shard, key)));
   }
 
   /** Adds the leases that the writes of a part name, as far as their shards are served here. */

@@ -121,8 +121,8 @@ public final class SpaceGate {
       return group
           .machine()
           .reads()
-          .get(request.getShard(), request.getTouch().getKey())
-          .filter(row -> row.value().isEmpty() && row.lifetime().expiresAt() != 0)
+          .head(request.getShard(), request.getTouch().getKey())
+          .filter(row -> row.valueBytes() == 0 && row.lifetime().expiresAt() != 0)
           .isPresent();
     } catch (StoreDamage damage) {
       return false;

@@ -5,6 +5,7 @@
  * <pre>
  * LevelGate             refuses calls above the feature level
  * ShardGate             checks ownership, and holds calls during a move
+ * AppendGate            refuses transactions whose appends would store too much
  * WriteThrottle         slows writes that outpace a copy or the files
  * SpaceGate, Shortages  refuse new data above a quota
  * ExpiryGate            removes due keys first, and holds calls meanwhile

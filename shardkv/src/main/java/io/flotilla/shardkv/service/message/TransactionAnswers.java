@@ -30,6 +30,10 @@ public final class TransactionAnswers {
   private TransactionAnswers() {}
 
   public static Outcome prepared(TransactRequest part, KvResult.Prepared prepared) {
+    // A repeated prepare may read keys that the first one has only compared.
+    if (!prepared.vote().fits()) {
+      return Refusals.refused(KvResult.Reason.READ_LIMIT);
+    }
     return Outcome.newBuilder()
         .setPrepare(
             PrepareResponse.newBuilder()

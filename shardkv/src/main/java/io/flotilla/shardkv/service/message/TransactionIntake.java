@@ -13,9 +13,11 @@ import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.Decision;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Limits;
+import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.RequestId;
+import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Compare;
@@ -180,6 +182,13 @@ public final class TransactionIntake {
         prepare.getHoldMillis(),
         part(operation, now, level),
         prepare.getPortion());
+  }
+
+  /** The lock that a prepare takes, or adds to. */
+  public static Lock.Id lockOf(Operation operation) {
+    PrepareRequest prepare = operation.getPrepare();
+    return new Lock.Id(
+        operation.getShard(), TransactionId.of(prepare.getHome(), id(prepare.getTransaction())));
   }
 
   public static KvCommand.Decide decide(

@@ -41,6 +41,11 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
     return raft.isLeader();
   }
 
+  /** Whether the replica has applied all entries of earlier terms. */
+  public boolean isCurrent() {
+    return machine.applied().term() == raft.status().term();
+  }
+
   /** Whether the replica is open and leads, so that a call has a reason to wait for it. */
   public boolean takesCalls() {
     return machine.isOpen() && isLedHere();

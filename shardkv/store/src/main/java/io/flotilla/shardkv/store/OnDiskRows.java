@@ -12,6 +12,7 @@ import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.integrity.ParityFiles;
 import io.flotilla.shardkv.store.integrity.Scrubber;
+import io.flotilla.shardkv.store.resources.ReadBacklog;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.HeadHint;
@@ -205,8 +206,9 @@ final class OnDiskRows {
   /** Receives rows. */
   interface Found {
     /**
-     * One result per requested key, in order, until they exceed {@link #BATCH_BYTES_MAX}. {@code
-     * areNewest} is false if the checkpoint was replaced meanwhile.
+     * One result per requested key, in order, until they exceed {@link #BATCH_BYTES_MAX} or the
+     * {@link ReadBacklog} is full. {@code areNewest} is false if the checkpoint was replaced
+     * meanwhile.
      */
     void rows(List<Optional<Row>> rows, boolean areNewest);
   }
@@ -216,12 +218,9 @@ final class OnDiskRows {
    * Returns false if too many reads are pending.
    *
    * @param headKeys further rows, of which only the {@link #head} is needed
-   * @param isRefusable whether {@code found} may get an empty list while the {@code ReadBacklog} is
-   *     full
    * @param onLost runs instead if the files are damaged or closed
    */
-  boolean read(
-      List<RowKey> keys, List<RowKey> headKeys, boolean isRefusable, Found found, Runnable onLost) {
+  boolean read(List<RowKey> keys, List<RowKey> headKeys, Found found, Runnable onLost) {
     if (reads.isFull()) {
       return false;
     }
@@ -233,22 +232,7 @@ final class OnDiskRows {
           for (RowKey key : headKeys) {
             foundHeads.put(key, view.head(key));
           }
-          List<Optional<Row>> rows = new ArrayList<>(keys.size());
-          if (isRefusable && seams.backlog().isFull()) {
-            return rows;
-          }
-          long bytes = 0;
-          for (RowKey key : keys) {
-            // A row that is not kept is still read, so that the group's loop finds it in the page
-            // cache.
-            Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
-            if (bytes < BATCH_BYTES_MAX) {
-              rows.add(row);
-              bytes += row.isPresent() ? row.get().value().size() : 0;
-            }
-          }
-          seams.backlog().add(rows);
-          return rows;
+          return rowsOf(view, keys);
         },
         rows -> {
           // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
@@ -260,6 +244,32 @@ final class OnDiskRows {
         },
         onLost);
     return true;
+  }
+
+  /**
+   * On the read loop. Of the keys past its limits, it only brings the heads into the page cache.
+   */
+  private List<Optional<Row>> rowsOf(Checkpoint view, List<RowKey> keys) throws StoreDamage {
+    ReadBacklog backlog = seams.backlog();
+    List<Optional<Row>> rows = new ArrayList<>(keys.size());
+    long bytes = 0;
+    long counted = 0;
+    try {
+      while (rows.size() < keys.size() && bytes < BATCH_BYTES_MAX && !backlog.isFull()) {
+        RowKey key = keys.get(rows.size());
+        Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
+        int size = row.isPresent() ? row.get().value().size() : 0;
+        rows.add(row);
+        bytes += size;
+        counted += backlog.add(size);
+      }
+      for (RowKey key : keys.subList(rows.size(), keys.size())) {
+        view.head(key);
+      }
+    } finally {
+      backlog.release(counted);
+    }
+    return rows;
   }
 
   /** See {@link KvStore#readAhead}. */

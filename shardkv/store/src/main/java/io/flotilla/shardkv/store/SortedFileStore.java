@@ -198,7 +198,6 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         List.of(row),
         List.of(),
-        /* isRefusable= */ true,
         (found, areNewest) -> {
           if (found.isEmpty()) {
             reader.busy();
@@ -274,7 +273,6 @@ public final class SortedFileStore implements KvStore {
     return files.read(
         rows,
         heads,
-        /* isRefusable= */ false,
         (found, areNewest) -> {
           for (int i = 0; i < found.size() && areNewest; i++) {
             RowKey row = rows.get(i);

@@ -1,9 +1,6 @@
 package io.flotilla.shardkv.store.resources;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.store.row.Row;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -28,14 +25,19 @@ public final class ReadBacklog {
     return bytes.get() >= BYTES_MAX;
   }
 
-  /** Counts rows until the stores' loop has run the tasks that are ahead of them. */
-  public void add(List<Optional<Row>> rows) {
-    for (Optional<Row> row : rows) {
-      int size = row.isPresent() ? row.get().value().size() : 0;
-      if (size >= LARGE_BYTES) {
-        bytes.addAndGet(size);
-        loop.execute(() -> bytes.addAndGet(-size));
-      }
+  /** Counts a value that was just read, if it is large. Returns the bytes to {@link #release}. */
+  public int add(int valueBytes) {
+    if (valueBytes < LARGE_BYTES) {
+      return 0;
+    }
+    bytes.addAndGet(valueBytes);
+    return valueBytes;
+  }
+
+  /** Stops counting values once the stores' loop has run the tasks that are ahead of them. */
+  public void release(long counted) {
+    if (counted > 0) {
+      loop.execute(() -> bytes.addAndGet(-counted));
     }
   }
 }

@@ -14,6 +14,11 @@ public record RowHead(long counter, int valueBytes, Lifetime lifetime) {
     return lifetime.isRewritten() ? lifetime.writtenVersion() : counter;
   }
 
+  /** The lifetime of a key, which has no end while the key is absent. */
+  public static Lifetime lifetimeOf(Optional<RowHead> head) {
+    return head.isPresent() ? head.get().lifetime : Lifetime.FOREVER;
+  }
+
   /** The head of a row; empty if there is no row, or only a tombstone. */
   public static Optional<RowHead> of(Optional<Row> row) {
     return row.isEmpty() || row.get().isTombstone()

@@ -1,0 +1,107 @@
+package io.flotilla.bench.simulation.shardkv.service;
+
+import static io.flotilla.bench.simulation.scene.LargeValues.MIB;
+import static io.flotilla.bench.simulation.scene.LargeValues.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.scene.LargeValues;
+import io.flotilla.bench.simulation.workload.SmallRequests;
+import io.flotilla.client.FlotillaException;
+import java.lang.management.ManagementFactory;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Small requests of every kind meet 200 MB of values. Whatever they ask for, no step stores more
+ * than a transaction may, and no task of any loop allocates half of that data.
+ */
+@Tag("seeds")
+final class SmallRequestsTest {
+  private static final int VALUES = 200;
+  private static final long STORED_BYTES_MAX = 17 * MIB;
+  private static final long ALLOCATED_BYTES_MAX = 100 * MIB;
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  private final Set<ByteString> shortened = new LinkedHashSet<>();
+  private long stored;
+  private long allocated;
+  private long allocatedBefore;
+
+  @ParameterizedTest
+  @CsvSource({"1, {tag}/, 1", "2, spread/, 2"})
+  void noStepHoldsMuch(long seed, String prefix, int groups) {
+    LargeValues scene = new LargeValues(seed, 1, groups, 64 * MIB, 16 * MIB);
+    List<ByteString> keys = LargeValues.keys(prefix, VALUES);
+    for (int gid = 1; gid <= groups; gid++) {
+      observe(scene, gid, prefix);
+    }
+    shortened.addAll(keys);
+    for (SmallRequests.Burst burst :
+        SmallRequests.of(prefix, keys, scene.simulation.random("bursts"))) {
+      scene.fill(List.copyOf(shortened));
+      shortened.clear();
+      stored = 0;
+      allocated = 0;
+
+      List<CompletableFuture<?>> calls = burst.send().apply(scene.client);
+      allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
+      scene.until(() -> hasMeasured() && calls.stream().allMatch(CompletableFuture::isDone));
+      scene.simulation.runUntil(() -> !hasMeasured(), SECOND);
+
+      assertThat(stored).as("stored by a step of %s", burst.name()).isLessThan(STORED_BYTES_MAX);
+      assertThat(allocated)
+          .as("allocated by a task of %s", burst.name())
+          .isLessThan(ALLOCATED_BYTES_MAX);
+      calls.forEach(call -> assertAnswered(burst.name(), call));
+    }
+  }
+
+  private void observe(LargeValues scene, int gid, String prefix) {
+    ClusterNode node = scene.leader(gid);
+    LargeValues.onStep(
+        node,
+        gid,
+        bytes -> {
+          stored = Math.max(stored, bytes);
+          // Work takes no virtual time by itself, so one turn would apply all steps.
+          node.process().occupy(Runnable::run, SECOND / 200);
+        });
+    LargeValues.group(node, gid)
+        .machine()
+        .listeners()
+        .onKey(
+            (shard, key, version, previous, after, isExpired) -> {
+              boolean isLarge = after.filter(row -> row.value().size() >= 1_000_000).isPresent();
+              if (!isLarge && key.toStringUtf8().startsWith(prefix)) {
+                shortened.add(key);
+              }
+            });
+  }
+
+  /** Runs after each event of the simulation. */
+  private boolean hasMeasured() {
+    long now = THREADS.getCurrentThreadAllocatedBytes();
+    allocated = Math.max(allocated, now - allocatedBefore);
+    allocatedBefore = now;
+    return true;
+  }
+
+  /** A request may be past a limit, but the others must get through. */
+  private static void assertAnswered(String name, CompletableFuture<?> call) {
+    Throwable failure = call.handle((result, thrown) -> thrown).join();
+    if (failure != null) {
+      Throwable cause = failure instanceof FlotillaException ? failure : failure.getCause();
+      assertThat(((FlotillaException) cause).code())
+          .as("%s: %s", name, failure)
+          .isEqualTo(FlotillaException.Code.INVALID_ARGUMENT);
+    }
+  }
+}
