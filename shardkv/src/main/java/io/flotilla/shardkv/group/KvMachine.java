@@ -144,7 +144,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     long bytesBefore = rows.valueBytes();
     LogPosition last = batch.last();
     for (Entry entry : batch.commands()) {
-      // SAFETY steps-end-by-bytes: each of these small entries may copy a large value
+      // Each of these small entries may copy a large value.
       if (rows.valueBytes() - bytesBefore >= bytesMax) {
         last = applied;
         break;

@@ -122,7 +122,6 @@ public final class DiskHistory {
 
   /** Whether no more changes should be applied until the file loop has written some. */
   public boolean isBehind() {
-    // SAFETY bursts-wait-for-the-history: their changes would exceed the heap
     return writingBytes >= writingBytesMax && !isStuck();
   }
 

@@ -58,7 +58,7 @@ public final class AppendGate {
     if (!TransactionIntake.covers(request) || !mayExtend(request)) {
       return true;
     }
-    // SAFETY new-leaders-count-late: the entries before its term may hold any number of values
+    // The entries of earlier terms may hold any number of values.
     if (!group.isCurrent()) {
       whenConfirmed(group, operation, () -> admission.admit(operation, mayDelay));
       return false;
@@ -129,7 +129,6 @@ public final class AppendGate {
   /** The decide that goes into the log for a call that has passed. */
   public KvCommand.Decide bounded(
       OpenGroup group, PendingOperation operation, KvCommand.Decide decide) {
-    // SAFETY large-appends-abort: the entry would exceed the heap of every replica
     if (operation.excess().isPresent()) {
       KvCommand.Decide abort = decide.aborted();
       return decide.request().map(id -> abort.under(new RequestId(id.id(), true))).orElse(abort);
