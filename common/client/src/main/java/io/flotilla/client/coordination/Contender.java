@@ -6,26 +6,35 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.coordination.LockQueue.Sight;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Write;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One caller's way through a {@link LockQueue}. A waiter watches only the key before its own, so a
- * release wakes one waiter. The holder watches its own key, to learn if somebody removes it. A
+ * One caller's way through a {@link LockQueue}. A waiter watches only a key just ahead of its own,
+ * so a release wakes one waiter. The holder watches its own key, to learn if somebody removes it. A
  * waiter that loses its lease lines up again. Owned by the loop.
+ *
+ * <p>Callers that give up must not keep each other out. If they simply left, a crowd of them would
+ * always have one at the head of the queue whose key is about to go, and nobody would get a free
+ * lock. So a caller without patience joins only an empty queue, and one whose patience ends leaves
+ * only in a step that finds another key ahead. The head of the queue then always takes the lock.
  */
 final class Contender {
   /** Even a caller without patience waits this long for the queue, which outlasts an election. */
   private static final long FIRST_LOOK_NANOS = 3_000_000_000L;
 
-  /** A caller whose patience is over waits this long for its key to go. */
+  /** A caller whose patience is over tries this long to leave the queue in good order. */
   private static final long LEAVE_NANOS = 500_000_000;
 
   private final KeyValueStore store;
@@ -96,8 +105,9 @@ final class Contender {
           () -> {
             isPatienceOver = true;
             if (hasSeenQueue) {
-              giveUp();
+              limitLeaving();
             }
+            current.ifPresent(Place::look);
           });
     }
     if (tasks.isConnected()) {
@@ -119,15 +129,14 @@ final class Contender {
         });
   }
 
-  /** Answers after the key is gone, so that it is not in the way of the caller's next try. */
+  private void limitLeaving() {
+    unlessDoneIn(LEAVE_NANOS, this::giveUp);
+  }
+
   private void giveUp() {
-    Runnable answer = () -> result.complete(Optional.empty());
-    Optional<Place> waiting = current.filter(place -> place.lease.isAlive());
-    if (waiting.isEmpty()) {
-      answer.run();
-    } else if (!waiting.get().isHolder) {
-      unlessDoneIn(LEAVE_NANOS, answer);
-      tasks.then(waiting.get().lease.release(), done -> answer.run(), failure -> answer.run());
+    if (!result.isDone()) {
+      current.ifPresent(place -> place.lease.leave());
+      result.complete(Optional.empty());
     }
   }
 
@@ -141,7 +150,16 @@ final class Contender {
     private final KeptLease lease;
     private final ByteString key;
     private Optional<Watch> watch = Optional.empty();
+
+    /** Empty until the key is written. */
+    private Optional<Range> front = Optional.empty();
+
+    /** 0 until the key was read. */
     private long version;
+
+    /** The end of the patience begins a look out of turn, which outdates the steps before it. */
+    private long looks;
+
     private boolean isHolder;
 
     Place(KeptLease lease) {
@@ -162,13 +180,20 @@ final class Contender {
       current = Optional.of(this);
       closeWatchAtEnd();
       tasks.then(lease.lost(), this::lost, never -> {});
-      tasks.then(
-          store.put(key, owner, PutOptions.lease(lease.lease())),
-          put -> {
-            version = put.version();
-            look();
-          },
-          lease::lose);
+      Write entry = Transaction.put(key, owner, PutOptions.lease(lease.lease()));
+      if (isPatienceOver) {
+        tasks.then(
+            queue.joinIfEmpty(store, entry),
+            joined -> joined.ifPresentOrElse(this::joined, Contender.this::giveUp),
+            lease::lose);
+      } else {
+        tasks.then(queue.join(store, entry), this::joined, lease::lose);
+      }
+    }
+
+    private void joined(Range first) {
+      front = Optional.of(first);
+      look();
     }
 
     private void closeWatchAtEnd() {
@@ -193,30 +218,65 @@ final class Contender {
       }
     }
 
+    /**
+     * A waiter looks for the last key ahead. One that leaves looks for the first, which is likely
+     * the holder's, because those in between may be leaving too.
+     */
     private void look() {
-      if (lease.isAlive()) {
-        whileAlive(queue.read(store), this::seen);
+      if (lease.isAlive() && front.isPresent()) {
+        looks++;
+        watch.ifPresent(Watch::close);
+        Range range = isPatienceOver ? front.get() : front.get().reverse();
+        whileCurrent(LockQueue.look(store, key, range), this::seen);
       }
     }
 
-    private void seen(List<KeyValue> rows) {
-      int place = rows.stream().map(KeyValue::getVersion).toList().indexOf(version);
-      hasSeenQueue = true;
-      if (place != 0 && isPatienceOver && !isHolder) {
-        giveUp();
-        return;
-      }
-      if (place < 0) {
+    private void seen(Sight sight) {
+      GetResponse own = sight.own();
+      if (own.getLease() != lease.lease().id() || (version != 0 && own.getVersion() != version)) {
         lease.lose(
             new FlotillaException(
                 Code.LEASE_EXPIRED, "the key of the lock was removed or changed"));
         return;
       }
+      version = own.getVersion();
       // SAFETY first-in-queue-holds: the key before this one may only have been another waiter's
-      if (place == 0) {
+      if (sight.ahead().isEmpty()) {
         hold();
       }
-      awaitChange(rows.get(Math.max(0, place - 1)));
+      if (isHolder) {
+        awaitChange(key, version);
+      } else {
+        sight.ahead().ifPresent(this::standBehind);
+      }
+    }
+
+    private void standBehind(KeyValue ahead) {
+      if (isPatienceOver) {
+        leaveBehind(ahead);
+      } else {
+        front = front.map(range -> LockQueue.endingAt(range, ahead));
+        awaitChange(ahead.getKey(), ahead.getVersion());
+      }
+      hasSeenQueue = true;
+    }
+
+    /** Answers after the key is gone, so that it is not in the way of the caller's next try. */
+    private void leaveBehind(KeyValue ahead) {
+      if (!hasSeenQueue) {
+        limitLeaving();
+      }
+      // After a failure the key may still go at any time, so it must not become the holder's.
+      tasks.then(
+          LockQueue.leaveBehind(store, key, ahead),
+          hasLeft -> {
+            if (hasLeft) {
+              giveUp();
+            } else {
+              look();
+            }
+          },
+          failure -> giveUp());
     }
 
     private void hold() {
@@ -228,36 +288,49 @@ final class Contender {
       }
     }
 
-    private void awaitChange(KeyValue row) {
+    private void awaitChange(ByteString watched, long seen) {
+      long look = looks;
       tasks.then(
-          store.watch(WatchSpec.key(row.getKey()).afterVersion(row.getVersion())),
+          store.watch(WatchSpec.key(watched).afterVersion(seen)),
           opened -> {
-            watch = Optional.of(opened);
-            if (lease.isAlive()) {
-              CompletableFuture<?> change = opened.next();
-              var unused = change.whenComplete((changes, failure) -> opened.close());
-              whileAlive(change, changes -> look());
+            if (isCurrent(look)) {
+              watch = Optional.of(opened);
+              whileCurrent(opened.next(), changes -> look());
             } else {
               opened.close();
             }
           },
-          this::failed);
+          failure -> failed(look, failure));
     }
 
-    private <T> void whileAlive(CompletableFuture<T> call, Consumer<T> next) {
+    private boolean isCurrent(long look) {
+      return look == looks && lease.isAlive();
+    }
+
+    private <T> void whileCurrent(CompletableFuture<T> call, Consumer<T> next) {
+      long look = looks;
       tasks.then(
           call,
           answer -> {
-            if (lease.isAlive()) {
+            if (isCurrent(look)) {
               next.accept(answer);
             }
           },
-          this::failed);
+          failure -> failed(look, failure));
     }
 
-    private void failed(FlotillaException failure) {
+    private void failed(long look, FlotillaException failure) {
+      if (!isCurrent(look)) {
+        return;
+      }
       if (Tasks.passes(failure)) {
-        tasks.loop.schedule(Tasks.RETRY_NANOS, this::look);
+        tasks.loop.schedule(
+            Tasks.RETRY_NANOS,
+            () -> {
+              if (isCurrent(look)) {
+                look();
+              }
+            });
       } else {
         lease.lose(failure);
       }
