@@ -129,9 +129,17 @@ public final class Fitness {
     return Duration.ofMillis(ofGroup == null ? 0 : ofGroup.getOrDefault(node, 0L));
   }
 
-  /** Whether a fit voter is also close enough to its leader to take over without a pause. */
+  /** The longest lag of the node's voters. */
+  public Duration lag(int node) {
+    return lags.keySet().stream()
+        .map(group -> lag(group, node))
+        .max(Duration::compareTo)
+        .orElse(Duration.ZERO);
+  }
+
+  /** Whether a fit voter is also ready, and close enough to take over without a pause. */
   public boolean hasCaughtUp(GroupId group, int node) {
-    return lag(group, node).compareTo(CAUGHT_UP) <= 0;
+    return lag(group, node).compareTo(CAUGHT_UP) <= 0 && !reportOf(node).getFitness().getUnready();
   }
 
   /** The faults of the node. With any of them, it hands its groups to fit voters by itself. */

@@ -38,6 +38,7 @@ public final class FitnessWatch {
   private boolean areCheckpointsFailing;
   private boolean doCheckpointsBlock;
   private boolean isPortClosed;
+  private boolean isReady = true;
   private Runnable onStable = () -> {};
 
   /** The node's restarts are forgotten when it has run for {@code stableAfterNanos}. */
@@ -86,6 +87,18 @@ public final class FitnessWatch {
     }
   }
 
+  /**
+   * Tells whether the node is ready. One that is not gets no group for the sake of balance: it may
+   * have caught up in that group, but the others still take its disk and its processor.
+   */
+  public void setReady(boolean isReady) {
+    this.isReady = isReady;
+  }
+
+  public boolean isReady() {
+    return isReady;
+  }
+
   /** Whether this node keeps crashing. */
   public boolean isUnstable() {
     return restarts >= Fitness.RESTARTS_UNSTABLE;
@@ -121,7 +134,8 @@ public final class FitnessWatch {
             .setLogStalled(log.isStalled())
             .setCheckpointsFailing(areCheckpointsFailing || doCheckpointsBlock)
             .setCheckpointsBlock(doCheckpointsBlock)
-            .setPortClosed(isPortClosed);
+            .setPortClosed(isPortClosed)
+            .setUnready(!isReady);
     if (restarts > 0) {
       long leftNanos = Math.max(0, stableNanos - loop.nanoTime());
       report.setUnplannedRestarts(restarts).setStableInMs(TimeUnit.NANOSECONDS.toMillis(leftNanos));

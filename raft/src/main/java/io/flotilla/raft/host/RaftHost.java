@@ -493,7 +493,7 @@ public final class RaftHost {
       sampledNanos = seams.loop().nanoTime();
       List<Integer> linked = peers().stream().filter(peer -> !linksDown.contains(peer)).toList();
       fitness.sample(quiescent.active(), slow.isUnreachedBy(linked));
-      slow.sample(linked, fitness.isUnfit(), unreached);
+      slow.sample(linked, fitness, unreached);
       leaders.check();
     }
     quiescent.tick(nowNanos);

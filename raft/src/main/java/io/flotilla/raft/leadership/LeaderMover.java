@@ -146,6 +146,7 @@ public final class LeaderMover {
         isUnfit,
         slow.isSlow(id),
         zones.rank(slow.zoneOf(id)),
-        id == home);
+        id == home,
+        !slow.isUnready(id));
   }
 }

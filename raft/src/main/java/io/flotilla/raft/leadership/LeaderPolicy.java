@@ -57,7 +57,13 @@ final class LeaderPolicy {
 
   /** The leader, or a live voter that keeps up with its log. The best zone has rank 0. */
   record Voter(
-      int node, DiskState disk, boolean isUnfit, boolean isSlow, int zoneRank, boolean isHome) {}
+      int node,
+      DiskState disk,
+      boolean isUnfit,
+      boolean isSlow,
+      int zoneRank,
+      boolean isHome,
+      boolean isReady) {}
 
   record Transfer(Reason reason, int target) {}
 
@@ -81,7 +87,7 @@ final class LeaderPolicy {
 
   /** The transfer that is due in this second. A second without a call interrupts all waits. */
   Optional<Transfer> check(long second, Voter leader, List<Voter> others, boolean mayGoHome) {
-    return best(others)
+    return best(others.stream().filter(other -> mayTakeOver(leader, other)).toList())
         .filter(best -> best.disk().canWrite() && BETTER_FIRST.compare(best, leader) < 0)
         .filter(best -> best.disk() != leader.disk() || isWorthAnElection(leader, best))
         .map(best -> new Transfer(reason(leader, best), best.node()))
@@ -98,6 +104,12 @@ final class LeaderPolicy {
 
   void forgetTries() {
     waits.clear();
+  }
+
+  /** A node that is not ready is better than a leader with a fault, but no gain otherwise. */
+  private static boolean mayTakeOver(Voter leader, Voter other) {
+    Reason reason = reason(leader, other);
+    return other.isReady() || (reason != Reason.ZONE && reason != Reason.HOME);
   }
 
   /** A voter with a fault of its own takes over only from a leader with a worse one. */

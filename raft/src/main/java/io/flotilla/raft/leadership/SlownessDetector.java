@@ -6,6 +6,7 @@ import io.flotilla.raft.DiskState;
 import io.flotilla.raft.Slowness;
 import io.flotilla.raft.Slowness.Part;
 import io.flotilla.raft.fitness.Fitness;
+import io.flotilla.raft.fitness.FitnessWatch;
 import io.flotilla.raft.fitness.LogWatch;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
@@ -52,7 +53,7 @@ public final class SlownessDetector {
     this.delay = delay;
     this.links = links;
     this.speeds = links.carrySpeeds(loop, freshNanos);
-    report(SpeedReport.newBuilder());
+    report(SpeedReport.newBuilder().setUnready(true));
   }
 
   public Optional<Slowness> slowness() {
@@ -95,6 +96,11 @@ public final class SlownessDetector {
         || diskMillisOf(peer) > Fitness.LOG_WAIT_MAX.toMillis();
   }
 
+  /** Whether a peer reports that it is not ready, as each does in its first second. */
+  boolean isUnready(int peer) {
+    return speeds.of(peer).filter(SpeedReport::getUnready).isPresent();
+  }
+
   /** Whether each of these peers says that this node's client port does not answer it. */
   public boolean isUnreachedBy(List<Integer> peers) {
     return !peers.isEmpty()
@@ -107,15 +113,16 @@ public final class SlownessDetector {
   /**
    * Called each second, with the peers that answer.
    *
-   * @param isUnfit whether this node is unfit, which the peers learn from the same report
+   * @param own whether this node is fit and ready, which the peers learn from the same report
    * @param unreached the peers whose client port does not answer this node, likewise
    */
-  public void sample(List<Integer> peers, boolean isUnfit, Collection<Integer> unreached) {
+  public void sample(List<Integer> peers, FitnessWatch own, Collection<Integer> unreached) {
     report(
         SpeedReport.newBuilder()
             .setDiskMs(sampleDisk(peers))
             .setLinkMs(sampleLink(peers))
-            .setUnstable(isUnfit)
+            .setUnstable(own.isUnfit())
+            .setUnready(!own.isReady())
             .addAllUnreached(unreached));
   }
 

@@ -115,6 +115,23 @@ class LeaderMovesTest {
     assertThat(leader()).isSameAs(home);
   }
 
+  @Test // it has caught up in this group, but may be minutes behind in others
+  void leadershipGoesHomeOnlyToAReadyNode() {
+    ledger.at(2);
+    begin();
+    load(40 * SECOND);
+    SimRaftNode home = cluster.node(2);
+    home.host().fitness().setReady(false);
+    home.process().pause(5 * SECOND);
+
+    load(60 * SECOND);
+    assertThat(leader()).isNotSameAs(home);
+
+    home.host().fitness().setReady(true);
+    load(5 * SECOND);
+    assertThat(leader()).isSameAs(home);
+  }
+
   @Test // the node would find itself slow within seconds, and hand the group over again
   void leadershipGoesHomeOnlyOverAFastLink() {
     ledger.at(2);

@@ -2,6 +2,7 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.raft.fitness.NodeFault;
 import io.flotilla.raft.fitness.StandIn;
@@ -75,7 +76,9 @@ public final class StopCheck {
     absent.removeAll(stopping);
     List<String> parts = new ArrayList<>();
     parts.add(names(needing) + " would have no majority");
-    absent.forEach(other -> parts.add("node " + other + " " + faultOf(other, stopping, now)));
+    absent.forEach(
+        other ->
+            parts.add("node " + other + " " + faultOf(other, stopping, now) + lagOf(other, now)));
     if (absent.isEmpty()) {
       parts.add("the other replicas are too few, or do not reach each other");
     }
@@ -86,6 +89,14 @@ public final class StopCheck {
     String first = Event.groupName(groups.get(0).gid());
     int others = groups.size() - 1;
     return others == 0 ? first : first + " and " + others + " more group" + (others > 1 ? "s" : "");
+  }
+
+  /** Shows whoever waits whether the node gets closer. */
+  private static String lagOf(int node, NodeReports reports) {
+    long seconds = Fitness.ofHealth(reports.byNode()).lag(node).toSeconds();
+    return seconds > 0 && reports.byNode().containsKey(node)
+        ? " (it lags by " + seconds + " s)"
+        : "";
   }
 
   private static String faultOf(int node, Set<Integer> stopping, NodeReports reports) {

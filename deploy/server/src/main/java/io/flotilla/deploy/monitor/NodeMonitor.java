@@ -92,6 +92,7 @@ public final class NodeMonitor {
   /** Watches until the node's host stops. */
   public void start() {
     node.host().observeWith(groupEvents);
+    node.host().fitness().setReady(false);
     controller.observeWith(this::controllerApplied);
     loop.schedule(INTERVAL_NANOS, this::tick);
     // In a later task, so that the node logs its start before its readiness.
@@ -253,6 +254,7 @@ public final class NodeMonitor {
       return;
     }
     notReady = reason;
+    node.host().fitness().setReady(reason.isEmpty());
     onReadiness.run();
     if (reason.isEmpty()) {
       log.info(Kind.NODE, "node %d is ready", node.identity().node());

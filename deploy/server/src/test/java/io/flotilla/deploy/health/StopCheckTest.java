@@ -118,6 +118,17 @@ final class StopCheckTest {
   }
 
   @Test
+  void theObstacleHasTheLongestLagOfTheNodeThatIsWaitedFor() {
+    group(3);
+    nodes.get(3).setNotReady("catching up");
+    nodes.get(1).getFitnessBuilder().addLagsBuilder().setGid(1).setNode(3).setMillis(4_000);
+    nodes.get(2).getFitnessBuilder().addLagsBuilder().setGid(2).setNode(3).setMillis(82_400);
+
+    assertThat(StopCheck.obstacle(2, reports(), reports()))
+        .endsWith("node 3 is not ready: catching up (it lags by 82 s)");
+  }
+
+  @Test
   void onlyTheNodeThatKeepsCrashingMayStop() {
     group(3);
     nodes.get(3).getFitnessBuilder().setUnplannedRestarts(3);

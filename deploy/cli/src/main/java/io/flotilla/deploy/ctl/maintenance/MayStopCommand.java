@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class MayStopCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = StandIn.PAUSE.toMillis();
+  private static final long FIGURES_NANOS = 5_000_000_000L;
 
   private final SecureRandom random = new SecureRandom();
   private final long holder = random.nextLong() | 1;
@@ -73,6 +74,7 @@ public final class MayStopCommand extends ClientCommand {
         return cancel(askReports(monitor), stops, client);
       }
       String said = "";
+      long saidNanos = 0;
       while (true) {
         String obstacle = obstacle(monitor, stops, client);
         if (obstacle.isEmpty()) {
@@ -82,12 +84,20 @@ public final class MayStopCommand extends ClientCommand {
         if (!wait) {
           throw CommandFailure.of(Exit.NO, "node %d must not stop: %s", node, obstacle);
         }
-        if (!obstacle.equals(said)) {
+        if (isNews(obstacle, said, System.nanoTime() - saidNanos)) {
           shell().say("still waiting: %s", obstacle);
           said = obstacle;
+          saidNanos = System.nanoTime();
         }
       }
     }
+  }
+
+  /** A lag changes in every round, and must not flood the terminal. */
+  private static boolean isNews(String obstacle, String said, long sinceNanos) {
+    return sinceNanos >= FIGURES_NANOS
+        ? !obstacle.equals(said)
+        : !obstacle.replaceAll("\\d+ s", "").equals(said.replaceAll("\\d+ s", ""));
   }
 
   private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {

@@ -10,6 +10,7 @@ import io.flotilla.bench.simulation.scene.PlacedCluster;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Slowness.Part;
+import io.flotilla.raft.fitness.FitnessWatch;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.sim.DiskTiming;
 import io.flotilla.sim.SimNode;
@@ -50,6 +51,23 @@ final class SlowNodePlacementTest {
     slow.repair();
     cluster.awaitBalance();
     assertThat(SlowNode.leads(slow.node())).isPositive();
+  }
+
+  @Test
+  void aNodeThatIsNotReadyGetsItsShareOfLeadersOnlyAfterwards() {
+    ClusterNode late = nodes.get(2);
+    scene.node(3).crash(false);
+    scene.pass(10 * SECOND);
+    late.restart();
+    scene.until("it has started", () -> late.host().isPresent());
+    FitnessWatch fitness = late.host().orElseThrow().fitness();
+    fitness.setReady(false);
+
+    scene.pass(120 * SECOND);
+    assertThat(SlowNode.leads(late)).isZero();
+
+    fitness.setReady(true);
+    scene.within(120 * SECOND, "it leads", () -> SlowNode.leads(late) > 0);
   }
 
   @Test
