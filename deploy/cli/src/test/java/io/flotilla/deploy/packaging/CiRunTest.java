@@ -81,6 +81,42 @@ final class CiRunTest {
     assertThat(ran()).filteredOn(name -> name.endsWith("Test")).hasSize(12).doesNotHaveDuplicates();
   }
 
+  @Test
+  void aPartThatHasFailedRunsInEveryGateWithItsSeedsUntilItPasses() throws Exception {
+    Shell.run(
+        clone,
+        "echo 'red 1 real code - echo $FIRST_FRESH_SEED >>target/seeds; test -e target/mended' >>.ci/parts");
+    assertThat(gate("red").exit()).isEqualTo(1);
+
+    for (String kind : List.of("", "changed", "always")) {
+      Files.writeString(clone.resolve("Unrelated.java"), "// " + kind);
+      assertThat(gate(kind).said()).contains("red FAILED");
+    }
+    assertThat(gate("other").exit()).as("named parts run alone").isZero();
+    Files.createFile(clone.resolve("target/mended"));
+    assertThat(gate("").said()).contains("red passed");
+
+    Files.writeString(clone.resolve("Unrelated.java"), "// again");
+    assertThat(gate("").said()).doesNotContain("red passed");
+    List<String> seeds = Files.readAllLines(clone.resolve("target/seeds"));
+    assertThat(seeds).hasSize(5).containsOnly(seeds.get(0));
+  }
+
+  @Test
+  void aClassThatHasFailedRunsAgainAlthoughItsPartWouldChooseOthers() throws Exception {
+    Shell.run(clone, "mkdir target && echo A08Test >target/fails");
+    assertThat(gate("changed").exit()).isEqualTo(1);
+    Files.move(
+        clone.resolve("m/src/main/java/io/flotilla/a/A.java"),
+        clone.resolve("m/src/main/java/io/flotilla/b/B.java"));
+
+    assertThat(gate("").exit()).isEqualTo(1);
+
+    Files.delete(clone.resolve("target/fails"));
+    assertThat(gate("").exit()).isZero();
+    assertThat(ran()).contains("A08Test");
+  }
+
   private Shell gate(String argument) throws Exception {
     return Shell.run(clone, "PATH=$PWD/path:$PATH BASE=HEAD SHARE=5 .ci/run " + argument);
   }

@@ -120,8 +120,15 @@ final class SeedsTest {
     }
   }
 
-  /** Each commit tries new seeds. Sources without Git history use fixed ones. */
+  /**
+   * Each commit tries new seeds. Sources without Git history use fixed ones. The gate names its
+   * own, so that it can repeat those that have failed.
+   */
   private static long firstOfCommit() throws IOException, InterruptedException {
+    String ofGate = System.getenv("FIRST_FRESH_SEED");
+    if (ofGate != null) {
+      return Long.parseLong(ofGate) + 1;
+    }
     Process git;
     try {
       git =
