@@ -12,6 +12,8 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Secrets;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.embedded.FlotillaNode;
 import io.flotilla.testkit.FakeFlotilla;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Tracer;
@@ -105,21 +107,40 @@ final class StarterTest {
 
   @Test
   @Tag("process")
-  void theBeanOutlivesAnErrorOfTheClient() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      runner
-          .withPropertyValues("flotilla.endpoints=127.0.0.1:" + silent.getLocalPort())
-          .run(
-              context -> {
-                FlotillaClient client = context.getBean(FlotillaClient.class);
-                CompletableFuture<?> pending = client.get("key");
+  void theBeansOutliveAnErrorOfTheClient(@TempDir Path temp) throws IOException {
+    withNode(temp)
+        .withPropertyValues("spring.application.name=shop", "flotilla.deadline=1m")
+        .withUserConfiguration(Caching.class)
+        .run(
+            context -> {
+              context.getBean(FlotillaNode.class).awaitReady(Duration.ofMinutes(2));
+              FlotillaClient client = context.getBean(FlotillaClient.class);
+              Cache cache = context.getBean(CacheManager.class).getCache("a");
+              cache.put("key", "cached");
+              HeldLock held = client.coordination().withTtl(Duration.ofHours(1)).lock("job").join();
+              CompletableFuture<?> waiter = client.coordination().lock("job");
 
-                ((LoopFuture<?>) pending).loop().reportError(new OutOfMemoryError());
+              ((LoopFuture<?>) waiter).loop().reportError(new OutOfMemoryError());
 
-                assertThatThrownBy(pending::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
-                assertThatThrownBy(client.withDeadline(Duration.ofSeconds(2)).get("key")::join)
-                    .hasMessageContaining("deadline exceeded");
-              });
+              assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
+              assertThat(cache.get("key").get()).isEqualTo("cached");
+              assertThat(held.isHeld()).isTrue();
+              assertThat(context.getBean(HealthIndicator.class).health().getStatus())
+                  .isEqualTo(Status.UP);
+            });
+  }
+
+  /** The test kit's cluster would need its package, which a test run alone does not have. */
+  private ApplicationContextRunner withNode(Path directory) throws IOException {
+    try (ServerSocket client = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      return runner
+          .withConfiguration(AutoConfigurations.of(FlotillaNodeAutoConfiguration.class))
+          .withPropertyValues(
+              "flotilla.server.node.id=1",
+              "flotilla.server.node.dir=" + directory.resolve("node"),
+              "flotilla.server.listen.client=127.0.0.1:" + client.getLocalPort(),
+              "flotilla.server.listen.peer=127.0.0.1:" + peer.getLocalPort());
     }
   }
 

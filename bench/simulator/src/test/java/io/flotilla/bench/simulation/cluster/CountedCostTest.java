@@ -7,7 +7,11 @@ import com.sun.management.ThreadMXBean;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Bounds the costs that can be counted instead of timed: fsyncs and frames of all three nodes, and
- * bytes allocated by nodes, client and simulator. They do not depend on machine load, and their
- * growth slows a real cluster.
+ * bytes allocated by nodes, client and simulator. Their growth slows a real cluster.
  *
  * <p>Each bound is 25% above the count in a fresh JVM. Lower a bound when its count falls, and
  * justify any increase.
@@ -123,15 +126,48 @@ final class CountedCostTest {
     assertThat(simulation.node("client0").tasks() - before).isBetween(400L, 420L);
   }
 
+  /**
+   * The optimizing compiler removes allocations, and gets to that later on a busy machine. So the
+   * bytes are counted in a JVM without it, and the bound needs only 3% of room.
+   */
   @Test
-  void idleGroupsAllocateLittle() {
-    serving(256, 0);
-    simulation.runFor(20 * SECOND);
-    long before = allocated();
+  void idleGroupsAllocateLittle() throws IOException, InterruptedException {
+    Process counter =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx1g",
+                "-cp",
+                System.getProperty("java.class.path"),
+                IdleGroups.class.getName())
+            .redirectErrorStream(true)
+            .start();
+    try (BufferedReader out = counter.inputReader(StandardCharsets.UTF_8)) {
+      List<String> lines = out.lines().toList();
+      assertThat(counter.waitFor()).as("%s", lines).isZero();
+      assertThat(Long.parseLong(lines.get(lines.size() - 1)))
+          .as("bytes a second")
+          .isLessThanOrEqualTo(415_000);
+    } finally {
+      counter.destroyForcibly();
+    }
+  }
 
-    simulation.runFor(10 * SECOND);
+  /** Prints the bytes that idle groups allocate in a second. */
+  static final class IdleGroups {
+    private IdleGroups() {}
 
-    assertThat((allocated() - before) / 10).as("bytes a second").isLessThanOrEqualTo(385_000);
+    public static void main(String[] arguments) {
+      CountedCostTest test = new CountedCostTest();
+      test.serving(256, 0);
+      test.simulation.runFor(20 * SECOND);
+      long before = allocated();
+
+      test.simulation.runFor(10 * SECOND);
+
+      System.out.println((allocated() - before) / 10);
+    }
   }
 
   private List<FlotillaClient> serving(int groups, int clientCount) {

@@ -68,7 +68,10 @@ final class CutRulesTest {
     scene.pass(250 * MILLI);
     assertThat(scene.leader(RIGHT)).hasValue(leader);
     stopped.resume().run();
-    assertThat(cuts.failureOf(stopped.call())).hasMessageFindingMatch("groups? \\d");
+    // Other groups on these nodes may have lost their leaders too.
+    assertThat(cuts.failureOf(stopped.call()))
+        .hasMessageFindingMatch(
+            "groups? (\\d+, )*" + RIGHT + "(, \\d+)* (has|have) no reachable leader");
   }
 
   @Test
