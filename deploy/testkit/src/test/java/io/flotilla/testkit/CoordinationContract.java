@@ -93,6 +93,45 @@ interface CoordinationContract {
   }
 
   @Test
+  default void aCloseReportsALossOnceIfItsHolderHasNotSeenIt() {
+    HeldLock lock = store().coordination().lock("unseen").join();
+    KeptLease kept = store().coordination().lease(copyFromUtf8("unseen")).join();
+    store().delete(lock.fence().getKey()).join();
+    store().revoke(kept.lease()).join();
+
+    for (Runnable close : List.<Runnable>of(lock::close, kept::close)) {
+      assertThatThrownBy(close::run)
+          .isInstanceOfSatisfying(
+              FlotillaException.class,
+              failure -> assertThat(failure.code()).isEqualTo(Code.LEASE_EXPIRED));
+      close.run();
+    }
+  }
+
+  @Test
+  default void aCloseIsSilentAboutALossThatAFenceHasReported() {
+    BlockingStore<String, String> store = store().blocking();
+    try (HeldLock lock = store.lock("seen")) {
+      store().delete(lock.fence().getKey()).join();
+
+      assertThatThrownBy(() -> store.runAtomically(tx -> tx.fence(lock)))
+          .hasMessageContaining("no longer held");
+    }
+  }
+
+  @Test
+  default void closingTheStoreIsNoLoss() {
+    KeyValueStore other = storeToClose();
+    HeldLock lock = other.coordination().lock("no loss").join();
+    KeptLease kept = other.coordination().lease(copyFromUtf8("no loss")).join();
+
+    other.close();
+
+    lock.close();
+    kept.close();
+  }
+
+  @Test
   default void callsOnARangeLeaveOutTheKeyOfALockUnlessTheyAskForIt() {
     String prefix = "{beside}/";
     Range range = Range.prefix(prefix);

@@ -106,7 +106,11 @@ public final class FencedLock implements Lock {
     boolean isLost = !hold.lock.isHeld();
     if (--hold.count == 0) {
       HOLDS.get().remove(hold);
-      hold.lock.close();
+      try {
+        hold.lock.close();
+      } catch (FlotillaException unseenLoss) {
+        isLost = true;
+      }
     }
     if (isLost) {
       throw new IllegalMonitorStateException(lossText());

@@ -47,7 +47,7 @@ final class TakenLocks {
       var unused =
           TIMER.schedule(
               () -> {
-                if (!wait.isDone() && own.isHeld()) {
+                if (!wait.isDone() && HELD.containsValue(own)) {
                   warn(thread, name, call);
                 }
               },

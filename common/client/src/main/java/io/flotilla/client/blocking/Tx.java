@@ -128,6 +128,7 @@ public final class Tx<K, V> implements Keyspace<K, V> {
     store.requireOwn(lock.store(), "lock");
     long token = lock.token();
     if (waits.read(() -> scope.version(lock.fence().getKey())) != token) {
+      lock.lossSeen();
       throw new FlotillaException(
           Code.LEASE_EXPIRED, "the " + lock + " is no longer held; nothing was changed");
     }

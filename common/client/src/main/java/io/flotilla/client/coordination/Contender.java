@@ -179,7 +179,7 @@ final class Contender {
       tasks.loop.keep(lease.ended, this::resume);
       current = Optional.of(this);
       closeWatchAtEnd();
-      tasks.then(lease.lost(), this::lost, never -> {});
+      tasks.then(lease.lost, this::lost, never -> {});
       Write entry = Transaction.put(key, owner, PutOptions.lease(lease.lease()));
       if (isPatienceOver) {
         tasks.then(
@@ -223,7 +223,7 @@ final class Contender {
      * the holder's, because those in between may be leaving too.
      */
     private void look() {
-      if (lease.isAlive() && front.isPresent()) {
+      if (lease.isSure() && front.isPresent()) {
         looks++;
         watch.ifPresent(Watch::close);
         Range range = isPatienceOver ? front.get() : front.get().reverse();
@@ -304,7 +304,7 @@ final class Contender {
     }
 
     private boolean isCurrent(long look) {
-      return look == looks && lease.isAlive();
+      return look == looks && lease.isSure();
     }
 
     private <T> void whileCurrent(CompletableFuture<T> call, Consumer<T> next) {

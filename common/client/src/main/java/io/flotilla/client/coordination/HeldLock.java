@@ -60,15 +60,27 @@ public final class HeldLock implements AutoCloseable {
     return lease.lost();
   }
 
-  /** Passes the lock on. It never frees the lock of a later holder. */
+  /** Passes the lock on. It never frees the lock of a later holder, and reports no loss. */
   public CompletableFuture<Void> release() {
     return lease.release();
   }
 
-  /** Releases the lock, and waits for that as {@link KeptLease#close} does. */
+  /**
+   * Releases the lock, and waits for that as {@link KeptLease#close} does.
+   *
+   * @throws FlotillaException LEASE_EXPIRED if the lock was lost, unless the caller knows that from
+   *     {@link #isHeld}, {@link #token}, {@link #lost} or the fence of a function. Closing the
+   *     client is no loss.
+   */
   @Override
   public void close() {
-    lease.close();
+    lease.closeLock(name, key, token);
+  }
+
+  /** Notes that the holder is being told of the loss, which {@link #close} then need not do. */
+  @Internal
+  public void lossSeen() {
+    lease.lossSeen();
   }
 
   /** The store through which the lock was taken. */

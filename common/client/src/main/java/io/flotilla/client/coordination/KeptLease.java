@@ -11,9 +11,12 @@ import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.GuardedLoop;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A lease that renews itself until it is closed or lost. It counts as lost as soon as this process
@@ -41,10 +44,18 @@ public final class KeptLease implements AutoCloseable {
   private final Tasks tasks;
   private final Lease lease;
   private final long ttlNanos;
-  private final CompletableFuture<FlotillaException> lost;
+  final CompletableFuture<FlotillaException> lost;
   private final AtomicBoolean isOver = new AtomicBoolean();
 
   private volatile boolean isReleased;
+
+  /** Why it was lost; empty if it is alive, or has ended by a release or with its client. */
+  private volatile Optional<FlotillaException> loss = Optional.empty();
+
+  /** Whether the holder has been told of a loss, so that a close need not tell it. */
+  private volatile boolean isLossSeen;
+
+  private volatile boolean isLossAwaited;
 
   /** When the last successful renewal was sent. */
   private volatile long renewedNanos;
@@ -86,7 +97,7 @@ public final class KeptLease implements AutoCloseable {
           tasks.track(kept.ended, kept::lose);
           tasks.loop.keep(kept.revoked, kept::resume);
           kept.renewed(sentNanos);
-          if (kept.isAlive()) {
+          if (kept.isSure()) {
             if (!granted.complete(kept)) {
               kept.leave();
             }
@@ -108,6 +119,17 @@ public final class KeptLease implements AutoCloseable {
 
   /** Whether the lease is surely alive now. Once it is false, it stays false. */
   public boolean isAlive() {
+    boolean isAlive = isSure();
+    if (!isAlive) {
+      lossSeen();
+    }
+    return isAlive;
+  }
+
+  /**
+   * Like {@link #isAlive}, for the client's own questions, from which the holder learns nothing.
+   */
+  boolean isSure() {
     // SAFETY holder-doubts-first: a paused process may ask before its timers have run
     if (nanosLeft() <= 0) {
       lose(notRenewed());
@@ -117,7 +139,12 @@ public final class KeptLease implements AutoCloseable {
 
   /** Completes with the cause when the lease is lost. It never completes after a release. */
   public CompletableFuture<FlotillaException> lost() {
+    isLossAwaited = true;
     return lost.copy();
+  }
+
+  void lossSeen() {
+    isLossSeen = true;
   }
 
   /**
@@ -125,13 +152,18 @@ public final class KeptLease implements AutoCloseable {
    * the client goes on trying in the background.
    */
   public CompletableFuture<Void> release() {
+    return release(() -> revoke(REVOKES_MAX), existed -> null);
+  }
+
+  private <T> CompletableFuture<T> release(
+      Supplier<CompletableFuture<Boolean>> removal, Function<Boolean, T> result) {
     isReleased = true;
     isOver.set(true);
-    CompletableFuture<Void> released =
+    CompletableFuture<T> released =
         GuardedLoop.newWrite(tasks.loop.current(), GuardedLoop.NO_TIMEOUT, new AtomicReference<>());
-    CompletableFuture<Boolean> first = revoke(REVOKES_MAX);
+    CompletableFuture<Boolean> first = removal.get();
     Futures.onFailure(first, released::completeExceptionally);
-    Futures.onResult(tasks.loop, first, existed -> released.complete(null));
+    Futures.onResult(tasks.loop, first, existed -> released.complete(result.apply(existed)));
     stop();
     return released;
   }
@@ -139,17 +171,50 @@ public final class KeptLease implements AutoCloseable {
   /**
    * Releases the lease. It waits for the first try, unless the lease is lost or the caller is a
    * continuation.
+   *
+   * @throws FlotillaException LEASE_EXPIRED if the lease was lost, unless the caller knows that
+   *     from {@link #isAlive} or {@link #lost()}. Closing the client is no loss.
    */
   @Override
   public void close() {
-    if (!isOver.get()) {
-      CompletableFuture<Void> released = release().exceptionally(failure -> null);
-      if (!tasks.loop.inLoop()) {
-        released.join();
+    close("the lease", () -> revoke(REVOKES_MAX));
+  }
+
+  /** Closes a lock. Only removing its key shows whether that was still there. */
+  void closeLock(String name, ByteString key, long version) {
+    close(
+        "the lock " + name,
+        () -> {
+          CompletableFuture<Boolean> removal =
+              CurrentRun.apart(() -> store.deleteIfVersion(key, version));
+          Runnable revoke = () -> revokeAgain(REVOKES_MAX);
+          tasks.then(removal, existed -> revoke.run(), failure -> revoke.run());
+          return removal;
+        });
+  }
+
+  /**
+   * @param removal its result is false if the cluster had already ended what it removes
+   */
+  private void close(String what, Supplier<CompletableFuture<Boolean>> removal) {
+    Optional<FlotillaException> unseen = Optional.empty();
+    if (!isSure()) {
+      unseen = loss.filter(any -> !isLossAwaited);
+      if (!tasks.isClosed()) {
+        // The application has stopped its work, so the margin after a loss is over.
+        leaveOnce();
       }
-    } else if (!tasks.isClosed()) {
-      // The application has stopped its work, so the margin after a loss is over.
-      leaveOnce();
+    } else if (tasks.loop.inLoop()) {
+      leave();
+    } else if (release(removal, existed -> !existed).exceptionally(failure -> false).join()) {
+      unseen = Optional.of(ended()).filter(any -> !tasks.isClosed());
+    }
+    if (unseen.isPresent() && !isLossSeen) {
+      lossSeen();
+      throw new FlotillaException(
+          Code.LEASE_EXPIRED,
+          what + " was lost before it was closed, so others may have taken over meanwhile",
+          unseen.get());
     }
   }
 
@@ -158,6 +223,10 @@ public final class KeptLease implements AutoCloseable {
    * revoked after the margin, in which the application stops its work.
    */
   void lose(FlotillaException cause) {
+    if (!isOver.get() && !tasks.isClosed()) {
+      // It is set first, so that whoever finds the lease over also finds the cause.
+      loss = Optional.of(cause);
+    }
     if (isOver.compareAndSet(false, true)) {
       announceLoss(cause);
     }
@@ -183,6 +252,10 @@ public final class KeptLease implements AutoCloseable {
 
   private static FlotillaException notRenewed() {
     return new FlotillaException(Code.LEASE_EXPIRED, "the lease could not be renewed in time");
+  }
+
+  private static FlotillaException ended() {
+    return new FlotillaException(Code.LEASE_EXPIRED, "it has expired or was removed");
   }
 
   /** Releases the lease without waiting. */
@@ -242,10 +315,10 @@ public final class KeptLease implements AutoCloseable {
   }
 
   private void renewed(long sentNanos) {
-    if (isAlive()) {
+    if (isSure()) {
       renewedNanos = sentNanos;
       watchdog.cancel();
-      watchdog = tasks.loop.schedule(Math.max(0, nanosLeft()), this::isAlive);
+      watchdog = tasks.loop.schedule(Math.max(0, nanosLeft()), this::isSure);
       renewAfter(ttlNanos / RENEWALS_PER_TTL - (tasks.loop.nanoTime() - sentNanos));
     }
   }
@@ -255,7 +328,7 @@ public final class KeptLease implements AutoCloseable {
   }
 
   private void renew() {
-    if (!isAlive()) {
+    if (!isSure()) {
       return;
     }
     long sentNanos = tasks.loop.nanoTime();

@@ -50,6 +50,8 @@ public final class Tasks {
    * {@link #leases}. The loop may have stopped already.
    */
   public void close() {
+    // A lease that has run out unnoticed was lost before the close, which itself is no loss.
+    checkLeases();
     isClosed = true;
     running.values().forEach(end -> end.accept(closed()));
   }
@@ -68,7 +70,7 @@ public final class Tasks {
 
   /** Tells the holders whose leases could have ended, for a loop whose timers do not run. */
   public void checkLeases() {
-    unrevoked.values().forEach(KeptLease::isAlive);
+    unrevoked.values().forEach(KeptLease::isSure);
   }
 
   boolean isClosed() {

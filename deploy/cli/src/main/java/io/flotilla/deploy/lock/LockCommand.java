@@ -83,16 +83,35 @@ public final class LockCommand extends DataCommand {
             Await.end(client.flush().exceptionally(failure -> null));
           } else {
             Await.end(waiting.exceptionally(failure -> Optional.empty()))
-                .ifPresent(HeldLock::close);
+                .ifPresent(LockCommand::wasKeptToTheEnd);
           }
         };
     try (SignalStop signals = new SignalStop(shell(), stop, Exit.UNKNOWN)) {
       signals.arm();
       Optional<HeldLock> won = Await.end(waiting);
-      try (HeldLock lock =
-          won.orElseThrow(() -> CommandFailure.of(Exit.NO, "another process has the lock"))) {
-        return runUnder(lock, program);
+      HeldLock lock =
+          won.orElseThrow(() -> CommandFailure.of(Exit.NO, "another process has the lock"));
+      int exit;
+      boolean wasKept;
+      try {
+        exit = runUnder(lock, program);
+      } finally {
+        wasKept = wasKeptToTheEnd(lock);
       }
+      if (!wasKept) {
+        throw CommandFailure.of(Exit.UNKNOWN, "the lock was lost while the command ran");
+      }
+      return exit;
+    }
+  }
+
+  /** Closes the lock. */
+  private static boolean wasKeptToTheEnd(HeldLock lock) {
+    try {
+      lock.close();
+      return true;
+    } catch (FlotillaException unseenLoss) {
+      return false;
     }
   }
 

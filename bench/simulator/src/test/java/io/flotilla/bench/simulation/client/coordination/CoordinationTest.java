@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.client.coordination;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
@@ -161,6 +162,26 @@ final class CoordinationTest extends WatchScene {
 
     assertThat(holder.isHeld()).isFalse();
     assertThat(scene.await(holder.lost()).code()).isEqualTo(FlotillaException.Code.LEASE_EXPIRED);
+  }
+
+  @Test
+  void afterAPauseACloseThrowsUnlessTheHolderHasSeenTheLoss() {
+    List<HeldLock> held =
+        IntStream.range(0, 5).mapToObj(i -> scene.await(locks.lock(LOCK + i))).toList();
+    KeptLease lease = scene.await(locks.lease(copyFromUtf8(KEY)));
+    CompletableFuture<?> told = held.get(0).lost();
+    assertThat(held).allMatch(HeldLock::isHeld);
+    machine.pause(10 * SECOND);
+    scene.pass(5 * SECOND);
+
+    assertThat(held.get(1).isHeld()).isFalse();
+    assertThatThrownBy(held.get(2)::token).isInstanceOf(FlotillaException.class);
+    held.subList(0, 3).forEach(HeldLock::close);
+    assertThatThrownBy(held.get(3)::close).hasMessageContaining("lock " + LOCK + "3 was lost");
+    client.close();
+    assertThatThrownBy(held.get(4)::close).hasMessageContaining("was lost");
+    assertThatThrownBy(lease::close).hasMessageContaining("was lost");
+    scene.await(told);
   }
 
   @Test
