@@ -142,6 +142,12 @@ public final class ShardReads {
     return guard.ask(() -> LeaseRows.deadline(rows, namespace, new Lifetime(0, lease)));
   }
 
+  /** The TTL that a lease was granted with; 0 if it is gone. */
+  public long leaseTtlMillis(int shard, long lease) throws StoreDamage {
+    Namespace namespace = states.get().namespace(shard);
+    return guard.ask(() -> LeaseRows.ttlMillis(rows, namespace, lease));
+  }
+
   /** The keys of a lease; none if it is gone. */
   public List<ByteString> leasedKeys(int shard, long lease) throws StoreDamage {
     Namespace namespace = states.get().namespace(shard);

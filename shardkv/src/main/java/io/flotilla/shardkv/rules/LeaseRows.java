@@ -60,6 +60,13 @@ public final class LeaseRows {
         .orElse(ExpiryIndex.AT_ONCE);
   }
 
+  /** The TTL that a lease was granted with; 0 if it is gone. */
+  public static long ttlMillis(ShardRows rows, Namespace namespace, long lease) throws StoreDamage {
+    return rows.get(namespace, RowKind.SESSION, rowKey(lease))
+        .map(row -> decode(lease, row).ttlMillis())
+        .orElse(0L);
+  }
+
   Optional<Held> get(int shard, long id) throws StoreDamage {
     return rows.get(states.namespace(shard), RowKind.SESSION, rowKey(id))
         .map(row -> decode(id, row));
