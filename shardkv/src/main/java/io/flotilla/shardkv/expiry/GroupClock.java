@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.expiry.GroupTime.Leap;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Outage;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Dates the commands of one group with its time and its recent outages. Followers note outages too,
@@ -105,6 +107,37 @@ public final class GroupClock {
     return now;
   }
 
+  /**
+   * The bounds for a command that starts a TTL, while the clocks have a step that is in doubt.
+   *
+   * <p>An hour that began by the believed time would end when a step of two hours is believed, five
+   * minutes later. So it begins by the time that the clocks show, and is provisional in case they
+   * return. A TTL that is over before the leap keeps the believed time, or it would have to wait
+   * for the leap, and with it those who wait for the lock of a dead holder.
+   */
+  public TimeBounds forTtl(TimeBounds now, LongSupplier ttlMillis) {
+    Optional<Leap> leap = leap();
+    // SAFETY ttls-start-after-steps: the leap would take the step from them
+    if (leap.isPresent() && ttlMillis.getAsLong() >= leap.get().inMillis()) {
+      return new TimeBounds(now.earliest(), Math.max(now.latest(), leap.get().latest()));
+    }
+    return now;
+  }
+
+  /** Like {@link #now}, with an upper bound by which no TTL of {@link #forTtl} starts too late. */
+  Optional<TimeBounds> nowForAllTtls() {
+    return now().map(now -> forTtl(now, () -> Long.MAX_VALUE));
+  }
+
+  /** The leap that may come. Without provisional deadlines, it could not be taken back. */
+  public Optional<Leap> leap() {
+    return hasProvisionalDeadlines() ? time.leap(raft) : Optional.empty();
+  }
+
+  private boolean hasProvisionalDeadlines() {
+    return level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES;
+  }
+
   private void waitEnded(long sinceNanos) {
     long end = missedNanos + Math.min(loop.nanoTime() - missedNanos, ASKING_NANOS);
     add(new Downtime(end, (end - sinceNanos) / MILLI_NANOS));
@@ -147,9 +180,10 @@ public final class GroupClock {
       return new KvCommand.Dated(now, command);
     }
     // An older replica would store no provisional deadline.
-    boolean isDisputed =
-        level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES && time.isDisputed(raft, now);
-    return new KvCommand.Dated(now, outages(now), isDisputed, command);
+    boolean isDisputed = hasProvisionalDeadlines() && time.isDisputed(raft, now);
+    // An outage has ended by the believed time, also if a TTL starts later.
+    TimeBounds believed = leap().isPresent() ? time.now(raft).orElse(now) : now;
+    return new KvCommand.Dated(now, outages(believed), isDisputed, command);
   }
 
   /**

@@ -31,6 +31,19 @@ public interface GroupTime {
     return false;
   }
 
+  /**
+   * The group's time will leap if the steps of its clocks last.
+   *
+   * @param latest what the upper bound would be now if they were believed
+   * @param inMillis it does not leap before this time has passed
+   */
+  record Leap(long latest, long inMillis) {}
+
+  /** The leap that may come, given the clocks behind a time that was just read. */
+  default Optional<Leap> leap(RaftGroup<?> group) {
+    return Optional.empty();
+  }
+
   /** This node's own clock, for estimates only. */
   long localMillis();
 

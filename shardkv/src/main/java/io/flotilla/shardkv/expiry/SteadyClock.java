@@ -3,6 +3,7 @@ package io.flotilla.shardkv.expiry;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -20,6 +21,19 @@ public final class SteadyClock implements WallClock {
   private static final long STEP_MILLIS_MAX = 60_000;
   private static final long UNREAD_MILLIS_MAX = 2_000;
   private static final long SUSPENSION_MILLIS_MIN = 100;
+
+  /** This clock will leap by {@code millis} after {@code inMillis}, if the step lasts. */
+  record Step(long millis, long inMillis) {
+    static final Step NONE = new Step(0, 0);
+
+    boolean exists() {
+      return millis > 0;
+    }
+
+    TimeBounds after(TimeBounds reading) {
+      return new TimeBounds(reading.earliest() + millis, reading.latest() + millis);
+    }
+  }
 
   private final EventLoop loop;
   private final WallClock wall;
@@ -53,6 +67,13 @@ public final class SteadyClock implements WallClock {
   /** By how much the wall clock is ahead of this one. */
   public long doubtedMillis() {
     return stepOf(wall.millis());
+  }
+
+  /** The step forward that was in doubt at the last reading. */
+  Step pendingStep() {
+    return doubtedSinceMillis.isPresent() && shownOffset > offset
+        ? new Step(shownOffset - offset, doubtedSinceMillis.getAsLong() + DOUBT_MILLIS - readMillis)
+        : Step.NONE;
   }
 
   /** The last time at which the process did not run, or this clock leapt. */

@@ -11,9 +11,11 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.expiry.ClockWatch.Mark;
+import io.flotilla.shardkv.expiry.SteadyClock.Step;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,10 @@ public final class VoterClocks implements GroupTime {
   private final SteadyClock clock;
   private final ClockWatch watch;
   private final TreeMap<Integer, Peer> peers = new TreeMap<>();
+  private boolean hasOwnStep;
+
+  /** Until then, a valid reading may have a step. */
+  private long stepsEndNanos;
 
   public VoterClocks(NodeAccess node, SteadyClock clock) {
     this.node = node;
@@ -51,12 +57,22 @@ public final class VoterClocks implements GroupTime {
     this.caller = Caller.on(loop, node.seams().rpc());
     this.clock = clock;
     this.watch = new ClockWatch(loop, clock);
+    this.stepsEndNanos = loop.nanoTime();
   }
 
   /** Offers this node's clock to the others. */
   public void bind(LoopServer server) {
     server.answer(
-        Clock.READ, request -> ClockResponse.newBuilder().setNowMs(clock.millis()).build());
+        Clock.READ,
+        request -> {
+          long millis = clock.millis();
+          Step step = clock.pendingStep();
+          return ClockResponse.newBuilder()
+              .setNowMs(millis)
+              .setStepMs(step.millis())
+              .setStepInMs(step.inMillis())
+              .build();
+        });
   }
 
   @Override
@@ -78,7 +94,14 @@ public final class VoterClocks implements GroupTime {
   public Optional<TimeBounds> now(RaftGroup<?> group) {
     Poll poll = poll(group);
     return ClockQuorum.median(poll.readings, poll.voters)
-        .filter(now -> poll.isComplete || isNarrow(now));
+        .filter(now -> poll.isComplete || (isNarrow(now) && poll.steps.isEmpty()));
+  }
+
+  @Override
+  public Optional<Leap> leap(RaftGroup<?> group) {
+    return hasOwnStep || loop.nanoTime() - stepsEndNanos < 0
+        ? poll(group).leap()
+        : Optional.empty();
   }
 
   @Override
@@ -97,7 +120,7 @@ public final class VoterClocks implements GroupTime {
       return false;
     }
     Poll poll = poll(group);
-    return ClockQuorum.disagree(poll.readings, poll.voters);
+    return ClockQuorum.disagree(poll.readings, poll.voters) || poll.leap().isPresent();
   }
 
   private static boolean isNarrow(TimeBounds now) {
@@ -105,12 +128,40 @@ public final class VoterClocks implements GroupTime {
   }
 
   /**
+   * @param steps those in doubt, by the index of their reading
    * @param isComplete whether every voter without a reading is known to be unreachable
    */
-  private record Poll(List<TimeBounds> readings, int voters, boolean isComplete) {}
+  private record Poll(
+      List<TimeBounds> readings, Map<Integer, Step> steps, int voters, boolean isComplete) {
+    Optional<Leap> leap() {
+      if (steps.isEmpty()) {
+        return Optional.empty();
+      }
+      List<TimeBounds> shown = new ArrayList<>(readings);
+      steps.forEach((at, step) -> shown.set(at, step.after(readings.get(at))));
+      long believed = ClockQuorum.median(readings, voters).map(TimeBounds::latest).orElse(0L);
+      long inMillis = steps.values().stream().mapToLong(Step::inMillis).min().orElseThrow();
+      // One clock that leaves the others makes another the median, which differs only a little.
+      return ClockQuorum.median(shown, voters)
+          .filter(time -> time.latest() - believed > AGREEMENT_MILLIS)
+          .map(time -> new Leap(time.latest(), inMillis));
+    }
+  }
+
+  private Mark mark() {
+    Mark mark = watch.mark();
+    if (clock.pendingStep().exists() == hasOwnStep) {
+      return mark;
+    }
+    // Clocks often step together, and the readings of the others are from before.
+    hasOwnStep = !hasOwnStep;
+    watch.interrupt();
+    return watch.mark();
+  }
 
   private Poll poll(RaftGroup<?> group) {
-    Mark mark = watch.mark();
+    Mark mark = mark();
+    Map<Integer, Step> steps = new TreeMap<>();
     List<Integer> voters = group.status().membership().voters();
     List<TimeBounds> readings = new ArrayList<>(voters.size());
     boolean isComplete = true;
@@ -118,18 +169,28 @@ public final class VoterClocks implements GroupTime {
       // SAFETY time-of-the-voters: the leader's own clock may be the wrong one
       if (voter != group.replica()) {
         Peer peer = peers.computeIfAbsent(ReplicaNumber.node(voter), Peer::new);
-        Optional<TimeBounds> reading = peer.read(mark);
-        reading.ifPresent(readings::add);
+        Optional<Sample> reading = peer.read(mark);
+        reading
+            .filter(sample -> sample.step().exists())
+            .ifPresent(sample -> steps.put(readings.size(), sample.stepAt(mark)));
+        reading.ifPresent(sample -> readings.add(sample.at(mark)));
         isComplete &= reading.isPresent() || peer.isUnreachable(mark.nanos());
         continue;
       }
+      if (hasOwnStep) {
+        steps.put(readings.size(), clock.pendingStep());
+      }
       readings.add(new TimeBounds(mark.millis(), mark.millis() + 1));
     }
-    return new Poll(readings, voters.size(), isComplete);
+    return new Poll(readings, steps, voters.size(), isComplete);
   }
 
   /** A clock showed {@code millis} at some moment between the request and its answer. */
-  private record Sample(long millis, Mark asked, Mark answered) {
+  private record Sample(long millis, Step step, Mark asked, Mark answered) {
+    Step stepAt(Mark now) {
+      return new Step(step.millis(), step.inMillis() - now.mostMillisSince(asked));
+    }
+
     boolean isValid(Mark now) {
       return now.breaks() == asked.breaks() && now.nanos() - asked.nanos() < VALID_NANOS;
     }
@@ -155,14 +216,14 @@ public final class VoterClocks implements GroupTime {
       this.id = id;
     }
 
-    Optional<TimeBounds> read(Mark now) {
+    Optional<Sample> read(Mark now) {
       if (!isAsking
           && (now.breaks() != asked.breaks() || now.nanos() - asked.nanos() >= REFRESH_NANOS)) {
         isAsking = true;
         asked = now;
         node.find(id).ifPresentOrElse(this::ask, this::failed);
       }
-      return sample.filter(last -> last.isValid(now)).map(last -> last.at(now));
+      return sample.filter(last -> last.isValid(now));
     }
 
     CompletableFuture<Long> readAnew(RaftGroup<?> group) {
@@ -202,15 +263,21 @@ public final class VoterClocks implements GroupTime {
           Clock.READ,
           ClockRequest.getDefaultInstance(),
           CALL_NANOS,
-          response -> answered(response.getNowMs()),
+          this::answered,
           failure -> failed());
     }
 
-    private void answered(long millis) {
+    private void answered(ClockResponse response) {
       isAsking = false;
       Mark now = watch.mark();
       failedNanos = now.nanos() - VALID_NANOS;
-      sample = Optional.of(new Sample(millis, asked, now)).filter(fresh -> fresh.isValid(now));
+      Step step = new Step(response.getStepMs(), response.getStepInMs());
+      if (step.exists()) {
+        stepsEndNanos = now.nanos() + VALID_NANOS;
+      }
+      sample =
+          Optional.of(new Sample(response.getNowMs(), step, asked, now))
+              .filter(fresh -> fresh.isValid(now));
       sample.ifPresent(fresh -> observeSkew(fresh.at(now), now.millis()));
     }
 

@@ -8,9 +8,11 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.expiry.GroupClock;
 import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.expiry.GroupTime.Leap;
 import io.flotilla.shardkv.expiry.ReapScheduler;
 import io.flotilla.shardkv.expiry.Reaper;
 import io.flotilla.shardkv.rules.LockIndex;
+import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.Part;
@@ -34,6 +36,7 @@ import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.TransactRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -147,11 +150,53 @@ public final class ExpiryGate {
     }
     Optional<TimeBounds> now = NO_TIME;
     if (isTimed || TransactionIntake.isTimed(request) || operation.needsTime()) {
-      now = timeFor(group, operation);
+      now =
+          timeFor(group, operation)
+              .map(known -> clock(group).forTtl(known, () -> longestTtlMillis(group, request)));
     } else if (group.machine().hasDeadlines()) {
       now = Optional.of(clock(group).now().orElse(TimeBounds.UNKNOWN));
     }
     return now.filter(known -> !request.hasPrepare() || mayLock(group, operation, known));
+  }
+
+  /** The longest TTL that a write may start; 0 if none. */
+  private static long longestTtlMillis(OpenGroup group, Operation request) {
+    if (request.getLease().hasKeepAlive()) {
+      return leaseTtlMillis(group, request);
+    }
+    if (TransactionIntake.covers(request)) {
+      TransactRequest part = TransactionIntake.request(request);
+      return Stream.concat(part.getThenList().stream(), part.getOtherwiseList().stream())
+          .mapToLong(write -> write.getExpiry().getTtlMs())
+          .max()
+          .orElse(0);
+    }
+    return Intake.isTimed(request)
+            && Intake.command(request, TimeBounds.UNKNOWN).change() instanceof Change.Timed timed
+        ? timed.term().ttlMillis()
+        : 0;
+  }
+
+  /** Adds the TTL to the answer of a renewal, so that its owner knows how long that lasts. */
+  public static Outcome withLeaseTtl(OpenGroup group, Operation request, Outcome outcome) {
+    if (!request.getLease().hasKeepAlive() || outcome.getLease().getId() == 0) {
+      return outcome;
+    }
+    return outcome.toBuilder()
+        .setLease(outcome.getLease().toBuilder().setTtlMs(leaseTtlMillis(group, request)))
+        .build();
+  }
+
+  /** 0 if the lease of a renewal is not here. */
+  private static long leaseTtlMillis(OpenGroup group, Operation renewal) {
+    int shard = renewal.getShard();
+    try {
+      return group.machine().shard(shard).phase().serves()
+          ? group.machine().reads().leaseTtlMillis(shard, renewal.getLease().getKeepAlive())
+          : 0;
+    } catch (StoreDamage damage) {
+      return 0; // The replica is about to be closed.
+    }
   }
 
   /**
@@ -316,7 +361,9 @@ public final class ExpiryGate {
           dated(group, now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
       group.propose(reap, result -> reaped(group, operation, result));
     } else {
-      operation.complete(withTtl(got, deadline, now.get().latest()));
+      // A deadline beyond a step that is in doubt most likely stems from the time after it.
+      Optional<Long> shown = clock(group).leap().map(Leap::latest).filter(at -> at < deadline);
+      operation.complete(withTtl(got, deadline, shown.orElse(now.get().latest())));
     }
   }
 

@@ -8,23 +8,27 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys end on time although clocks jump. */
 @Tag("slow")
 final class ClockJumpsTest {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
+  private static final long HOUR_MILLIS = 3_600_000;
   private static final long DAY_MILLIS = 86_400_000;
   private static final long START_MILLIS = 1_800_000_000_000L;
   private static final ByteString KEY = ByteString.copyFromUtf8("lock");
@@ -102,6 +106,73 @@ final class ClockJumpsTest {
     assertThat(exists("hour")).isFalse();
     assertThat(scene.await(client.keepAlive(lease))).isTrue();
     assertThat(times()).allMatch(time -> time.stepMillis() == 0);
+  }
+
+  @Test
+  void ttlsThatStartAfterAStepLastTheirTimeWhenItIsFollowed() {
+    scene.cluster().awaitLatestLevel();
+    Duration ttl = Duration.ofSeconds(500);
+    Lease renewed = scene.await(client.grantLease(bytes("renewed"), ttl));
+    scene.await(client.put("renewed", "v", PutOptions.lease(renewed)));
+    put("touched", ttl);
+    // The grace that leases get at the leap is as long as the step, and ends before their TTL.
+    skewAll(120_000);
+
+    put("put", ttl);
+    scene.await(client.touch(bytes("touched"), ttl));
+    scene.await(client.increment(bytes("counted"), 1, ttl));
+    scene.await(client.keepAlive(renewed));
+    Lease granted = scene.await(client.grantLease(bytes("granted"), ttl));
+    scene.await(client.put("granted", "v", PutOptions.lease(granted)));
+    scene.await(
+        client.transact(
+            Transaction.always()
+                .then(
+                    Transaction.put(bytes("left"), KEY, PutOptions.ttl(ttl)),
+                    Transaction.put(bytes("right"), KEY, PutOptions.ttl(ttl)))));
+
+    List<String> keys = List.of("put", "touched", "counted", "renewed", "granted", "left", "right");
+    assertThat(scene.await(client.timeToLive(bytes("put"))).orElseThrow())
+        .isBetween(ttl.minusSeconds(2), ttl);
+    scene.pass(498 * SECOND);
+    assertThat(keys).allMatch(this::exists);
+    scene.pass(4 * SECOND);
+    assertThat(keys).noneMatch(this::exists);
+  }
+
+  @Test
+  void aStepInDoubtKeepsNoShortTtlOrLeaseWaiting() {
+    scene.cluster().awaitLatestLevel();
+    skewAll(2 * HOUR_MILLIS);
+    put("short", Duration.ofSeconds(10));
+    Lease lease = scene.await(client.grantLease(KEY, Duration.ofSeconds(10)));
+    scene.await(client.put(KEY, KEY, PutOptions.lease(lease)));
+    scene.await(client.keepAlive(lease));
+    scene.pass(11 * SECOND);
+    assertThat(Stream.of("short", "lock")).noneMatch(this::exists);
+
+    scene.pass(284 * SECOND);
+    put("across the leap", Duration.ofSeconds(10));
+    scene.pass(9 * SECOND);
+    assertThat(exists("across the leap")).isTrue();
+    scene.pass(2 * SECOND);
+    assertThat(exists("across the leap")).isFalse();
+  }
+
+  @ParameterizedTest(name = "{0} of three clocks")
+  @ValueSource(ints = {1, 2, 3})
+  void aTtlThatStartsDuringAWrongStepStartsAgainWhenTheClocksReturn(int wrong) {
+    scene.cluster().awaitLatestLevel();
+    scene.cluster().nodes().subList(0, wrong).forEach(node -> node.skewWallClock(DAY_MILLIS));
+    scene.pass(3 * SECOND);
+    put("hour", Duration.ofHours(1));
+    scene.pass(20 * SECOND);
+
+    skewAll(0);
+    scene.pass(5 * SECOND);
+
+    assertThat(scene.await(client.timeToLive(bytes("hour"))).orElseThrow().toSeconds())
+        .isBetween(wrong == 1 ? 3_573L : 3_593L, wrong == 1 ? 3_575L : 3_599L);
   }
 
   @Test
@@ -214,6 +285,10 @@ final class ClockJumpsTest {
     scene.pass(200 * MILLI);
     assertThat(exists("k")).isFalse();
     assertThat(exists("k/due in an hour")).isTrue();
+  }
+
+  private static ByteString bytes(String key) {
+    return ByteString.copyFromUtf8(key);
   }
 
   private void skewAll(long millis) {
