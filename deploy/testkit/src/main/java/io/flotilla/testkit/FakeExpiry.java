@@ -83,7 +83,8 @@ final class FakeExpiry {
     if (lease.isEmpty()) {
       return LeaseResponse.getDefaultInstance();
     } else if (request.hasKeepAlive()) {
-      return renew(id, request.getKey(), lease.get().ttlMillis());
+      long ttlMillis = lease.get().ttlMillis();
+      return renew(id, request.getKey(), ttlMillis).toBuilder().setTtlMs(ttlMillis).build();
     }
     keysOf(id).forEach(rows::expire);
     leases.remove(id);

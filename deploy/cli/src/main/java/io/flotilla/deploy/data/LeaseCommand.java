@@ -8,9 +8,14 @@ import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.LeaseRequest;
+import io.flotilla.v1.LeaseResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -106,8 +111,8 @@ public final class LeaseCommand extends FlotillaCommand {
         paramLabel = "TIME",
         converter = Converters.Span.class,
         description =
-            "Keep renewing at this interval until the lease is gone, even through a cluster"
-                + " outage.")
+            "Keep renewing at this interval. Exit with 4 if no renewal succeeds within the"
+                + " lease's TTL.")
     private Optional<Duration> every = Optional.empty();
 
     KeepAlive(Shell shell) {
@@ -123,9 +128,22 @@ public final class LeaseCommand extends FlotillaCommand {
       requireAlive(
           every.isPresent()
               ? LeaseKeepAlive.repeat(
-                  () -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell())
+                  left -> renew(client, lease, left),
+                  every.get(),
+                  KeepAlive::pause,
+                  System::nanoTime,
+                  shell())
               : await(client.keepAlive(lease)));
       return Exit.DONE;
+    }
+
+    private CompletableFuture<LeaseResponse> renew(
+        FlotillaClient client, Lease lease, Optional<Duration> left) {
+      LeaseRequest request =
+          LeaseRequest.newBuilder().setKey(lease.key()).setKeepAlive(lease.id()).build();
+      return client
+          .withDeadline(left.filter(time -> time.compareTo(timeout()) < 0).orElse(timeout()))
+          .call(lease.key(), () -> Operation.newBuilder().setLease(request), Outcome::getLease);
     }
 
     private static boolean pause(Duration time) {

@@ -205,6 +205,8 @@ final class PlainGrpcTest {
     var leased = Expiry.newBuilder().setLease(LeaseId.newBuilder().setKey(key).setId(id));
     kv("Touch", TouchRequest.newBuilder().setKey(key).setExpiry(leased));
     assertThat(read(key).getLease()).isEqualTo(id);
+    assertThat(LeaseResponse.parseFrom(kv("Lease", lease.setKeepAlive(id))).getTtlMs())
+        .isEqualTo(HOUR_MILLIS);
     kv("Lease", lease.setRevoke(id));
     assertThat(read(key).getFound()).isFalse();
 
