@@ -153,6 +153,15 @@ public final class FlotillaException extends RuntimeException {
     return failure;
   }
 
+  /** This failure of a step, as that of a call which cannot have written. */
+  FlotillaException ofRead() {
+    if (code != Code.UNKNOWN_OUTCOME) {
+      return this;
+    }
+    FlotillaException failure = withEffect(Code.UNAVAILABLE, reasonOf(this), "");
+    return isOfClosed() ? failure.ofClosed() : failure;
+  }
+
   /** A failure that one key has caused, if that is known. */
   @Internal
   public static FlotillaException atKey(Code code, String message, Optional<ByteString> key) {

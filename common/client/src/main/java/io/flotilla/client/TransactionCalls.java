@@ -76,7 +76,7 @@ final class TransactionCalls {
 
   CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request, int keysMax, Consumer<TransactionRun> adjust) {
-    boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;
+    boolean isWrite = Requests.hasWrites(request);
     CompletableFuture<TransactionResult> result = options.newCall(seams.loop(), isWrite);
     int bytes = request.getSerializedSize();
     try {
@@ -104,7 +104,7 @@ final class TransactionCalls {
             context,
             request,
             seams.loop().nanoTime() + options.deadlineNanos(),
-            result,
+            Requests.hasWrites(request) ? result : ofRead(result),
             over -> {
               pending.finished(over);
               admission.leave(bytes);
@@ -114,6 +114,25 @@ final class TransactionCalls {
     pending.submit(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return run;
+  }
+
+  /**
+   * The future for the run of a transaction without writes. After a conflict such a run takes
+   * locks, and ends with a decision. That may stay unanswered, but it changes no key.
+   */
+  private static <T> CompletableFuture<T> ofRead(CompletableFuture<T> result) {
+    return new CompletableFuture<>() {
+      @Override
+      public boolean complete(T value) {
+        return result.complete(value);
+      }
+
+      @Override
+      public boolean completeExceptionally(Throwable failure) {
+        return result.completeExceptionally(
+            failure instanceof FlotillaException known ? known.ofRead() : failure);
+      }
+    };
   }
 
   /**

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
+import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.client.request.Utf8;
 import java.time.Instant;
 import java.util.Collection;
@@ -44,6 +45,12 @@ public final class TransactionScope {
   @Internal
   public void runAfterCommitOn(Executor executor) {
     keys.afterCommit.runOn(executor);
+  }
+
+  /** Knows whether the call of this run may have written. */
+  @Internal
+  public WriteGate gate() {
+    return keys.gate;
   }
 
   /**

@@ -289,6 +289,15 @@ class BlockingTest {
   }
 
   @Test
+  void anInterruptInATransactionThatOnlyReadsChangesNothing() {
+    BlockingStore<String, String> stuck = interruptedIn("transact");
+    assertInterrupted(
+        Code.INTERRUPTED,
+        () -> stuck.transact(Transaction.always().read(ByteString.copyFromUtf8("k"))));
+    assertInterrupted(Code.INTERRUPTED, () -> stuck.atomically(tx -> tx.getAll(List.of("a", "b"))));
+  }
+
+  @Test
   void aCallOnTheClientsOwnThreadIsRefusedBeforeItIsMade() {
     CompletableFuture<Long> call =
         fake.atomically(tx -> CompletableFuture.completedFuture(store.put("k", "v")));

@@ -14,6 +14,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.GuardedLoop;
+import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Write;
@@ -96,6 +97,7 @@ public final class OptimisticTransaction<T> {
   private final Function<RunKeys, ? extends CompletionStage<T>> function;
   private final Setting setting;
   private final CompletableFuture<T> result;
+  private final WriteGate gate = new WriteGate();
 
   /** The keys that have caused its conflicts. */
   private final List<ByteString> lost = new ArrayList<>(0);
@@ -137,6 +139,7 @@ public final class OptimisticTransaction<T> {
   public CompletableFuture<T> start(boolean isUnwrapped) {
     this.isUnwrapped = isUnwrapped;
     asksUnconfirmed = isUnwrapped;
+    GuardedLoop.writeBehind(result, gate);
     next(0, new KeyPriorities.Used(List.of(), List.of()));
     return result;
   }
@@ -250,7 +253,7 @@ public final class OptimisticTransaction<T> {
       this.reads = new StoredReads(store, asksUnconfirmed);
       asksUnconfirmed = false;
       this.checks = new ReadChecks(reads, priorities, setting.loop(), isUnwrapped);
-      this.keys = new RunKeys(reads, checks, setting, Optional.empty());
+      this.keys = new RunKeys(reads, checks, setting, gate, Optional.empty());
     }
 
     void start() {
@@ -368,7 +371,9 @@ public final class OptimisticTransaction<T> {
 
     private void commit(
         List<Write> writes, Consumer<List<WriteReport>> done, Consumer<Throwable> failed) {
-      if (result.isDone()) {
+      // SAFETY commits-pass-the-gate: the call may have failed with the word that nothing was
+      // changed
+      if (result.isDone() || (!writes.isEmpty() && !gate.pass())) {
         priorities.end();
         return;
       }
@@ -385,6 +390,9 @@ public final class OptimisticTransaction<T> {
           commit,
           (outcome, failure) -> {
             priorities.end();
+            if (failure == null ? !outcome.succeeded() : isRetrySafe(failure)) {
+              gate.passedInVain();
+            }
             if (failure != null) {
               failed.accept(failure);
             } else if (outcome.succeeded()) {
@@ -417,6 +425,10 @@ public final class OptimisticTransaction<T> {
       contended.ifPresent(lost::add);
       next(conflicts + 1, reads.usedWith(keys.writes(), lost));
     }
+  }
+
+  private static boolean isRetrySafe(Throwable failure) {
+    return Futures.causeOf(failure) instanceof FlotillaException known && known.isRetrySafe();
   }
 
   private static boolean isSmall(Transaction commit) {

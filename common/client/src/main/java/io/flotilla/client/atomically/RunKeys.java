@@ -11,6 +11,7 @@ import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.Written;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.WriteOptions;
@@ -41,6 +42,9 @@ import java.util.function.Supplier;
 public final class RunKeys {
   public final AfterCommit afterCommit;
 
+  /** The commits of its call pass here. A call that has joined another makes none. */
+  public final WriteGate gate;
+
   private final StoredReads stored;
   private final ReadChecks checks;
   private final OptimisticTransaction.Setting setting;
@@ -65,7 +69,9 @@ public final class RunKeys {
       StoredReads stored,
       ReadChecks checks,
       OptimisticTransaction.Setting setting,
+      WriteGate gate,
       Optional<RunKeys> outer) {
+    this.gate = gate;
     this.stored = stored;
     this.checks = checks;
     this.isChecked = setting.hasConsistentReads() || outer.filter(run -> run.isChecked).isPresent();
@@ -150,7 +156,7 @@ public final class RunKeys {
 
   /** The keys of a transaction that joins this run. */
   RunKeys inner(OptimisticTransaction.Setting ofInner) {
-    return new RunKeys(stored, checks, ofInner, Optional.of(this));
+    return new RunKeys(stored, checks, ofInner, new WriteGate(), Optional.of(this));
   }
 
   /** Completes when the earlier turns have ended. Later ones wait for {@code turn} too. */

@@ -334,7 +334,9 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     if (!layout.prefix().isEmpty()) {
       throw Requests.invalid("transact names whole keys, so it needs a store without a prefix");
     }
-    return waits.write(() -> store.transact(transaction));
+    return Requests.hasWrites(transaction.request())
+        ? waits.write(() -> store.transact(transaction))
+        : waits.read(() -> store.transact(transaction));
   }
 
   /** Watches a key or a prefix. The watch sees every write that begins after this call. */

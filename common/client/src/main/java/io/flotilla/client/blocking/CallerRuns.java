@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.WriteGate;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
@@ -27,8 +28,8 @@ final class CallerRuns<T> {
 
   private final Function<TransactionScope, T> function;
 
-  /** Whether the last run has returned, so that its commit may be under way. */
-  private boolean hasReturned;
+  /** That of the call, from its first run on. */
+  private WriteGate gate = new WriteGate();
 
   CallerRuns(Function<TransactionScope, T> function) {
     this.function = function;
@@ -44,7 +45,7 @@ final class CallerRuns<T> {
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
       if (result.cancel(false)) {
-        throw hasReturned ? Waits.interruptedWrite() : Waits.interrupted();
+        throw gate.shutUnlessPassed() ? Waits.interruptedWrite() : Waits.interrupted();
       }
     } catch (Error error) {
       // Nobody is left to run the function, so the transaction would stay pending for ever.
@@ -81,13 +82,12 @@ final class CallerRuns<T> {
   }
 
   private void run(TransactionScope scope, CompletableFuture<T> end) {
-    hasReturned = false;
+    gate = scope.gate();
     try {
       T value = scope.asCurrent(() -> function.apply(scope));
       if (Thread.currentThread().isInterrupted()) {
         throw Waits.interrupted();
       }
-      hasReturned = true;
       end.complete(value);
     } catch (Throwable thrown) {
       // The wrapper keeps a CancellationException or CompletionException of the function as it is.

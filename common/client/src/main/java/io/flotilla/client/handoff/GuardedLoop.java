@@ -59,6 +59,13 @@ public final class GuardedLoop implements EventLoop {
     return newCall(loop, Optional.of(firstFailure), timeoutNanos);
   }
 
+  /** Lets a call of {@link #newWrite} fail like a read until its write has passed {@code gate}. */
+  public static void writeBehind(CompletableFuture<?> call, WriteGate gate) {
+    if (call instanceof Call<?> guarded) {
+      guarded.entry.gate = Optional.of(gate);
+    }
+  }
+
   private static <T> CompletableFuture<T> newCall(
       EventLoop loop, Optional<AtomicReference<Throwable>> ofWrite, long timeoutNanos) {
     if (!(loop instanceof GuardedLoop guarded)) {
@@ -236,6 +243,7 @@ public final class GuardedLoop implements EventLoop {
     private final CompletableFuture<?> future;
     private final Optional<AtomicReference<Throwable>> firstFailure;
     private volatile long dueNanos;
+    private volatile Optional<WriteGate> gate = Optional.empty();
 
     Open(
         CompletableFuture<?> future,
@@ -272,6 +280,7 @@ public final class GuardedLoop implements EventLoop {
         return () -> {};
       }
       Open entry = new Open(follower, firstFailure, NO_TIMEOUT);
+      entry.gate = gate;
       entry.enter(Code.UNKNOWN_OUTCOME);
       return entry::leave;
     }
@@ -284,9 +293,11 @@ public final class GuardedLoop implements EventLoop {
 
     /** A result that the loop has already decided on takes the place of the failure. */
     void fail(Throwable ofRead, Throwable ofWrite) {
-      record(ofWrite);
+      boolean mayHaveWritten =
+          firstFailure.isPresent() && gate.map(WriteGate::shutUnlessPassed).orElse(true);
+      record(mayHaveWritten ? ofWrite : ofRead);
       // SAFETY ended-writes-are-unknown: only the loop knows whether it has sent the write
-      future.completeExceptionally(firstFailure.isPresent() ? ofWrite : ofRead);
+      future.completeExceptionally(mayHaveWritten ? ofWrite : ofRead);
       leave();
     }
   }

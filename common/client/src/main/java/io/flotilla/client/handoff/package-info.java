@@ -9,6 +9,7 @@
  * ResourceFuture carries a result that must be closed, or releases it if nobody takes it
  * BusyRepeats    repeats the refused calls of a work with many keys, while that makes progress
  * GuardedLoop    stops at the first error, and can end the open calls without the loop
+ * WriteGate      tells whoever ends the call of a function whether it may have written
  * LastingLoop    takes leases, caches and watches to the next loop after a restart
  * </pre>
  */

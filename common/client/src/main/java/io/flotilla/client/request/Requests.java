@@ -20,6 +20,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.TransactRequest;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
@@ -113,6 +114,11 @@ public final class Requests {
         || operation.hasLook()
         || operation.hasReservation()
         || operation.hasRole();
+  }
+
+  /** Whether either branch has a write. */
+  public static boolean hasWrites(TransactRequest request) {
+    return request.getThenCount() + request.getOtherwiseCount() > 0;
   }
 
   /** What a pending operation counts against the client's limit. */

@@ -176,6 +176,31 @@ final class RestartTest {
   }
 
   @Test
+  void aFunctionIsUnknownOnlyOnceItHasSentWrites() {
+    sites.await(client.put("k", "1"));
+    Sites.machine(cluster).pause(2 * SECOND);
+    List<CompletableFuture<?>> reading =
+        List.of(
+            client.atomically(tx -> tx.get("k")),
+            client.withExecutor(Runnable::run).atomically(tx -> tx.get("k")),
+            Kind.FUNCTION.call.apply(client));
+    CompletableFuture<?> writing =
+        client.atomically(
+            tx -> {
+              tx.put("k", "2");
+              return CompletableFuture.completedFuture(true);
+            });
+    simulation.runFor(10 * MILLI);
+
+    restart();
+
+    assertThat(reading).map(call -> sites.failure(call).code()).containsOnly(Code.UNAVAILABLE);
+    assertThat(sites.failure(writing).code()).isEqualTo(Code.UNKNOWN_OUTCOME);
+    simulation.runFor(5 * SECOND);
+    assertThat(counter()).isZero();
+  }
+
+  @Test
   void aFlushOnTheNewLoopKnowsOfWritesThatHaveNotEndedYet() {
     sites.await(client.put("k", "1"));
     host.blockRescue(2 * SECOND);

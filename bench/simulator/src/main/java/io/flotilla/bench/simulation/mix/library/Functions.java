@@ -174,6 +174,10 @@ public final class Functions implements Activity {
         "functions: %s refuses %s",
         failure,
         call);
+    Check.that(
+        call.writes || !code.equals(Optional.of(Code.UNKNOWN_OUTCOME)),
+        "functions: %s only reads, and has an unknown outcome",
+        call);
     call.isAnswered = code.isEmpty();
     Check.that(
         !call.isAnswered || failure.isPresent() == call.body.isAbandoned(),
