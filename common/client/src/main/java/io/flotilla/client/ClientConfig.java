@@ -76,7 +76,7 @@ public record ClientConfig(
     zone = zone.strip();
   }
 
-  /** Settings without consistent reads. */
+  /** Settings with consistent reads. */
   public ClientConfig(
       List<String> endpoints,
       Duration deadline,
@@ -86,7 +86,7 @@ public record ClientConfig(
       OnSuccessor onSuccessor,
       Nesting nesting,
       String zone) {
-    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, zone, false);
+    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, zone, true);
   }
 
   /** Settings with the default {@link Nesting} and no zone. */
