@@ -1,12 +1,15 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
+import io.flotilla.v1.Write;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +26,8 @@ import java.util.function.Function;
  * <p>The transaction reads and writes one more key, its <i>receipt</i>. That is an ordinary key
  * with a TTL: {@code idempotency/} and the id, for 24 hours, unless you choose otherwise. The
  * prefix of a typed store does not apply to it, so that the store's scans and watches do not see
- * it. An id must therefore be unique among all kinds of work with the same {@link #under prefix}.
+ * it. A second key beside it records that prefix, and a call of a store with another one fails with
+ * INVALID_ARGUMENT. Stores that may use the same id each need their own {@link #under prefix}.
  */
 public final class IdempotencyKey {
   /** Stores nothing, and tells each retry that it has not done the work itself. */
@@ -37,11 +41,18 @@ public final class IdempotencyKey {
   /** Begins a receipt's value. Without it, any key of the application would pass for a receipt. */
   private static final ByteString MARK = ByteString.copyFromUtf8("receipt:");
 
+  /** The two keys may expire by different clocks, and a receipt alone would fit every store. */
+  private static final Duration SCOPE_MARGIN = Duration.ofMinutes(1);
+
   private final String prefix;
   private final String id;
   private final Duration ttl;
 
-  private IdempotencyKey(String prefix, String id, Duration ttl) {
+  /** The prefix of the typed store that makes the call. */
+  private final ByteString store;
+
+  private IdempotencyKey(String prefix, String id, Duration ttl, ByteString store) {
+    this.store = store;
     this.prefix = Objects.requireNonNull(prefix);
     this.id = id;
     this.ttl = Objects.requireNonNull(ttl);
@@ -56,18 +67,26 @@ public final class IdempotencyKey {
   public static IdempotencyKey of(String id) {
     if (id.isBlank()) {
       throw Requests.invalid("an idempotency key needs an id");
+    } else if (id.endsWith(ReceiptScope.SUFFIX)) {
+      throw Requests.invalid("an id must not end with a zero byte and the word scope");
     }
-    return new IdempotencyKey(PREFIX_DEFAULT, id, TTL_DEFAULT);
+    return new IdempotencyKey(PREFIX_DEFAULT, id, TTL_DEFAULT, ByteString.EMPTY);
   }
 
   /** The same with another prefix for the receipt, such as one that the user may read and write. */
   public IdempotencyKey under(String otherPrefix) {
-    return new IdempotencyKey(otherPrefix, id, ttl);
+    return new IdempotencyKey(otherPrefix, id, ttl, store);
   }
 
   /** The same with another TTL: 1 ms to 10 years. A retry after that time does the work again. */
   public IdempotencyKey keptFor(Duration otherTtl) {
-    return new IdempotencyKey(prefix, id, otherTtl);
+    return new IdempotencyKey(prefix, id, otherTtl, store);
+  }
+
+  /** The same for a call of the typed store with this prefix. */
+  @Internal
+  public IdempotencyKey ofStore(ByteString storePrefix) {
+    return new IdempotencyKey(prefix, id, ttl, storePrefix);
   }
 
   /** The key of the receipt. */
@@ -108,7 +127,12 @@ public final class IdempotencyKey {
         .thenCompose(
             found -> {
               if (found.isPresent()) {
-                return CompletableFuture.completedFuture(resultIn(key, found.get(), results));
+                return tx.get(ReceiptScope.keyOf(key))
+                    .thenApply(
+                        scope -> {
+                          scope.flatMap(ReceiptScope::parse).ifPresent(this::requireOwn);
+                          return resultIn(key, found.get(), results);
+                        });
               }
               return function
                   .apply(tx)
@@ -116,9 +140,28 @@ public final class IdempotencyKey {
                       result -> {
                         // SAFETY receipts-commit-with-the-work: a retry would do the work again
                         tx.put(key, receiptOf(result, results), PutOptions.ttl(ttl));
+                        tx.writeLast(written -> scopeOf(key, written));
                         return result;
                       });
             });
+  }
+
+  private void requireOwn(ReceiptScope scope) {
+    // SAFETY receipts-keep-to-their-store: the caller would get another's result, and lose its work
+    if (!scope.store().equals(store)) {
+      throw Requests.invalid(
+          "a store with another prefix has used the idempotency key "
+              + KeyText.quoted(Utf8.encode(receipt()))
+              + "; give each store its own ids, or its own receipts with IdempotencyKey.under");
+    }
+  }
+
+  private Write scopeOf(ByteString receipt, Collection<ByteString> written) {
+    Duration longest = Duration.ofMillis(ExpiryLimits.TTL_MILLIS_MAX).minus(SCOPE_MARGIN);
+    return Transaction.put(
+        ReceiptScope.keyOf(receipt),
+        ReceiptScope.of(store, receipt, written).value(),
+        PutOptions.ttl(ttl.compareTo(longest) > 0 ? ttl : ttl.plus(SCOPE_MARGIN)));
   }
 
   private static <T> ByteString receiptOf(T result, Codec<T> results) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.client.request.Utf8;
+import io.flotilla.v1.Write;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
@@ -45,6 +46,11 @@ public final class TransactionScope {
   @Internal
   public void runAfterCommitOn(Executor executor) {
     keys.afterCommit.runOn(executor);
+  }
+
+  /** Makes one more write when this run has ended, from the keys that it has written by then. */
+  void writeLast(Function<Collection<ByteString>, Write> write) {
+    keys.writeLast(write);
   }
 
   /** Knows whether the call of this run may have written. */

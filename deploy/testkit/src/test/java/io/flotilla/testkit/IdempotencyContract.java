@@ -90,6 +90,41 @@ interface IdempotencyContract {
   }
 
   @Test
+  default void theCallOfAnotherStoreIsRefusedAndNeverRun() {
+    IdempotencyKey key = IdempotencyKey.of("order-1001");
+    numbers("acme/").runAtomically(key, tx -> tx.increment("balance", 30));
+    List<Integer> runs = new ArrayList<>();
+
+    assertThatThrownBy(() -> numbers("globex/").runAtomically(key, tx -> runs.add(1)))
+        .hasFieldOrPropertyWithValue("code", Code.INVALID_ARGUMENT)
+        .hasMessageContaining("another prefix");
+    assertFails(
+        store().runAtomically(key, tx -> completedFuture(runs.add(2))), Code.INVALID_ARGUMENT);
+    assertThat(numbers("acme/").runAtomically(key, tx -> runs.add(3))).isFalse();
+
+    assertThat(runs).isEmpty();
+    assertThat(numbers("globex/").runAtomically(key.under("globex-receipts/"), tx -> {})).isTrue();
+  }
+
+  @Test
+  default void aReceiptKeepsItsFormatAndWithoutAScopeFitsEveryStore() {
+    store().put("idempotency/of 0.9.0", "receipt:7").join();
+    long result = numbers("any/").atomically(IdempotencyKey.of("of 0.9.0"), Codec.LONG, tx -> 8L);
+    assertThat(result).isEqualTo(7);
+
+    numbers("s/")
+        .runAtomically(
+            IdempotencyKey.of("format"),
+            tx -> {
+              List.of("c", "a", "b").forEach(key -> tx.put(key, 1L));
+              numbers("s/").runAtomically(IdempotencyKey.of("inside"), inner -> {});
+            });
+    assertThat(store().get("idempotency/format").join()).contains("receipt:");
+    assertThat(store().get("idempotency/format\0scope").join())
+        .contains("scope:732f,732f61,732f63");
+  }
+
+  @Test
   default void aKeyThatCannotProtectItsWorkIsRejected() {
     store().put("taken/7", "an order").join();
 

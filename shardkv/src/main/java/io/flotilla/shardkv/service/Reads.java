@@ -255,7 +255,8 @@ final class Reads {
         new KvStore.RowReader() {
           @Override
           public void found(Optional<Row> row) {
-            Outcome got = Answers.got(row.filter(any -> !any.isTombstone()));
+            Outcome got =
+                ReadPositions.addTo(Answers.got(row.filter(any -> !any.isTombstone())), group, get);
             answer.accept(get.getGet().getOmitValue() ? Answers.withoutValue(got) : got);
           }
 

@@ -61,6 +61,8 @@ public final class RunKeys {
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
 
+  private volatile Optional<Function<Collection<ByteString>, Write>> lastWrite = Optional.empty();
+
   /** Completes when all transactions that have joined this run so far have ended. */
   private final AtomicReference<CompletableFuture<Void>> joined =
       new AtomicReference<>(CompletableFuture.allOf());
@@ -91,7 +93,10 @@ public final class RunKeys {
         failure ->
             CurrentRun.execute(Optional.empty(), () -> failed.accept(Futures.causeOf(failure)));
     Consumer<T> succeed =
-        value -> CurrentRun.execute(Optional.empty(), () -> succeeded.accept(value));
+        value -> {
+          lastWrite.ifPresent(write -> buffer(write.apply(writes.keySet())));
+          CurrentRun.execute(Optional.empty(), () -> succeeded.accept(value));
+        };
     Futures.whenDone(
         stages.loop,
         asCurrent(() -> CompletableFuture.completedFuture(this).thenCompose(function)),
@@ -332,6 +337,11 @@ public final class RunKeys {
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
     whileOpen(() -> buffer(WriteOptions.isBounded(write) ? checked(write) : write));
+  }
+
+  /** Makes one more write at the end, because the stages of reads may outlast the function's. */
+  public void writeLast(Function<Collection<ByteString>, Write> write) {
+    lastWrite = Optional.of(write);
   }
 
   /** A failed check waits for the run's end, where the function cannot catch it and go on. */

@@ -293,10 +293,11 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /**
    * Like {@link #atomically(Function)}, but of all calls with this key only one commits. The others
    * return its result, which {@code results} stores. If the function throws, the key stays unused.
-   * The prefix of this store does not apply to the key.
+   * The prefix of this store does not apply to the key, but a store with another prefix cannot use
+   * the key afterwards.
    */
   public <T> T atomically(IdempotencyKey key, Codec<T> results, Function<Tx<K, V>, T> function) {
-    return run(function, each -> store.atomically(key, results, each));
+    return run(function, each -> store.atomically(key.ofStore(layout.prefix()), results, each));
   }
 
   /** Like {@link #atomically}, but it commits by itself also in the function of another one. */
@@ -326,7 +327,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
           function.accept(tx);
           return true;
         },
-        each -> store.runAtomically(key, each));
+        each -> store.runAtomically(key.ofStore(layout.prefix()), each));
   }
 
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */

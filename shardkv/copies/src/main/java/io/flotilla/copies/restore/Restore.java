@@ -236,6 +236,9 @@ public final class Restore {
           "with --to, --overwrite also deletes a key whose last change in the archive is a delete"
               + " or has expired; --dry-run lists such keys");
     }
+    RestoredReceipts receipts =
+        new RestoredReceipts(client, seams, clock, writer, options, preview);
+    receipts.begin(backup, sequel);
     recorder.accept(OptionalLong.empty());
     try {
       destination.begin();
@@ -250,6 +253,7 @@ public final class Restore {
         destination.end();
       } else {
         destination.end();
+        receipts.end();
         recorder.accept(OptionalLong.of(destination.touched(records) + writer.deleted()));
       }
     } catch (FlotillaException | IOException failure) {
