@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -56,18 +57,15 @@ public abstract class FunctionRunner {
   final <T> CompletableFuture<T> nest(
       Function<TransactionScope, ? extends CompletionStage<T>> function,
       Supplier<CompletableFuture<T>> alone) {
-    Optional<RunKeys> outer = CurrentRun.get().filter(run -> run.isOf(setting.client()));
+    Optional<RunKeys> outer = CurrentRun.get();
     if (outer.isEmpty()) {
       return alone.get();
-    } else if (setting.client().nesting() == Nesting.INDEPENDENT) {
+    } else if (outer.get().nesting() == Nesting.INDEPENDENT) {
       return CurrentRun.apart(alone);
+    } else if (outer.get().nesting() == Nesting.JOIN && outer.get().isOf(setting.client())) {
+      return JoinedTransaction.join(outer.get(), TransactionScope.around(function), setting);
     }
-    try {
-      StrayCall.TRANSACTION.note();
-    } catch (FlotillaException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
-    return JoinedTransaction.join(outer.get(), TransactionScope.around(function), setting);
+    return CompletableFuture.failedFuture(StrayCall.TRANSACTION.refusalIn(outer.get()));
   }
 
   /** False if two stores belong to different clients. Two of an unknown kind count as the same. */
@@ -90,11 +88,13 @@ public abstract class FunctionRunner {
    * A runner that repeats a run at once, up to 100 times or until {@code isLate}.
    *
    * @param client is equal for all variants of one client, and for no other store
+   * @param isUnwrapped tells those variants from a wrapper, which may map keys
    * @param priorities gives each run a new number for {@link Operation#getPriority}, or 0 for no
    *     priorities
    */
   public static FunctionRunner immediate(
       Object client,
+      Predicate<KeyValueStore> isUnwrapped,
       Nesting nesting,
       boolean hasConsistentReads,
       EventLoop loop,
@@ -129,7 +129,7 @@ public abstract class FunctionRunner {
           KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function) {
         return new OptimisticTransaction<>(
                 store, TransactionScope.around(function), setting, loop.<T>newFuture())
-            .start(/* isUnwrapped= */ false);
+            .start(isUnwrapped.test(store));
       }
     };
   }
@@ -173,8 +173,9 @@ public abstract class FunctionRunner {
   private static FunctionRunner ofUnknownStore(KeyValueStore store) {
     return immediate(
         store,
+        any -> false,
         Nesting.JOIN,
-        /* hasConsistentReads= */ false,
+        /* hasConsistentReads= */ true,
         new CallerLoop(),
         Optional.of(Runnable::run),
         () -> false,

@@ -57,11 +57,12 @@ public interface KeyValueStore extends AutoCloseable {
   KeyValueStore withDeadline(Duration deadline);
 
   /**
-   * A variant, as cheap as {@link #withDeadline}, that turns consistent reads on or off. With them,
-   * all that a run of {@link #atomically} reads was current at one instant of the call, also if the
-   * run is discarded. A read that would break this fails with BUSY, and the function runs again
-   * even if it catches that. Each further read checks all earlier ones, so prefer {@link
-   * TransactionScope#getAll}.
+   * A variant, as cheap as {@link #withDeadline}, that turns consistent reads off or on. They are
+   * on by default: all that a run of {@link #atomically} reads was current at one instant of the
+   * call, also if the run is discarded. A read that would break this fails with BUSY, and the
+   * function runs again even if it catches that. Without them, a run saves the checks, and may read
+   * keys at different moments, even before the call. The result or exception of such a run is
+   * discarded.
    *
    * @throws FlotillaException UNSUPPORTED in a wrapper that does not forward this method. It has
    *     the choice of the store behind it
@@ -85,15 +86,13 @@ public interface KeyValueStore extends AutoCloseable {
    * <pre>{@code store.atomically(tx -> tx.get("a").thenAccept(a -> tx.put("b", a.orElse(""))))}
    * </pre>
    *
-   * <p>The function should not block, and should have no other effects. Without {@link
-   * #withConsistentReads}, a run may read keys at different moments, even before the call, but the
-   * result or exception of such a run is discarded. A run also waits for the reads that the
-   * function has started and for their stages, and fails if one of those stages fails unhandled.
+   * <p>The function should not block, and should have no other effects. It has {@linkplain
+   * #withConsistentReads consistent reads}. A run also waits for the reads that the function has
+   * started and for their stages, and fails if one of those stages fails unhandled.
    *
-   * <p>A call in the function of another transaction of the same client, or in a stage of one of
-   * its reads, is treated as the client's {@link Nesting} says. By default it joins that
-   * transaction, with a warning. {@link TransactionScope#atomically} and {@link #independently} say
-   * which is meant.
+   * <p>In the function, and in a stage of one of its reads, a read or write on a store fails with
+   * INVALID_ARGUMENT, and such a write fails the run too. A call of this method there is treated as
+   * the client's {@link Nesting} says, and by default joins the transaction.
    *
    * <p>A wrapper that forwards only the abstract methods keeps the deadline, back-off and executor
    * of the store behind it. It sees one more {@link #call}, which that store answers by itself.

@@ -29,7 +29,7 @@
  * it again if a key that it read has changed. If you know all keys and conditions beforehand, build
  * a {@link Transaction} and get a {@link TransactionResult}. {@link TransactionLimits} bounds both.
  * An increment can have {@link SumBounds}, and {@link Written} has its sum after the commit. {@link
- * Nesting} says what happens to calls on a store inside a function.
+ * Nesting} says whether a transaction inside a function joins it.
  *
  * <h2>Follow changes</h2>
  *

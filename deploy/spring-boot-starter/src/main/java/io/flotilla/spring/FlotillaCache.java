@@ -127,11 +127,17 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
     Optional<ByteString> bytes = encode(toStoreValue(value));
     if (bytes.isEmpty()) {
       return get(key);
+    } else if (CurrentRun.get().isPresent()) {
+      ValueWrapper present = get(key);
+      if (present == null) {
+        rows.afterCommit(() -> putIfAbsent(key, value));
+      }
+      return present;
     }
     long version = 0;
     for (int i = 0; i < PUT_IF_ABSENT_TRIES_MAX; i++) {
       PutOptions options = lifetime.ifVersion(version);
-      PutResult put = CurrentRun.apart(() -> encoded.put(text, bytes.get(), options));
+      PutResult put = encoded.put(text, bytes.get(), options);
       Optional<Object> present = put.stored() ? Optional.empty() : read(text);
       if (put.stored() || present.isPresent()) {
         return toValueWrapper(present.orElse(null));

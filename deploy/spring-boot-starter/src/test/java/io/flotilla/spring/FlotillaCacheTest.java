@@ -41,27 +41,31 @@ final class FlotillaCacheTest {
 
   @Test
   void aValueFromATransactionIsCachedOnlyAfterItsCommit() {
-    try (CachingApplication application =
-        new CachingApplication(false, "flotilla.nesting=refuse")) {
+    try (CachingApplication application = new CachingApplication(false)) {
       BlockingStore<String, String> store = application.fake().blocking();
       Cache cache = application.cache("users");
       Consumer<Tx<String, String>> function =
           tx -> {
             cache.put("put", "new");
             assertThat(cache.get("loaded", () -> "new")).isEqualTo("new");
+            assertThat(cache.putIfAbsent("absent", "new")).isNull();
             cache.evict("evicted");
             CompletableFuture.runAsync(
                     () -> cache.put("evicted", "old"), task -> new Thread(task).start())
                 .join();
           };
-      List<String> keys = List.of("put", "loaded", "evicted");
+      List<String> keys = List.of("put", "loaded", "evicted", "absent");
 
       assertThatThrownBy(() -> store.runAtomically(function.andThen(tx -> store.get("stray"))))
-          .hasMessageContaining("no part of that transaction");
-      assertThat(keys).map(key -> cache.get(key, String.class)).containsExactly(null, null, "old");
+          .hasMessageContaining("read through tx");
+      assertThat(keys)
+          .map(key -> cache.get(key, String.class))
+          .containsExactly(null, null, "old", null);
 
       store.runAtomically(function);
-      assertThat(keys).map(key -> cache.get(key, String.class)).containsExactly("new", "new", null);
+      assertThat(keys)
+          .map(key -> cache.get(key, String.class))
+          .containsExactly("new", "new", null, "new");
     }
   }
 

@@ -71,10 +71,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this(Instant.now());
   }
 
-  /**
-   * An empty store whose clients have this setting. With {@link Nesting#REFUSE}, a call that passes
-   * its transaction by fails the test.
-   */
+  /** An empty store whose clients have this setting. */
   public FakeFlotilla(Nesting nesting) {
     this(Instant.now(), nesting);
   }
@@ -100,7 +97,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.connections = new CopyOnWriteArrayList<>(List.of(connection));
     this.deadline = DEADLINE_DEFAULT;
     this.executor = Optional.empty();
-    this.hasConsistentReads = false;
+    this.hasConsistentReads = true;
   }
 
   private FakeFlotilla(
@@ -346,6 +343,7 @@ public final class FakeFlotilla implements KeyValueStore {
     long startNanos = loop.nanoTime();
     return FunctionRunner.immediate(
         connection,
+        FakeFlotilla.class::isInstance,
         connection.nesting,
         hasConsistentReads,
         loop,

@@ -22,6 +22,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
+import io.flotilla.v1.ReadPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -80,13 +81,30 @@ final class FakeOperations {
   private GetResponse.Builder get(GetRequest get) {
     KeyValue row = rows.get(get.getKey());
     long due = expiry.dueMillis(row);
-    return GetResponse.newBuilder()
+    GetResponse.Builder response = GetResponse.newBuilder();
+    if (get.getWithPosition()) {
+      response.setPosition(positionOf(get.getKey()));
+    }
+    return response
         .setFound(rows.has(get.getKey()))
         .setValue(get.getOmitValue() ? ByteString.EMPTY : row.getValue())
         .setVersion(row.getVersion())
         .setLease(row.getLease())
         .setExpiresAtMs(due)
         .setTtlMs(due == 0 ? 0 : due - expiry.nowMillis());
+  }
+
+  /** The fake is one group with one leader for ever, and always names all its shards. */
+  private ReadPosition.Builder positionOf(ByteString key) {
+    ReadPosition.Builder position = ReadPosition.newBuilder().setTerm(1);
+    long[] counters = rows.positions();
+    for (int shard = 0; shard < counters.length; shard++) {
+      boolean isOwn = shard == KeySlot.shard(key, FakeRows.SHARDS);
+      (isOwn ? position.getShardBuilder() : position.addOthersBuilder())
+          .setShard(shard)
+          .setCounter(counters[shard]);
+    }
+    return position;
   }
 
   private CompareAndSetResponse.Builder compareAndSet(CompareAndSetRequest request) {

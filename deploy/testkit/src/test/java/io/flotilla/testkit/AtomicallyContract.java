@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
@@ -171,7 +172,12 @@ interface AtomicallyContract {
     for (KeyValueStore store : List.of(store(), new Wrapper(store()))) {
       assertThatThrownBy(store.atomically(tx -> completedFuture(tx.get("waits").join()))::join)
           .hasCauseInstanceOf(IllegalStateException.class);
-      assertThatThrownBy(store.atomically(tx -> completedFuture(store.get("waits").join()))::join)
+      assertThatThrownBy(
+              store.atomically(
+                      tx ->
+                          completedFuture(
+                              store.get(ByteString.copyFromUtf8("waits"), ReadLevel.STALE).join()))
+                  ::join)
           .hasCauseInstanceOf(IllegalStateException.class);
     }
   }

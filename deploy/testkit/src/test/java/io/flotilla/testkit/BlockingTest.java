@@ -240,7 +240,7 @@ class BlockingTest {
               runs.add(Thread.currentThread());
               long seen = tx.on(stock).get("mug").orElseThrow();
               if (runs.size() == 1) {
-                stock.put("mug", 5L);
+                NestingContract.elsewhere(() -> stock.put("mug", 5L));
               }
               tx.on(stock).put("mug", seen - 1);
               tx.put("order", "1 mug");
@@ -373,7 +373,7 @@ class BlockingTest {
                   tx -> {
                     tx.fence(lock);
                     tx.put("k", "v");
-                    fake.delete(lock.fence().getKey()).join();
+                    NestingContract.elsewhere(() -> fake.delete(lock.fence().getKey()).join());
                   }));
       assertFalse(store.exists("k"));
     }

@@ -26,7 +26,7 @@ interface ConsistentReadsContract {
 
   @Test
   default void onlyConsistentReadsHideHalfOfATransfer() {
-    KeyValueStore careful = store().withConsistentReads(true);
+    KeyValueStore careless = store().withConsistentReads(false);
     List<Function<Tx<String, Long>, Long>> reads =
         List.of(
             tx -> tx.get("{b}").orElseThrow(),
@@ -34,22 +34,42 @@ interface ConsistentReadsContract {
             tx -> tx.scan(Range.prefix("{b}")).findFirst().orElseThrow().value());
 
     for (var read : reads) {
-      assertThat(sumsSeen(store().blocking(), read)).containsExactly(1L, 0L);
-      assertThat(sumsSeen(careful.blocking().withConsistentReads(false), read))
+      assertThat(sumsSeen(store().blocking(), read)).containsExactly(0L);
+      assertThat(sumsSeen(new AtomicallyContract.Wrapper(store()).blocking(), read))
+          .containsExactly(0L);
+      assertThat(sumsSeen(careless.blocking().withConsistentReads(true), read)).containsExactly(0L);
+      assertThat(sumsSeen(store().blocking().withConsistentReads(false), read))
           .containsExactly(1L, 0L);
-      assertThat(sumsSeen(store().blocking().withConsistentReads(true), read)).containsExactly(0L);
-      assertThat(sumsSeen(careful.withDeadline(Duration.ofMinutes(1)).blocking(), read))
-          .containsExactly(0L);
-      assertThat(sumsSeen(new AtomicallyContract.Wrapper(careful).blocking(), read))
-          .containsExactly(0L);
+      assertThat(sumsSeen(careless.withDeadline(Duration.ofMinutes(1)).blocking(), read))
+          .containsExactly(1L, 0L);
+      assertThat(sumsSeen(new AtomicallyContract.Wrapper(careless).blocking(), read))
+          .containsExactly(1L, 0L);
     }
     assertThatThrownBy(() -> new AtomicallyContract.Wrapper(store()).withConsistentReads(true))
         .hasMessageContaining("does not forward withConsistentReads");
   }
 
   @Test
+  default void aLongChainOfQuietKeysHidesNoTransfer() {
+    BlockingStore<String, Long> accounts = accounts(store().blocking());
+    transfer(accounts);
+    List<Long> sums = new ArrayList<>();
+    AtomicBoolean isFirstRun = new AtomicBoolean(true);
+    accounts.runAtomically(
+        tx -> {
+          long first = tx.get("{a}").orElseThrow();
+          IntStream.range(0, 100).forEach(i -> tx.get("quiet/" + i));
+          if (isFirstRun.getAndSet(false)) {
+            transfer(accounts);
+          }
+          sums.add(first + tx.get("{b}").orElseThrow());
+        });
+    assertThat(sums).containsExactly(0L);
+  }
+
+  @Test
   default void aFunctionThatSwallowsItsConflictCommitsNothingOfThatRun() {
-    BlockingStore<String, Long> accounts = accounts(store().blocking().withConsistentReads(true));
+    BlockingStore<String, Long> accounts = accounts(store().blocking());
     List<FlotillaException> caught = new ArrayList<>();
 
     accounts.runAtomically(
@@ -77,7 +97,7 @@ interface ConsistentReadsContract {
 
   @Test
   default void noRunOfManyThreadsSeesAnotherSum() {
-    BlockingStore<String, Long> accounts = accounts(store().blocking().withConsistentReads(true));
+    BlockingStore<String, Long> accounts = accounts(store().blocking());
     AtomicInteger wrong = new AtomicInteger();
     Runnable transfers =
         () -> {

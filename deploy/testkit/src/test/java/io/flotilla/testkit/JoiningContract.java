@@ -9,13 +9,17 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.SumBounds;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.FencedLock;
 import io.flotilla.client.blocking.Keyspace;
+import io.flotilla.client.blocking.Row;
 import io.flotilla.client.blocking.Tx;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.testkit.AtomicallyContract.Wrapper;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.logging.Logger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,13 +55,8 @@ interface JoiningContract {
   default void oneSettingMakesEveryNestedTransactionIndependent() {
     try (KeyValueStore client = clientWith(Nesting.INDEPENDENT)) {
       BlockingStore<String, Long> rows = numbers(client, "alone/");
-      List<String> warnings =
-          warningsOf(
-              () ->
-                  assertThat(idsOfTwoRuns(rows, () -> rows.atomically(JoiningContract::nextId)))
-                      .containsExactly(1L, 2L));
-      assertThat(warnings).isEmpty();
-
+      assertThat(idsOfTwoRuns(rows, () -> rows.atomically(JoiningContract::nextId)))
+          .containsExactly(1L, 2L);
       assertThatThrownBy(
               () ->
                   rows.runAtomically(
@@ -70,48 +70,50 @@ interface JoiningContract {
   }
 
   @Test
-  default void eachStrayCallIsWarnedOfOnceAndNamedCallsAreNot() {
-    BlockingStore<String, Long> rows = numbers(store(), "{stray}/");
-    List<String> warnings =
-        warningsOf(
-            () ->
-                List.of(1, 2)
-                    .forEach(
-                        twice ->
-                            rows.runAtomically(tx -> strayCalls(rows).forEach(Runnable::run))));
-    assertThat(warnings)
-        .map(each -> each.substring(0, 7))
-        .containsExactly("a read ", "a read ", "a read ", "a read ", "a write", "an atom");
-
-    assertThat(warningsOf(() -> rows.runAtomically(tx -> namedCalls(rows, tx)))).isEmpty();
-  }
-
-  @Test
-  default void aStrayCallIsWarnedOfOnceWhicheverCodeOfTheJdkMakesIt() {
-    BlockingStore<String, Long> rows = numbers(store(), "turns/");
-    Runnable loops =
-        () -> {
-          for (Iterable<String> keys : List.of(List.of("k"), new ArrayList<>(List.of("k")))) {
-            keys.forEach(key -> rows.put(key, 1L));
-          }
-        };
-    assertThat(warningsOf(() -> rows.runAtomically(tx -> loops.run()))).hasSize(1);
-  }
-
-  @Test
-  default void oneSettingRefusesEachStrayCall() {
-    try (KeyValueStore client = clientWith(Nesting.REFUSE)) {
-      BlockingStore<String, Long> rows = numbers(client, "{refused}/");
-      for (Runnable call : strayCalls(rows)) {
-        assertThatThrownBy(() -> rows.runAtomically(tx -> call.run()))
-            .hasFieldOrPropertyWithValue("code", Code.INVALID_ARGUMENT)
-            .hasMessageContaining("independently");
+  default void eachStrayCallFailsWhateverTheNestingAndNamedCallsDoNot() {
+    for (Nesting nesting : Nesting.values()) {
+      try (KeyValueStore client = clientWith(nesting)) {
+        BlockingStore<String, Long> rows = numbers(client, "{stray " + nesting + "}/");
+        for (Runnable call : strayCalls(rows)) {
+          assertRefused(() -> rows.runAtomically(tx -> call.run()));
+        }
+        assertThat(rows.count(Range.all())).isZero();
+        rows.runAtomically(tx -> namedCalls(rows, tx));
+        assertThat(rows.getAll(List.of("ids", "after"))).containsOnlyKeys("ids", "after");
       }
-      assertThat(rows.count(Range.all())).isZero();
-
-      rows.runAtomically(tx -> namedCalls(rows, tx));
-      assertThat(rows.get("ids")).contains(1L);
     }
+  }
+
+  @Test
+  default void aStrayWriteThatNobodyWaitsForFailsItsTransaction() {
+    BlockingStore<String, Long> rows = numbers(store(), "unseen/");
+    assertRefused(
+        () ->
+            rows.runAtomically(
+                tx -> {
+                  tx.put("own", 1L);
+                  var unused = store().put("unseen/stray", "1");
+                }));
+    assertThat(rows.count(Range.all())).isZero();
+
+    rows.runAtomically(
+        tx -> {
+          tx.put("own", 1L);
+          assertRefused(() -> rows.put("stray", 1L));
+        });
+    assertThat(rows.scan(Range.all()).map(Row::key)).containsExactly("own");
+  }
+
+  @Test
+  default void aNestedTransactionJoinsWithoutAWarningUnlessItIsRefused() {
+    BlockingStore<String, Long> rows = numbers(store(), "nested/");
+    assertThat(warningsOf(() -> rows.atomically(tx -> rows.atomically(JoiningContract::nextId))))
+        .isEmpty();
+    try (KeyValueStore client = clientWith(Nesting.REFUSE)) {
+      BlockingStore<String, Long> strict = numbers(client, "nested/");
+      assertRefused(() -> strict.atomically(tx -> strict.atomically(JoiningContract::nextId)));
+    }
+    assertThat(rows.get("ids")).contains(1L);
   }
 
   @Test
@@ -238,7 +240,15 @@ interface JoiningContract {
         () -> rows.scan(Range.all()).findFirst(),
         () -> rows.count(Range.all()),
         () -> rows.put("k", 1L),
-        () -> rows.runAtomically(inner -> inner.put("l", 1L)));
+        () -> rows.putAll(Map.of("k", 1L, "l", 1L)),
+        () -> rows.increment("k", 1, SumBounds.atMost(5)),
+        () -> rows.deleteEverything());
+  }
+
+  static void assertRefused(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .hasFieldOrPropertyWithValue("code", Code.INVALID_ARGUMENT)
+        .hasMessageContainingAll("tx", "tx.peek", "independently");
   }
 
   private static void namedCalls(BlockingStore<String, Long> rows, Tx<String, Long> tx) {
@@ -249,6 +259,15 @@ interface JoiningContract {
     rows.get("k", ReadLevel.STALE);
     rows.independently(JoiningContract::nextId);
     rows.lock("lock").close();
+    rows.tryLock("lock", Duration.ZERO).orElseThrow().close();
+    FencedLock reentrant = rows.reentrantLock("lock");
+    reentrant.lock();
+    rows.leader("lock").orElseThrow();
+    reentrant.unlock();
+    rows.lease("leased").close();
+    rows.keepAlive(rows.grantLease("leased", Duration.ofMinutes(1)));
+    rows.cache("cached/").close();
+    tx.afterCommit(() -> rows.put("after", 1L));
   }
 
   /** The ids that a function takes, which one conflict makes run twice. */

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
-import io.flotilla.client.TransactionScope;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Keyspace;
@@ -20,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link StoreContract} about what the function of a transaction calls and sees. */
@@ -126,35 +123,17 @@ interface NestingContract {
   }
 
   @Test
-  default void aWriteThatIsNoPartOfTheTransactionIsWarnedOfOnce() {
-    BlockingStore<String, Long> rows = numbers("warned/");
+  default void aCallOfAnotherClientOrInTheStageOfAReadIsStrayToo() {
+    BlockingStore<String, Long> rows = numbers("foreign/");
     BlockingStore<String, String> foreign = new FakeFlotilla().blocking();
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    Logger logger = Logger.getLogger(TransactionScope.class.getName());
-    logger.setFilter(record -> !warnings.add(record.getMessage()));
-    try {
-      rows.put("ada", 1L);
-      rows.runAtomically(
-          tx -> {
-            charge(tx);
-            tx.put("copy", tx.get("ada").orElseThrow());
-            foreign.atomically(other -> other.get("k"));
-          });
-      assertThat(warnings).isEmpty();
+    JoiningContract.assertRefused(() -> rows.atomically(tx -> foreign.get("k")));
+    JoiningContract.assertRefused(
+        () -> rows.runAtomically(tx -> foreign.runAtomically(other -> other.put("k", "v"))));
+    assertInvalid(
+        store().atomically(tx -> tx.get("foreign").thenCompose(any -> store().delete("foreign"))));
 
-      rows.runAtomically(
-          tx -> {
-            List.of(1L, 2L).forEach(value -> rows.put("plain", value));
-            foreign.runAtomically(other -> other.put("k", "v"));
-          });
-      store()
-          .atomically(tx -> tx.get("warned").thenCompose(any -> store().delete("warned")))
-          .join();
-    } finally {
-      logger.setFilter(null);
-    }
-    assertThat(warnings).hasSize(3).allMatch(each -> each.contains("no part of that transaction"));
-    assertThat(foreign.get("k")).contains("v");
+    Optional<String> found = rows.atomically(tx -> foreign.independently(other -> other.get("k")));
+    assertThat(found).isEmpty();
   }
 
   @Test
@@ -183,7 +162,7 @@ interface NestingContract {
 
   @Test
   default void aFailureThatComesFromReadsOfTwoMomentsRunsTheFunctionAgain() {
-    BlockingStore<String, String> text = store().blocking();
+    BlockingStore<String, String> text = store().blocking().withConsistentReads(false);
     BlockingStore<String, Long> numbers = numbers("");
     List<BiConsumer<Tx<String, String>, String>> usesOfANumber =
         List.of(

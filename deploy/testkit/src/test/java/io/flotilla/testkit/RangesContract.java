@@ -294,11 +294,11 @@ interface RangesContract {
         tx -> {
           long rows = tx.scan(first).count();
           if (runs.incrementAndGet() == 1) {
-            between.accept(db);
+            NestingContract.elsewhere(() -> between.accept(db));
           }
           tx.put("laps", "" + (rows + tx.scan(second).count()));
           if (runs.get() == 1) {
-            after.accept(db);
+            NestingContract.elsewhere(() -> after.accept(db));
           }
         });
     return runs.get();
@@ -314,7 +314,7 @@ interface RangesContract {
         tx -> {
           List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").first(2)).toList();
           if (runs.incrementAndGet() == 1) {
-            other.accept(db);
+            NestingContract.elsewhere(() -> other.accept(db));
           }
           tx.put("pages", "" + rows.size());
         });

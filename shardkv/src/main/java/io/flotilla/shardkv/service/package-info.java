@@ -6,6 +6,7 @@
  * <pre>
  * Operations       takes a call through the gates, in their order
  * ├ Reads, Scans   serve gets and pages
+ * │ └ ReadPositions  tells a get how far the replica is
  * ├ FollowerReads  serves those that need no leader
  * │ └ IndexWaits   gives up on a replica that is behind or cut off
  * └ Writes         proposes writes, and answers them

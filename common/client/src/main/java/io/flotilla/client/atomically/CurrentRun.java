@@ -1,6 +1,7 @@
 package io.flotilla.client.atomically;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,14 @@ public final class CurrentRun {
   /** Executes {@code code}, whose calls are meant to be no part of the current run. */
   public static <T> T apart(Supplier<T> code) {
     return with(entry().map(entry -> new Entry(entry.run, entry.isOnLoop, true)), code);
+  }
+
+  /**
+   * Starts a call whose caller waits for it. The refusal of a {@link StrayCall} then ends no run.
+   */
+  public static <T> CompletableFuture<T> awaited(Supplier<CompletableFuture<T>> call) {
+    Optional<RunKeys> run = get();
+    return run.isPresent() ? run.get().awaited(call) : call.get();
   }
 
   private static <T> T with(Optional<Entry> entry, Supplier<T> code) {

@@ -102,14 +102,14 @@ public final class OptimisticTransaction<T> {
   /** The keys that have caused its conflicts. */
   private final List<ByteString> lost = new ArrayList<>(0);
 
-  /** Where the function of another client's transaction has started this one. */
-  private final Optional<Throwable> foreignStart =
-      CurrentRun.get()
-          .map(run -> new Throwable("a transaction of another client was started here"));
-
   private volatile boolean isUnwrapped;
   private volatile boolean asksUnconfirmed;
-  private volatile long shortestRunNanos = Long.MAX_VALUE;
+
+  /** Of the runs that have reached their commit. One that a check has ended says nothing. */
+  private volatile OptionalLong shortestRunNanos = OptionalLong.empty();
+
+  /** Those of the last such run. */
+  private volatile List<Write> lastWrites = List.of();
 
   /** The same without the commit, which may have waited for the priorities of others. */
   private volatile long shortestFunctionNanos = Long.MAX_VALUE;
@@ -185,8 +185,8 @@ public final class OptimisticTransaction<T> {
     // A run that has lost despite its priorities may have taken longer than the runs before it.
     long runNanos =
         conflicts > CONFLICTS_BEFORE_PRIORITIES
-            ? Math.max(shortestRunNanos, PRIORITY_NANOS)
-            : shortestRunNanos;
+            ? Math.max(shortestRunNanos.orElse(0), PRIORITY_NANOS)
+            : shortestRunNanos.orElse(0);
     CompletableFuture<?> taken = priorities.take(keys, runNanos, result::isDone);
     Extensions extensions = new Extensions(priorities);
     extensions.next();
@@ -250,9 +250,11 @@ public final class OptimisticTransaction<T> {
       this.priorities = priorities;
       this.extensions = extensions;
       // A replaced leader would give each further run the same outdated rows.
-      this.reads = new StoredReads(store, asksUnconfirmed);
+      this.reads =
+          new StoredReads(
+              store, new QuietKeys(setting.client().groups()), isUnwrapped, asksUnconfirmed);
       asksUnconfirmed = false;
-      this.checks = new ReadChecks(reads, priorities, setting.loop(), isUnwrapped);
+      this.checks = new ReadChecks(reads, priorities, setting.loop());
       this.keys = new RunKeys(reads, checks, setting, gate, Optional.empty());
     }
 
@@ -301,7 +303,6 @@ public final class OptimisticTransaction<T> {
       } else if (writes.isEmpty()) {
         validate(() -> done.accept(List.of()));
       } else {
-        foreignStart.ifPresent(StrayCall.WRITE::warn);
         commit(keys.afterCommit.ask(writes), done, this::refused);
       }
     }
@@ -371,8 +372,7 @@ public final class OptimisticTransaction<T> {
 
     private void commit(
         List<Write> writes, Consumer<List<WriteReport>> done, Consumer<Throwable> failed) {
-      // SAFETY commits-pass-the-gate: the call may have failed with the word that nothing was
-      // changed
+      // SAFETY commits-pass-the-gate: the call may have failed as one without an effect
       if (result.isDone() || (!writes.isEmpty() && !gate.pass())) {
         priorities.end();
         return;
@@ -421,9 +421,13 @@ public final class OptimisticTransaction<T> {
         contended = key;
         setting.trace().ifPresent(trace -> trace.contended = key);
       }
-      shortestRunNanos = Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
+      if (checks.conflict().isEmpty()) {
+        long nanos = setting.loop().nanoTime() - startNanos;
+        shortestRunNanos = OptionalLong.of(Math.min(shortestRunNanos.orElse(nanos), nanos));
+        lastWrites = keys.writes();
+      }
       contended.ifPresent(lost::add);
-      next(conflicts + 1, reads.usedWith(keys.writes(), lost));
+      next(conflicts + 1, reads.usedWith(lastWrites, lost));
     }
   }
 

@@ -9,12 +9,15 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Gives one run consistent reads. The store keeps no old versions, so two reads may show a transfer
@@ -24,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>A check covers the new answers as well as the earlier ones. Checking only the earlier ones
  * fails for a key that is created and deleted in between, and for reads that are in flight
  * together. Checks may overlap, because the one that begins last covers all that the others do.
+ * Gets of {@link QuietKeys} need none.
  *
  * <p>Any thread.
  */
@@ -41,23 +45,19 @@ final class ReadChecks {
   private final StoredReads reads;
   private final KeyPriorities priorities;
   private final EventLoop loop;
-  private final boolean isUnwrapped;
 
   /** The reads in flight share the check that follows the last of them. */
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private final Queue<CompletableFuture<Boolean>> unchecked = new ConcurrentLinkedQueue<>();
-  private volatile List<Compare> proved = List.of();
+  private volatile Set<Compare> proved = Collections.emptySet();
+  private volatile boolean hasUnheldReads;
   private volatile Optional<Conflict> conflict = Optional.empty();
 
-  /**
-   * @param isUnwrapped false for a store that may map the keys of its gets and transactions
-   */
-  ReadChecks(StoredReads reads, KeyPriorities priorities, EventLoop loop, boolean isUnwrapped) {
+  ReadChecks(StoredReads reads, KeyPriorities priorities, EventLoop loop) {
     this.reads = reads;
     this.priorities = priorities;
     this.loop = loop;
-    this.isUnwrapped = isUnwrapped;
   }
 
   /** The conflict that a check has found. It stays, whatever the function makes of its failure. */
@@ -70,24 +70,39 @@ final class ReadChecks {
    * none.
    */
   boolean hasProved(List<Compare> compares) {
-    return compares.isEmpty() || proved.equals(compares);
+    return proved.containsAll(compares);
   }
 
-  /** The result of {@code answer}, once it agrees with all others. It fails with BUSY if not. */
-  <T> CompletableFuture<T> checked(CompletableFuture<T> answer) {
+  /** A function without consistent reads has read. Only a further check would cover that. */
+  void noteUnheldRead() {
+    hasUnheldReads = true;
+  }
+
+  /**
+   * The result of {@code answer}, once it agrees with all others. It fails with BUSY if not.
+   *
+   * @param isQuiet says after the answer whether the last check holds for it too
+   */
+  <T> CompletableFuture<T> checked(CompletableFuture<T> answer, BooleanSupplier isQuiet) {
     CompletableFuture<Boolean> check = new CompletableFuture<>();
     unanswered.incrementAndGet();
     Futures.whenDone(
         loop,
         answer,
         (value, failure) -> {
-          if (failure == null) {
-            unchecked.add(check);
-          } else {
+          boolean passes =
+              failure == null && conflict.isEmpty() && !hasUnheldReads && isQuiet.getAsBoolean();
+          if (failure != null) {
             check.completeExceptionally(failure);
+          } else if (!passes) {
+            unchecked.add(check);
           }
           if (unanswered.decrementAndGet() == 0) {
             checkAnswers();
+          }
+          // Last, because the stages of this read may run at once, and read on.
+          if (passes) {
+            check.complete(true);
           }
         });
     return check.thenCompose(passed -> answer);
@@ -103,9 +118,7 @@ final class ReadChecks {
     }
     // In a stage, so that a wrapper's exception fails the reads.
     CompletableFuture<Boolean> passed =
-        CompletableFuture.completedFuture(reads)
-            .thenApply(StoredReads::compares)
-            .thenCompose(all -> conflictOf(all).thenApply(found -> passOrThrow(all, found)));
+        CompletableFuture.completedFuture(reads.quiet.begin()).thenCompose(this::check);
     Futures.whenDone(
         loop,
         passed,
@@ -116,7 +129,15 @@ final class ReadChecks {
                     : check -> check.completeExceptionally(failure)));
   }
 
-  private boolean passOrThrow(List<Compare> compares, Optional<Conflict> found) {
+  private CompletableFuture<Boolean> check(QuietKeys.Moment moment) {
+    List<Compare> all = reads.compares();
+    return conflict.isEmpty() && hasProved(all)
+        ? CompletableFuture.completedFuture(true)
+        : conflictOf(all).thenApply(found -> passOrThrow(moment, all, found));
+  }
+
+  private boolean passOrThrow(
+      QuietKeys.Moment moment, List<Compare> compares, Optional<Conflict> found) {
     if (found.isPresent()) {
       conflict = found;
       throw FlotillaException.atKey(
@@ -125,12 +146,13 @@ final class ReadChecks {
               + " discarded; let this exception pass",
           found.get().key());
     }
-    proved = compares;
+    moment.prove(compares);
+    proved = moment.held;
     return true;
   }
 
   private CompletableFuture<Optional<Conflict>> conflictOf(List<Compare> compares) {
-    if (conflict.isPresent() || hasProved(compares)) {
+    if (conflict.isPresent()) {
       return CompletableFuture.completedFuture(conflict);
     }
     if (compares.size() == 1 && !compares.get(0).hasRange()) {
@@ -140,7 +162,7 @@ final class ReadChecks {
     if (compares.stream().anyMatch(read -> read.getVersion() == 0)) {
       return askAtOnce(compares);
     }
-    return isUnwrapped && compares.size() <= SINGLE_CHECKS_MAX
+    return reads.isUnwrapped && compares.size() <= SINGLE_CHECKS_MAX
         ? askEach(compares)
         : askAtOnce(compares);
   }

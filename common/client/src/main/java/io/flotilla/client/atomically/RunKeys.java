@@ -3,6 +3,7 @@ package io.flotilla.client.atomically;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.text.KeyText;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -20,7 +21,6 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,6 +62,7 @@ public final class RunKeys {
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
 
+  private volatile Optional<Throwable> unseenRefusal = Optional.empty();
   private volatile Optional<Function<Collection<ByteString>, Write>> lastWrite = Optional.empty();
 
   /** Completes when all transactions that have joined this run so far have ended. */
@@ -104,7 +106,10 @@ public final class RunKeys {
           if (failure == null) {
             stages.succeeded();
             Runnable end =
-                () -> stages.lostFailure().ifPresentOrElse(fail, () -> succeed.accept(value));
+                () ->
+                    unseenRefusal
+                        .or(stages::lostFailure)
+                        .ifPresentOrElse(fail, () -> succeed.accept(value));
             Futures.onResult(stages.loop, stages.ended(), any -> end.run());
           } else {
             fail.accept(failure);
@@ -142,8 +147,24 @@ public final class RunKeys {
     outOfBounds.addAll(inner.outOfBounds);
   }
 
-  Nesting nesting() {
+  /** That of its client. */
+  public Nesting nesting() {
     return setting.client().nesting();
+  }
+
+  /** Fails the run when it ends, because nobody may look at the future of the refused call. */
+  void failAtEnd(FlotillaException refusal) {
+    unseenRefusal = unseenRefusal.or(() -> Optional.of(refusal));
+  }
+
+  /** Starts a call whose caller waits for it, and so sees a refusal. */
+  <T> T awaited(Supplier<T> call) {
+    Optional<Throwable> before = unseenRefusal;
+    try {
+      return call.get();
+    } finally {
+      unseenRefusal = before;
+    }
   }
 
   void execute(Runnable code) {
@@ -227,17 +248,21 @@ public final class RunKeys {
     enter();
     try {
       Map<ByteString, Supplier<Optional<ByteString>>> values = new LinkedHashMap<>();
-      List<CompletableFuture<?>> answers = new ArrayList<>();
+      Map<ByteString, CompletableFuture<?>> answers = new LinkedHashMap<>();
       for (ByteString key : keys) {
         KeyWrites own = writesOf(key);
         CompletableFuture<Optional<VersionedValue>> before =
             own.needsStored()
                 ? stored.get(key, isChecked)
                 : CompletableFuture.completedFuture(Optional.empty());
-        answers.add(before);
+        if (own.needsStored()) {
+          answers.put(key, before);
+        }
         values.put(key, () -> own.after(before.join().map(row -> row.valueOf(key))));
       }
-      return deliver(checked(CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))))
+      CompletableFuture<Void> answered =
+          CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new));
+      return deliver(checked(answered, () -> stored.areQuiet(answers.keySet())))
           .delivered
           .thenApply(all -> existing(values))
           .toCompletableFuture();
@@ -318,15 +343,21 @@ public final class RunKeys {
   }
 
   private CompletableFuture<Optional<VersionedValue>> stored(ByteString key) {
-    return reads.computeIfAbsent(key, any -> deliver(checked(stored.get(key, isChecked))))
+    BooleanSupplier isQuiet = () -> stored.areQuiet(List.of(key));
+    return reads.computeIfAbsent(key, any -> deliver(checked(stored.get(key, isChecked), isQuiet)))
         .delivered;
   }
 
   private <T> CompletableFuture<T> checked(CompletableFuture<T> answer) {
+    return checked(answer, () -> false);
+  }
+
+  private <T> CompletableFuture<T> checked(CompletableFuture<T> answer, BooleanSupplier isQuiet) {
     // SAFETY answers-wait-for-their-check: the function would see a state that never existed
     if (isChecked) {
-      return checks.checked(answer);
+      return checks.checked(answer, isQuiet);
     }
+    checks.noteUnheldRead();
     return answer;
   }
 

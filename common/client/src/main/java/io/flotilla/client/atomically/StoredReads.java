@@ -13,12 +13,13 @@ import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
-import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,14 @@ final class StoredReads {
    */
   private static final int BLIND_PRIORITIES_MAX = 16;
 
+  /** So many gets of a run ask for no counters, because most functions make no more. */
+  private static final int PLAIN_GETS = 2;
+
+  final QuietKeys quiet;
+
+  /** False for a store that may map the keys of its gets and transactions. */
+  final boolean isUnwrapped;
+
   private final KeyValueStore store;
   private final boolean asksUnconfirmed;
   private final Map<ByteString, CompletableFuture<Optional<VersionedValue>>> gets =
@@ -52,8 +61,10 @@ final class StoredReads {
 
   private record Page(Range range, CompletableFuture<ScanPage> stored) {}
 
-  StoredReads(KeyValueStore store, boolean asksUnconfirmed) {
+  StoredReads(KeyValueStore store, QuietKeys quiet, boolean isUnwrapped, boolean asksUnconfirmed) {
     this.store = store;
+    this.quiet = quiet;
+    this.isUnwrapped = isUnwrapped;
     this.asksUnconfirmed = asksUnconfirmed;
   }
 
@@ -69,13 +80,36 @@ final class StoredReads {
    *     which saves its check
    */
   CompletableFuture<Optional<VersionedValue>> get(ByteString key, boolean isChecked) {
-    if (!asksUnconfirmed || (isChecked && gets.isEmpty())) {
+    return gets.computeIfAbsent(key, any -> own(() -> ask(key, isChecked)));
+  }
+
+  private CompletableFuture<Optional<VersionedValue>> ask(ByteString key, boolean isChecked) {
+    if (isChecked && isUnwrapped && gets.size() >= PLAIN_GETS) {
+      QuietKeys.Get get = quiet.get(key, asksUnconfirmed);
+      return store.call(
+          key,
+          get::request,
+          outcome -> {
+            get.answered(outcome);
+            return get.isConfirmed ? VersionedValue.of(outcome.getGet()) : take(outcome);
+          });
+    } else if (!asksUnconfirmed || (isChecked && gets.isEmpty())) {
       // An application's wrapper may map keys or decode values in this method.
-      return gets.computeIfAbsent(key, any -> own(() -> store.getVersioned(key)));
+      return store.getVersioned(key);
     }
-    Supplier<Operation.Builder> get =
-        () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(true);
-    return gets.computeIfAbsent(key, any -> own(() -> store.call(key, get, this::take)));
+    return store.call(
+        key, () -> Requests.get(key, ReadLevel.LINEARIZABLE).setUnconfirmed(true), this::take);
+  }
+
+  /** Whether the answered gets of {@code keys} need no check. */
+  boolean areQuiet(Collection<ByteString> keys) {
+    return quiet.areQuiet(
+        keys.stream().map(key -> compareOf(key, Objects.requireNonNull(gets.get(key)))).toList());
+  }
+
+  private static Compare compareOf(
+      ByteString key, CompletableFuture<Optional<VersionedValue>> got) {
+    return Transaction.version(key, got.join().map(VersionedValue::version).orElse(0L));
   }
 
   private Optional<VersionedValue> take(Outcome outcome) {
@@ -154,8 +188,7 @@ final class StoredReads {
         (key, stored) -> {
           if (stored.isDone() && !stored.isCompletedExceptionally()) {
             // SAFETY reads-become-compares: the writes may depend on any of them
-            compares.add(
-                Transaction.version(key, stored.join().map(VersionedValue::version).orElse(0L)));
+            compares.add(compareOf(key, stored));
           }
         });
     deadlines.forEach(

@@ -1,45 +1,34 @@
 package io.flotilla.client.atomically;
 
-import io.flotilla.client.Nesting;
-import io.flotilla.client.TransactionScope;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.OperationOrBuilder;
 import io.flotilla.v1.TransactRequest;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * A call on a store inside the function of a transaction, which may not do what its author expects.
- * The run's {@link Nesting} says whether it is refused. Otherwise it is warned of, once for each
- * place in the code. Any thread.
+ * A call on a store inside the function of a transaction. It would lose an update, or be repeated
+ * with each run, so it fails. Any thread.
  */
 public enum StrayCall {
   /** A get, a scan, a count, or a transaction without writes. */
   READ(
-      "a read in the function of a transaction is no part of that transaction, so it misses the"
-          + " transaction's writes, and a later change of the key causes no conflict; read through"
-          + " tx, or use tx.peek or independently if that is meant"),
+      "a read on a store in the function of a transaction would miss the transaction's writes, and a"
+          + " later change of the key would cause no conflict; read through tx, or use tx.peek or"
+          + " independently if that is meant"),
 
   /** Any other call that is no {@code atomically}. */
   WRITE(
-      "a write in the function of a transaction is no part of that transaction, so it is repeated"
-          + " with each run and never rolled back; write through tx, in tx.afterCommit, or use"
-          + " independently if that is meant"),
+      "a write on a store in the function of a transaction would be repeated with each run, and never"
+          + " rolled back; write through tx or in tx.afterCommit, or use independently if that is"
+          + " meant, as tx.peek is for a read"),
 
-  /** An {@code atomically} of the same client. */
+  /** An {@code atomically} that cannot or may not join. */
   TRANSACTION(
-      "an atomically on a store was called in the function of another transaction. If it joins that"
-          + " one, it returns before anything is committed, and may be rolled back; use"
-          + " tx.atomically to join, or independently to commit at once");
-
-  private static final int WARNED_STACKS_MAX = 1_000;
-
-  /** The hashes of the stacks that were warned of. */
-  private static final Set<Integer> WARNED = new ConcurrentSkipListSet<>();
+      "an atomically in the function of another transaction joins that one only if both are of one"
+          + " client, and its nesting is JOIN; use tx or tx.atomically to take part, tx.peek to read"
+          + " without a conflict, or independently to commit at once");
 
   private final String advice;
 
@@ -50,42 +39,36 @@ public enum StrayCall {
   /** A store calls this for each read or write that it starts. It may throw INVALID_ARGUMENT. */
   public void note() {
     Optional<RunKeys> run = CurrentRun.get();
-    if (run.isPresent() && run.get().nesting() == Nesting.REFUSE) {
-      throw Requests.invalid(advice);
-    } else if (run.isPresent()) {
-      warn(new Throwable("the call was made here"));
+    if (run.isPresent()) {
+      throw refusalIn(run.get());
     }
   }
 
-  /** Notes an operation on one key. A stale read shows that its author expects no guard. */
+  /** The failure of such a call. A write whose future is ignored must not get lost in silence. */
+  public FlotillaException refusalIn(RunKeys run) {
+    FlotillaException refusal = Requests.invalid(advice);
+    if (this != READ) {
+      run.failAtEnd(refusal);
+    }
+    return refusal;
+  }
+
+  /**
+   * Notes an operation on one key. A stale read shows that its author expects no guard. Granting or
+   * renewing a lease changes no key, and a transaction has no call for it.
+   */
   public static void note(OperationOrBuilder operation) {
-    if (!operation.hasGet()) {
+    if (operation.hasGet()) {
+      if (operation.getGet().getLevel() != GetRequest.Level.STALE) {
+        READ.note();
+      }
+    } else if (!operation.hasLease() || operation.getLease().hasRevoke()) {
       WRITE.note();
-    } else if (operation.getGet().getLevel() != GetRequest.Level.STALE) {
-      READ.note();
     }
   }
 
   /** Notes a call of {@code transact}. */
   public static void note(TransactRequest request) {
-    (request.getThenCount() + request.getOtherwiseCount() > 0 ? WRITE : READ).note();
-  }
-
-  void warn(Throwable place) {
-    if (WARNED.size() >= WARNED_STACKS_MAX) {
-      WARNED.clear();
-    }
-    if (WARNED.add(outsideJdk(place).hashCode())) {
-      System.getLogger(TransactionScope.class.getName())
-          .log(System.Logger.Level.WARNING, advice, place);
-    }
-  }
-
-  /** The JDK's own frames may differ between two turns of one {@code forEach}, as on JDK 25. */
-  private static List<StackTraceElement> outsideJdk(Throwable place) {
-    return Arrays.stream(place.getStackTrace())
-        .filter(frame -> !frame.getClassName().startsWith("java."))
-        .filter(frame -> !frame.getClassName().startsWith("jdk."))
-        .toList();
+    (Requests.hasWrites(request) ? WRITE : READ).note();
   }
 }

@@ -8,6 +8,7 @@
  * │ ├ KeyWrites, RunScan  the writes of one key; a page with those writes
  * │ ├ ReadChecks          holds answers back until they agree, for consistent reads
  * │ └ StoredReads         the answers of the store, which the commit compares
+ * │   ├ QuietKeys         finds the gets that the last check holds for too
  * │   └ ScannedPage       compares the keys of overlapping pages once
  * ├ RunStages             the stages that a run waits for
  * ├ AfterCommit           the reports and actions that a run has asked for
@@ -15,7 +16,7 @@
  * └ ConflictBackoff       delays runs on a client's loop
  * JoinedTransaction       runs a function as a part of the run that has called it
  * └ CurrentRun            knows that run
- * StrayCall               warns of a call that passes a run by, or refuses it
+ * StrayCall               refuses a call that would pass a run by
  * </pre>
  */
 package io.flotilla.client.atomically;

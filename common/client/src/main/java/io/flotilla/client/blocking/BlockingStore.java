@@ -17,6 +17,7 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
@@ -282,8 +283,9 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    * key that it read has changed, it runs again, so it should have no other effects. If it throws,
    * nothing is written. Conflicts that last beyond the deadline end the call with BUSY.
    *
-   * <p>In the function of another transaction, it does what the client's {@link Nesting} says. Call
-   * {@link Tx#atomically} or {@link #independently} there.
+   * <p>In the function, a read or write on a store fails with INVALID_ARGUMENT: use the {@link Tx},
+   * or {@link #independently}. A call of this method there does what the client's {@link Nesting}
+   * says, and by default joins the transaction.
    */
   @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {
@@ -441,7 +443,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   /** The leader of an election, or the holder of a lock; empty if there is none. */
   public Optional<Coordination.Leader> leader(String election) {
-    return waits.read(() -> coordination().leader(name(election)));
+    return waits.read(() -> CurrentRun.apart(() -> coordination().leader(name(election))));
   }
 
   /** Loads all keys that start with {@code prefix}, and keeps them fresh until it is closed. */

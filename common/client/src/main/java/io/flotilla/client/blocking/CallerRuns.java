@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.WriteGate;
 import java.util.Optional;
@@ -36,7 +37,7 @@ final class CallerRuns<T> {
   }
 
   T runIn(Start<T> start) {
-    CompletableFuture<T> result = start.with(this::handOver);
+    CompletableFuture<T> result = CurrentRun.awaited(() -> start.with(this::handOver));
     try {
       var unused = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
       for (Optional<Runnable> next = take(result); next.isPresent(); next = take(result)) {

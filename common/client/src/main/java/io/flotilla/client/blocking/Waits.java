@@ -66,7 +66,7 @@ record Waits(BooleanSupplier isOnLoop) {
       Supplier<FlotillaException> onInterrupt,
       Consumer<T> discard) {
     admit();
-    CompletableFuture<T> future = call.get();
+    CompletableFuture<T> future = CurrentRun.awaited(call);
     Runnable resume = CurrentRun.suspend();
     try {
       // A read of a transaction heeds an interrupt only in a wait with a timeout.

@@ -13,6 +13,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.atomically.CurrentRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,21 +171,22 @@ final class AtomicallyTest {
         Transaction.when(Transaction.absent(bytes("a")))
             .then(Transaction.put(bytes("a"), bytes("1")), Transaction.put(bytes("b"), bytes("1")));
     CompletableFuture<Boolean> equal =
-        client.atomically(
-            tx ->
-                tx.get("a")
-                    .thenCompose(
-                        a ->
-                            client
-                                .transact(both)
-                                .thenCompose(done -> tx.get("b"))
-                                .thenApply(
-                                    b -> {
-                                      runs.incrementAndGet();
-                                      return throwsOnSkew
-                                          ? a.orElseThrow().equals(b.orElseThrow())
-                                          : a.equals(b);
-                                    })));
+        client
+            .withConsistentReads(false)
+            .atomically(
+                tx ->
+                    tx.get("a")
+                        .thenCompose(
+                            a ->
+                                CurrentRun.apart(() -> client.transact(both))
+                                    .thenCompose(done -> tx.get("b"))
+                                    .thenApply(
+                                        b -> {
+                                          runs.incrementAndGet();
+                                          return throwsOnSkew
+                                              ? a.orElseThrow().equals(b.orElseThrow())
+                                              : a.equals(b);
+                                        })));
 
     assertThat(lab.scene().await(equal)).isTrue();
     assertThat(runs).hasValue(2);
@@ -247,7 +249,7 @@ final class AtomicallyTest {
         tx -> {
           runs.incrementAndGet();
           tx.put("b", "1");
-          return tx.get("a").thenCompose(read -> store.put("a", "changed"));
+          return tx.get("a").thenCompose(read -> CurrentRun.apart(() -> store.put("a", "changed")));
         });
   }
 

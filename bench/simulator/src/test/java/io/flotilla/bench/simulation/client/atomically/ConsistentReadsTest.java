@@ -46,7 +46,7 @@ final class ConsistentReadsTest {
           .cluster()
           .client(
               "reader",
-              ClientConfig.of(scene.cluster().addresses()).withConsistentReads(true),
+              ClientConfig.of(scene.cluster().addresses()),
               rpc ->
                   new InterceptedRpc(
                       rpc,

@@ -141,6 +141,7 @@ final class ContendedCostTest {
     scene.await(
         client
             .withListener(reports::add)
+            .withConsistentReads(false)
             .atomically(
                 tx ->
                     tx.getAll(keys)
@@ -161,6 +162,7 @@ final class ContendedCostTest {
     CompletableFuture<Void> call =
         observed
             .withDeadline(Duration.ofSeconds(6))
+            .withConsistentReads(false)
             .atomically(
                 tx ->
                     tx.getAll(List.of(A, B, hot, C, D))

@@ -35,7 +35,7 @@ final class DeposedLeaderTest {
   void replaceTheLeader() {
     scene.begin();
     scene.cluster().awaitLatestLevel();
-    client = scene.client("client", Duration.ofSeconds(30));
+    client = scene.client("client", Duration.ofSeconds(30)).withConsistentReads(false);
     scene.await(client.put(KEY, "old"));
     deposed = scene.leader(1).orElseThrow();
     // Its clock nearly stands still, so that it does not step down.

@@ -48,6 +48,10 @@ final class SlowFunctionTest {
   private final Scene scene = world.scene;
   private final FlotillaClient writer = world.client("writer").withDeadline(Duration.ofSeconds(10));
   private final AtomicInteger runs = new AtomicInteger();
+
+  /** Those that no check of their reads has ended early. */
+  private final AtomicInteger wholeRuns = new AtomicInteger();
+
   private final List<Throwable> failures = new ArrayList<>();
   private boolean isStopped;
   private int writes;
@@ -83,8 +87,8 @@ final class SlowFunctionTest {
 
   /** The keys are in one group, or alternate between two. */
   @ParameterizedTest
-  @CsvSource({"5000, 1", "5000, 4", "16384, 4"})
-  void aWideFunctionCommitsInItsThirdRun(int count, int shards) {
+  @CsvSource({"5000, 1, false", "5000, 4, false", "16384, 4, false", "5000, 4, true"})
+  void aWideFunctionCommitsInItsThirdRun(int count, int shards, boolean isConsistent) {
     List<ByteString> tags = List.of(A, B, C, D);
     List<ByteString> keys =
         IntStream.range(0, count)
@@ -94,16 +98,22 @@ final class SlowFunctionTest {
     every(20 * MILLI, () -> writer.increment(keys.get(random.nextInt(count)), 1));
 
     scene.await(
-        world.client.atomically(
-            tx -> {
-              runs.incrementAndGet();
-              return tx.getAll(keys)
-                  .thenCompose(any -> after(300 * MILLI))
-                  .thenRun(() -> keys.forEach(key -> tx.put(key, bytes("1"))));
-            }));
+        world
+            .client
+            .withConsistentReads(isConsistent)
+            .atomically(
+                tx -> {
+                  runs.incrementAndGet();
+                  return tx.getAll(keys)
+                      .thenRun(wholeRuns::incrementAndGet)
+                      .thenCompose(any -> after(300 * MILLI))
+                      .thenRun(() -> keys.forEach(key -> tx.put(key, bytes("1"))));
+                }));
 
     stop();
-    assertThat(runs).hasValue(3);
+    // After two runs that ended early, the third is the first to show how long the function takes.
+    assertThat(runs).hasValueBetween(3, isConsistent ? 4 : 3);
+    assertThat(wholeRuns).hasValueLessThanOrEqualTo(3);
   }
 
   /** The writers change one key, two of one group, and two of different groups. */
@@ -124,7 +134,7 @@ final class SlowFunctionTest {
 
     calls.forEach(scene::await);
     stop();
-    assertThat(runs).hasValue(30);
+    assertThat(wholeRuns).hasValueBetween(10, 30);
     assertThat(longestWriteNanos).isLessThan((millis + 500) * MILLI);
   }
 
@@ -348,6 +358,7 @@ final class SlowFunctionTest {
         tx -> {
           runs.incrementAndGet();
           return read.apply(tx)
+              .thenRun(wholeRuns::incrementAndGet)
               .thenCompose(any -> after(millis * MILLI))
               .thenRun(() -> tx.put(own, own));
         });

@@ -34,7 +34,7 @@ final class TransactionCostTest {
   private final Simulation simulation = new Simulation(1);
   private final SplittableRandom random = new SplittableRandom(1);
   private final SimCluster cluster = cluster();
-  private final FlotillaClient client = cluster.client("client", Duration.ofSeconds(60));
+  private FlotillaClient client = cluster.client("client", Duration.ofSeconds(60));
   private int begun;
   private int answered;
 
@@ -65,7 +65,13 @@ final class TransactionCostTest {
 
   @Test
   void transfersAddOnlyTheirReadsAndConflicts() {
+    client = client.withConsistentReads(false);
     assertWithin(cost(2_000, 64, this::transfer), new Cost(1_200, 2_900, 20, 2_600, 146_000, 113));
+  }
+
+  @Test
+  void consistentReadsAddOnlyOneCheckToATransfer() {
+    assertWithin(cost(2_000, 64, this::transfer), new Cost(1_850, 5_800, 20, 2_600, 200_000, 135));
   }
 
   @Test
@@ -77,6 +83,7 @@ final class TransactionCostTest {
   /** Each caller meets the lock of its last transfer, so no other work brings rounds to share. */
   @Test
   void callersThatReadTheirOwnWritesAreHardlyDelayed() {
+    client = client.withConsistentReads(false);
     Cost cost = cost(16, 16, () -> transfersBetween(key(10_000), key(10_000), 50));
     assertThat(cost.millis / 50).as("virtual time").isLessThanOrEqualTo(380);
   }
