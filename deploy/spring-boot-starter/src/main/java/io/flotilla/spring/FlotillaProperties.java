@@ -30,7 +30,7 @@ import org.springframework.core.env.Environment;
  * @param cache the settings of the cache manager
  * @param testKit the store of the test kit to use instead of the endpoints
  * @param clusterId the id of the expected cluster; the client uses only it and its successors
- * @param nesting what happens to calls on a store inside the function of a transaction
+ * @param nesting what a store's atomically does inside the function of another transaction
  * @param zone where the application runs; it reads from the replicas there
  * @param passwordFile the file with the password, which is read again when that is rejected
  * @param tokenFile the file with the token, which is read again when that is rejected
@@ -53,13 +53,11 @@ public record FlotillaProperties(
     @DefaultValue("") String zone,
     @DefaultValue("") String passwordFile,
     @DefaultValue("") String tokenFile,
-    @DefaultValue("false") boolean consistentReads) {
-  static final String CACHE_PREFIX = "cache/";
-
+    @DefaultValue("true") boolean consistentReads) {
   @ConstructorBinding
   public FlotillaProperties {}
 
-  /** Properties without consistent reads. */
+  /** Properties with consistent reads. */
   public FlotillaProperties(
       List<String> endpoints,
       Duration deadline,
@@ -92,7 +90,7 @@ public record FlotillaProperties(
         zone,
         passwordFile,
         tokenFile,
-        false);
+        true);
   }
 
   /** Properties with no password or token in a file. */
@@ -163,12 +161,13 @@ public record FlotillaProperties(
    * The settings of the cache manager.
    *
    * @param enabled whether Flotilla holds the caches of the application
-   * @param prefix the start of the keys of all caches
+   * @param prefix the start of the keys of all caches; by default cache/, the application's name
+   *     and a slash
    * @param timeToLive how long an entry is kept, unless its cache has a time of its own
    */
   public record Cache(
       @DefaultValue("true") boolean enabled,
-      @DefaultValue(CACHE_PREFIX) String prefix,
+      @DefaultValue("") String prefix,
       @DefaultValue("1h") Duration timeToLive) {}
 
   /** The stores of the test kit. */

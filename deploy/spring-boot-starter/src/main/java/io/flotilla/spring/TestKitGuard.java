@@ -78,9 +78,12 @@ final class TestKitGuard implements BeanPostProcessor {
         .anyMatch(used -> isOfTheKit(beans.getSingleton(used), used) || usesTheKit(used, seen));
   }
 
-  /** Compares the package's name, because the test kit may be missing from the class path. */
   private static boolean isOfTheKit(@Nullable Object bean, String name) {
-    return KIT_BEANS.contains(name)
-        || (bean != null && bean.getClass().getPackageName().equals("io.flotilla.testkit"));
+    return KIT_BEANS.contains(name) || (bean != null && isOfTheKit(bean));
+  }
+
+  /** Compares the package's name, because the test kit may be missing from the class path. */
+  static boolean isOfTheKit(Object bean) {
+    return bean.getClass().getPackageName().equals("io.flotilla.testkit");
   }
 }
