@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.scene.FarCluster;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.sim.SimNode;
@@ -32,6 +33,7 @@ final class FarCallsTest {
   private final FarCluster far = new FarCluster(GROUPS, 16);
   private final ByteString first = keyOf(1);
   private final ByteString second = keyOf(2);
+  private FlotillaClient functions = far.client;
   private int commits;
 
   @ParameterizedTest
@@ -47,6 +49,8 @@ final class FarCallsTest {
 
     assertThat(trips(millis, () -> far.client.put(first, first))).isBetween(1.0, 1.1);
     assertThat(trips(millis, this::putBoth)).isBetween(2.0, 2.1);
+    assertThat(trips(millis, this::transfer)).as("it checks its reads").isBetween(4.0, 4.1);
+    functions = functions.withConsistentReads(false);
     assertThat(trips(millis, this::transfer))
         .as("it waits for the lock of the last one")
         .isBetween(3.0, 3.1);
@@ -54,7 +58,7 @@ final class FarCallsTest {
     Iterator<ByteString> destinations = keysOf(2).iterator();
     assertThat(trips(millis, () -> transfer(sources.next(), destinations.next())))
         .isBetween(2.0, 2.1);
-    assertThat(trips(millis, () -> far.client.atomically(tx -> tx.get(first)))).isBetween(1.0, 1.1);
+    assertThat(trips(millis, () -> functions.atomically(tx -> tx.get(first)))).isBetween(1.0, 1.1);
     assertThat(trips(millis, this::scanAndPut)).isBetween(1.0, 1.1);
   }
 
@@ -126,7 +130,7 @@ final class FarCallsTest {
   }
 
   private CompletableFuture<?> scanAndPut() {
-    return far.client.atomically(
+    return functions.atomically(
         tx -> tx.scan(Range.prefix("{t}")).thenRun(() -> tx.put("{t}", "")));
   }
 
@@ -135,7 +139,7 @@ final class FarCallsTest {
   }
 
   private CompletableFuture<?> transfer(ByteString from, ByteString to) {
-    return far.client.atomically(
+    return functions.atomically(
         tx ->
             tx.get(from)
                 .thenAcceptBoth(
