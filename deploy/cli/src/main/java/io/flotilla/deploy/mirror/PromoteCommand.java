@@ -3,6 +3,7 @@ package io.flotilla.deploy.mirror;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.flotilla.base.text.Printable;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.mirror.PredecessorFinder;
@@ -13,6 +14,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +29,8 @@ import picocli.CommandLine.Option;
           + " primary that it has reached.",
       "",
       "If the primary responds and its history continues the standby's, the command first"
-          + " copies its last writes and demotes it. Otherwise the command reports what is lost"
+          + " copies its last writes and demotes it. If it responds but rejects your login, the"
+          + " command refuses. Otherwise it reports what is lost"
           + " and continues, so it needs neither the primary nor the mirror.",
       "",
       "The command also reopens a demoted cluster. If it fails, you can run it again.",
@@ -55,8 +58,8 @@ public final class PromoteCommand extends ClientCommand {
   @Option(
       names = "--accept-loss",
       description =
-          "Promote even if the standby cannot store the last writes of a reachable primary,"
-              + " for example for lack of space.")
+          "Promote without the last writes of a reachable primary, for example if that rejects"
+              + " your login, or if the standby lacks the space.")
   private boolean acceptsLoss;
 
   @Option(
@@ -92,7 +95,7 @@ public final class PromoteCommand extends ClientCommand {
 
   @Mixin private final PrimaryOptions login = new PrimaryOptions();
 
-  private final ListMultimap<String, FlotillaClient> clients = LinkedListMultimap.create();
+  private final ListMultimap<List<String>, FlotillaClient> clients = LinkedListMultimap.create();
 
   public PromoteCommand(Shell shell) {
     super(shell);
@@ -104,10 +107,12 @@ public final class PromoteCommand extends ClientCommand {
       throw CommandFailure.usage("--undo and --detach exclude each other");
     }
     // A mistake in the options must show before anything is promoted.
+    ClientConfig given = login.config(shell(), from.orElseGet(() -> String.join(",", endpoints())));
+    Tls tls = given.tls().isEnabled() ? given.tls() : tls();
     PredecessorFinder others =
         new PredecessorFinder(
-            from.map(named -> connect(named, timeout())),
-            known -> connectUnnamed(String.join(",", known)));
+            from.map(named -> connect(given.endpoints(), tls, timeout())),
+            known -> connectUnnamed(known, tls));
     Promotion promotion =
         new Promotion(
             client,
@@ -143,19 +148,16 @@ public final class PromoteCommand extends ClientCommand {
     }
   }
 
-  private FlotillaClient connectUnnamed(String endpoints) {
+  private FlotillaClient connectUnnamed(List<String> endpoints, Tls tls) {
     return connect(
-        endpoints, clients.containsKey(endpoints) ? REPEATED_DEADLINE : UNNAMED_DEADLINE);
+        endpoints, tls, clients.containsKey(endpoints) ? REPEATED_DEADLINE : UNNAMED_DEADLINE);
   }
 
-  private FlotillaClient connect(String endpoints, Duration deadline) {
-    FlotillaClient client = newClient(endpoints, deadline);
+  private FlotillaClient connect(List<String> endpoints, Tls tls, Duration deadline) {
+    FlotillaClient client =
+        FlotillaClient.connect(
+            ClientConfig.of(endpoints).withTls(tls).withDeadline(deadline).withoutFollowing());
     clients.put(endpoints, client);
     return client;
-  }
-
-  private FlotillaClient newClient(String endpoints, Duration deadline) {
-    ClientConfig config = login.config(shell(), endpoints).withDeadline(deadline);
-    return FlotillaClient.connect(config.tls().isEnabled() ? config : config.withTls(tls()));
   }
 }

@@ -175,6 +175,39 @@ final class MirrorCommandTest {
     }
   }
 
+  @Test
+  void aPrimaryThatRejectsTheLoginIsNotTakenForLost() throws Exception {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try (RealCluster primary = start("primary", 2);
+        RealCluster standby = start("standby", 2)) {
+      TlsFiles admin = files(primary);
+      String ca = " --from-ca " + admin.ca();
+      String login = ca + " --from-cert " + admin.cert() + " --from-key " + admin.key();
+      String from = " --from " + primary.endpoints().get(0);
+      run(primary, "put a 1").succeeded();
+      Future<CommandResult> mirror = thread.submit(() -> run(standby, "mirror" + from + login));
+      awaitKey(standby, "a", mirror);
+      while (run(standby, "count --consistent --no-follow").exit() != 0) {
+        assertThat(mirror).isNotDone();
+      }
+      mirror.cancel(true);
+
+      Path token = Files.writeString(Files.createTempFile(temp, "token", ""), "unknown");
+      String stranger = ca + " --from-token-file " + token;
+      run(standby, "ctl promote" + ca).refused("--from-cert");
+      // The last two use the certificates of the standby's own CA.
+      for (String wrong : new String[] {stranger, stranger + " --dry-run", from, ""}) {
+        assertNo(run(standby, "ctl promote" + wrong, "5s"), "--accept-loss");
+      }
+      assertNo(run(standby, "put b 2 --no-follow"), "is a standby");
+
+      run(standby, "ctl promote --accept-loss" + stranger).succeeded();
+      run(standby, "put b 2").succeeded();
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
   private static void awaitKey(RealCluster standby, String key, Future<CommandResult> mirror)
       throws Exception {
     Instant end = Instant.now().plusSeconds(120);

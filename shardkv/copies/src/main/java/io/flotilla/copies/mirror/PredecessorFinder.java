@@ -26,12 +26,21 @@ public record PredecessorFinder(
       try {
         return at(seams, name, endpoints);
       } catch (RuntimeException alsoFailed) {
-        throw failure;
+        throw alsoFailed instanceof FlotillaException known && isRefusal(known) ? known : failure;
       }
     }
     return found
         .filter(site -> site.name().equals(name))
         .orElseGet(() -> at(seams, name, endpoints));
+  }
+
+  /**
+   * Whether the failure shows a cluster that is alive: it rejects the login, or TLS fails after it
+   * has accepted the connection. Each reason of that kind names TLS or a certificate.
+   */
+  static boolean isRefusal(FlotillaException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    return failure.isDenial() || reason.contains(" TLS") || reason.contains(" certificate");
   }
 
   Site at(CopySeams seams, String name, List<String> endpoints) {

@@ -21,8 +21,8 @@ final class PrimarySurvey {
   private final PredecessorFinder others;
   private final boolean acceptsLoss;
 
-  /** Why a cluster that still answers could not say what it has. */
-  private Optional<FlotillaException> slowness = Optional.empty();
+  /** Why a cluster that still answers could not, or would not, say what it has. */
+  private Optional<FlotillaException> unanswered = Optional.empty();
 
   PrimarySurvey(Site standby, PredecessorFinder others, boolean acceptsLoss) {
     this.standby = standby;
@@ -42,15 +42,18 @@ final class PrimarySurvey {
             .flatMap(each -> ofSuccessor(each.getCluster(), each.getEndpointsList()).stream())
             .findFirst();
     PromotionPlan plan = known.orElseGet(() -> ofPrimary(state));
-    Optional<FlotillaException> unaccepted = slowness.filter(any -> !acceptsLoss);
+    Optional<FlotillaException> unaccepted = unanswered.filter(any -> !acceptsLoss);
     // SAFETY slow-primaries-keep-their-writes: the promotion would take it for dead, and drop them
     if (unaccepted.isPresent()) {
       String obstacle = "cannot say what the standby lacks (" + unaccepted.get().getMessage() + ")";
       throw new StandbyRefusal(
           unaccepted.get(),
-          "the primary responds, but %s; run the command again, or give --accept-loss to"
+          "the primary responds, but %s; %s, or give --accept-loss to"
               + " promote the standby without the primary's last writes",
-          obstacle);
+          obstacle,
+          PredecessorFinder.isRefusal(unaccepted.get())
+              ? "give the login of its admin with the --from-* options"
+              : "run the command again");
     }
     return plan;
   }
@@ -72,6 +75,7 @@ final class PrimarySurvey {
       ask(successor, () -> cutOf(successor));
       return Optional.of(new PromotionPlan(Optional.of(successor), Optional.empty()));
     } catch (RuntimeException cannotServe) {
+      noteRefusal(cannotServe);
       return Optional.empty();
     }
   }
@@ -100,8 +104,15 @@ final class PrimarySurvey {
       }
       return new PromotionPlan(Optional.of(primary), obstacleToDemoting(primary));
     } catch (RuntimeException failure) {
+      noteRefusal(failure);
       return PromotionPlan.blocked(
           "the primary cannot say what the standby lacks (" + failure.getMessage() + ")");
+    }
+  }
+
+  private void noteRefusal(RuntimeException failure) {
+    if (failure instanceof FlotillaException known && PredecessorFinder.isRefusal(known)) {
+      unanswered = Optional.of(known);
     }
   }
 
@@ -129,7 +140,7 @@ final class PrimarySurvey {
           throw failure;
         }
         if (tries == TRIES) {
-          slowness = Optional.of(failure);
+          unanswered = Optional.of(failure);
           throw failure;
         }
       }
