@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Store every record of FILE (- is standard input). tsv and csv have a key and a value in each row. jsonl has"
             + " {\"key\":..,\"value\":..} on each line, with key_b64 and value_b64 for bytes that are not"
-            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid."
+            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid or doubtful."
             + " A file of lost writes is replayed only if none of its keys has changed since."
             + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left out."
             + " The exit code is then 1 if a key is listed, or if the source changed during the import.")
@@ -168,15 +169,20 @@ public final class ImportCommand extends DataCommand {
       ExpiredRecords expired,
       Optional<LostWritesInput> lost) {}
 
-  /** Reads the whole file. Each kind of warning is given once. */
+  /** Reads the whole file. A refusal names each kind of doubt once. */
   private Checked check(InputFile file, RereadableInput in, ClusterClock clock) throws IOException {
     try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
       stop.arm();
       if (!options.isJson(file)) {
-        Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
+        Map<RowDoubt, Long> firstLines = new LinkedHashMap<>();
         Checked checked = count(options.reader(file, in, firstLines::putIfAbsent), clock);
-        firstLines.forEach(
-            (warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
+        if (!firstLines.isEmpty()) {
+          throw CommandFailure.usage(
+              "%s; nothing was imported",
+              firstLines.entrySet().stream()
+                  .map(first -> file + ":" + first.getValue() + ": " + first.getKey().text())
+                  .collect(Collectors.joining("; ")));
+        }
         return checked;
       }
       TextLines lines = options.lines(in);
@@ -204,7 +210,7 @@ public final class ImportCommand extends DataCommand {
   }
 
   private RecordReader reread(InputFile file, RereadableInput input) throws IOException {
-    return options.reader(file, input.again(), (warning, line) -> {});
+    return options.reader(file, input.again(), (doubt, line) -> {});
   }
 
   private boolean expectsLostWrites() {

@@ -4,6 +4,7 @@ import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.data.imports.RowLayout.Cells;
+import io.flotilla.deploy.data.imports.RowLayout.Header;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -25,13 +26,24 @@ final class ImportOptions {
       description = "Encoding of a file without a byte order mark, as in windows-1252.")
   private Optional<String> encoding = Optional.empty();
 
-  @Option(names = "--header", description = "tsv, csv: skip the first row.")
+  @Option(
+      names = "--header",
+      description =
+          "tsv, csv: the first row is a header; a first column named value holds the values.")
   private boolean hasHeader;
+
+  @Option(names = "--no-header", description = "tsv, csv: the first row is a record.")
+  private boolean lacksHeader;
+
+  @Option(
+      names = "--as-written",
+      description = "tsv, csv: store doubtful cells as they are, such as those with outer spaces.")
+  private boolean isAsWritten;
 
   @Option(names = "--quoted", description = "tsv: cells may be quoted, as spreadsheets do it.")
   private boolean isQuoted;
 
-  @Option(names = "--raw", description = "tsv: keep every byte but LF, and give no warnings.")
+  @Option(names = "--raw", description = "tsv: keep every byte but LF, and doubt nothing.")
   private boolean isRaw;
 
   @Option(names = "--escaped", description = "tsv: read \\\\ and \\xHH as scan writes them.")
@@ -49,6 +61,8 @@ final class ImportOptions {
         || encoding.isPresent()
         || delimiter.isPresent()
         || hasHeader
+        || lacksHeader
+        || isAsWritten
         || isQuoted
         || isRaw
         || isEscaped;
@@ -60,8 +74,13 @@ final class ImportOptions {
 
   /** Ends the command if the options do not fit together or do not fit the file. */
   void check(InputFile file) {
-    if (format(file) == RecordFormat.JSONL && (hasHeader || isQuoted)) {
-      throw CommandFailure.usage("--header and --quoted are for tsv and csv only");
+    if (format(file) == RecordFormat.JSONL
+        && (hasHeader || lacksHeader || isQuoted || isAsWritten)) {
+      throw CommandFailure.usage(
+          "--header, --no-header, --quoted and --as-written are for tsv and csv only");
+    }
+    if (hasHeader && lacksHeader) {
+      throw CommandFailure.usage("give --header or --no-header, not both");
     }
     if (format(file) != RecordFormat.TSV && (isRaw || isEscaped)) {
       throw CommandFailure.usage("--raw and --escaped are for tsv only");
@@ -80,13 +99,22 @@ final class ImportOptions {
     }
   }
 
-  RecordReader reader(InputFile file, InputStream in, ObjLongConsumer<RowWarning> warnings)
+  /** The reader passes on the doubts that the options do not settle. */
+  RecordReader reader(InputFile file, InputStream in, ObjLongConsumer<RowDoubt> doubts)
       throws IOException {
     if (isRaw) {
-      return new RowReader(TextLines.raw(in), layout(file), (warning, line) -> {});
+      return new RowReader(TextLines.raw(in), layout(file), (doubt, line) -> {});
     }
+    ObjLongConsumer<RowDoubt> unsettled =
+        (doubt, line) -> {
+          if (!isAsWritten || doubt == RowDoubt.HEADER || doubt == RowDoubt.TITLE) {
+            doubts.accept(doubt, line);
+          }
+        };
     TextLines lines = lines(in);
-    return isJson(file) ? new JsonLinesReader(lines) : new RowReader(lines, layout(file), warnings);
+    return isJson(file)
+        ? new JsonLinesReader(lines)
+        : new RowReader(lines, layout(file), unsettled);
   }
 
   TextLines lines(InputStream in) throws IOException {
@@ -99,12 +127,19 @@ final class ImportOptions {
 
   private RowLayout layout(InputFile file) {
     if (format(file) == RecordFormat.CSV) {
-      return new RowLayout(Cells.CSV, delimiter, hasHeader);
+      return new RowLayout(Cells.CSV, delimiter, header());
     }
     if (isQuoted) {
-      return RowLayout.tsv(Cells.QUOTED, hasHeader);
+      return RowLayout.tsv(Cells.QUOTED, header());
     }
-    return RowLayout.tsv(isEscaped ? Cells.ESCAPED : Cells.PLAIN, hasHeader);
+    return RowLayout.tsv(isEscaped ? Cells.ESCAPED : Cells.PLAIN, header());
+  }
+
+  private Header header() {
+    if (hasHeader) {
+      return Header.PRESENT;
+    }
+    return lacksHeader || isRaw || isEscaped ? Header.ABSENT : Header.UNKNOWN;
   }
 
   private RecordFormat format(InputFile file) {

@@ -9,7 +9,15 @@ import java.util.Optional;
  *
  * @param separator empty if the first row must show it
  */
-record RowLayout(Cells cells, Optional<Character> separator, boolean hasHeader) {
+record RowLayout(Cells cells, Optional<Character> separator, Header header) {
+  /** Whether the first row is a header. */
+  enum Header {
+    PRESENT,
+    ABSENT,
+    /** The row must show it. */
+    UNKNOWN
+  }
+
   /** How a cell holds special characters. */
   enum Cells {
     /** It does not: the value is the rest of the line. */
@@ -25,8 +33,8 @@ record RowLayout(Cells cells, Optional<Character> separator, boolean hasHeader) 
     CSV
   }
 
-  static RowLayout tsv(Cells cells, boolean hasHeader) {
-    return new RowLayout(cells, Optional.of('\t'), hasHeader);
+  static RowLayout tsv(Cells cells, Header header) {
+    return new RowLayout(cells, Optional.of('\t'), header);
   }
 
   boolean isQuoted() {

@@ -5,6 +5,7 @@ import io.flotilla.base.text.TextLines;
 import io.flotilla.copies.line.BadRecord;
 import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.data.imports.RowLayout.Cells;
+import io.flotilla.deploy.data.imports.RowLayout.Header;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -23,7 +24,7 @@ final class RowReader implements RecordReader {
 
   private final TextLines lines;
   private final RowLayout layout;
-  private final ObjLongConsumer<RowWarning> warnings;
+  private final ObjLongConsumer<RowDoubt> doubts;
   private char separator;
   private boolean isSeparatorKnown;
   private boolean isFirstRow = true;
@@ -31,16 +32,16 @@ final class RowReader implements RecordReader {
   private boolean followsQuotedCell;
   private long line;
 
-  /** Present if the first row became a record. */
+  /** Present if the first row became a record, and nobody has said that it is one. */
   private Optional<HeaderDetector> first = Optional.empty();
 
   /** The unread part of the current line. */
   private String rest = "";
 
-  RowReader(TextLines lines, RowLayout layout, ObjLongConsumer<RowWarning> warnings) {
+  RowReader(TextLines lines, RowLayout layout, ObjLongConsumer<RowDoubt> doubts) {
     this.lines = lines;
     this.layout = layout;
-    this.warnings = warnings;
+    this.doubts = doubts;
     this.separator = layout.separator().orElse(',');
     this.isSeparatorKnown = layout.separator().isPresent();
   }
@@ -57,10 +58,12 @@ final class RowReader implements RecordReader {
           continue;
         }
         Row row = layout.isQuoted() ? quotedRow() : plainRow();
-        boolean isHeader = isFirstRow && isHeader(row);
         first.ifPresent(above -> above.compare(row.key(), row.value()));
-        if (isFirstRow && !isHeader && layout.cells() != Cells.ESCAPED) {
-          first = Optional.of(new HeaderDetector(line, row.key(), row.value()));
+        boolean isHeader = isFirstRow && isHeader(row);
+        if (!isFirstRow
+            && layout.cells() != Cells.ESCAPED
+            && RowDoubt.areTitles(row.key(), row.value())) {
+          doubts.accept(RowDoubt.LATER_HEADER, line);
         }
         isFirstRow = false;
         if (!isHeader) {
@@ -69,7 +72,7 @@ final class RowReader implements RecordReader {
       }
       first
           .filter(HeaderDetector::looksLikeAHeader)
-          .ifPresent(header -> warnings.accept(RowWarning.HEADER, header.line()));
+          .ifPresent(header -> doubts.accept(RowDoubt.HEADER, header.line()));
       return Optional.empty();
     } catch (BadRecord bad) {
       throw bad.at(line);
@@ -101,23 +104,29 @@ final class RowReader implements RecordReader {
     return isDeclaration;
   }
 
-  /** Most CSV files have a header. In TSV such a row has always been a record. */
+  /** Judges the first row. If it is a header, its titles give the order of the columns. */
   private boolean isHeader(Row row) {
-    if (layout.hasHeader()) {
+    String titles = (row.key().strip() + "," + row.value().strip()).toLowerCase(Locale.ROOT);
+    boolean isObvious = titles.equals("key,value") || titles.equals("value,key");
+    if (layout.header() == Header.PRESENT || (layout.header() == Header.UNKNOWN && isObvious)) {
+      isValueFirst = RowDoubt.isValueTitle(row.key()) && !RowDoubt.isValueTitle(row.value());
+      // In a table of users and their API keys, that title names the values.
+      if (!isValueFirst && titles.endsWith(",key") && !RowDoubt.isKeyTitle(row.key())) {
+        doubts.accept(RowDoubt.KEY_LAST, line);
+      }
       return true;
     }
-    if (!isCsv()) {
-      return false;
+    if (layout.header() == Header.UNKNOWN) {
+      first = Optional.of(new HeaderDetector(line, row.key(), row.value()));
+      // Most CSV files have a header.
+      if (RowDoubt.areTitles(row.key(), row.value())
+          || (isCsv() && RowDoubt.isKeyTitle(row.key()))) {
+        doubts.accept(RowDoubt.HEADER, line);
+      } else if (line == 1 && row.value().isBlank()) {
+        doubts.accept(RowDoubt.TITLE, line);
+      }
     }
-    String titles = (row.key().strip() + "," + row.value().strip()).toLowerCase(Locale.ROOT);
-    isValueFirst = titles.equals("value,key");
-    boolean isObvious = isValueFirst || titles.equals("key,value");
-    if (isObvious) {
-      warnings.accept(RowWarning.SKIPPED, line);
-    } else if (RowWarning.isKeyTitle(row.key())) {
-      warnings.accept(RowWarning.HEADER, line);
-    }
-    return isObvious;
+    return false;
   }
 
   /** Spreadsheets write an empty row as separators. Spaces before a tab are a key. */
@@ -129,7 +138,7 @@ final class RowReader implements RecordReader {
     return rest.isBlank() && rest.indexOf('\t') < 1;
   }
 
-  /** These rows come from {@code scan}, so every byte is meant and none needs a warning. */
+  /** These rows come from {@code scan}, so every byte is meant and none is doubtful. */
   private static ImportRecord unescaped(Row row) throws BadRecord {
     Optional<ByteString> key = ByteEscapes.unescaped(bytes(row.key()));
     Optional<ByteString> value = ByteEscapes.unescaped(bytes(row.value()));
@@ -145,13 +154,13 @@ final class RowReader implements RecordReader {
     ImportRecord found = new ImportRecord(bytes(row.key()), bytes(row.value()));
     found.check();
     if (!found.key().isValidUtf8() || !found.value().isValidUtf8()) {
-      warnings.accept(RowWarning.ENCODING, line);
+      doubts.accept(RowDoubt.ENCODING, line);
     }
-    if (line == 1 && row.value().isBlank()) {
-      warnings.accept(RowWarning.TITLE, line);
+    if (row.isPadded()) {
+      doubts.accept(RowDoubt.SPACES, line);
     }
-    RowWarning.of(row.key(), row.value(), layout.isQuoted())
-        .forEach(each -> warnings.accept(each, line));
+    RowDoubt.of(row.key(), row.value(), layout.isQuoted())
+        .forEach(each -> doubts.accept(each, line));
     return found;
   }
 
@@ -161,20 +170,35 @@ final class RowReader implements RecordReader {
       throw noSeparator(rest);
     }
     followsQuotedCell = rest.startsWith("\"", tab + 1);
-    return new Row(rest.substring(0, tab), rest.substring(tab + 1));
+    String left = rest.substring(0, tab);
+    String right = rest.substring(tab + 1);
+    if (isValueFirst && right.contains("\t")) {
+      throw new BadRecord("more than two columns");
+    }
+    return row(left, right, RowDoubt.isPadded(left) || RowDoubt.isPadded(right));
   }
 
   private Row quotedRow() throws IOException, BadRecord {
-    String key = cell();
+    // A space inside quotes is meant.
+    boolean isLeftBare = !rest.startsWith("\"");
+    String left = cell();
     if (rest.isEmpty()) {
-      throw noSeparator(key);
+      throw noSeparator(left);
     }
     rest = rest.substring(1);
-    String value = cell();
+    boolean isRightBare = !rest.startsWith("\"");
+    String right = cell();
     if (!rest.replace(separator, ' ').isBlank()) {
       throw new BadRecord("more than two columns");
     }
-    return isValueFirst ? new Row(value, key) : new Row(key, value);
+    return row(
+        left,
+        right,
+        (isLeftBare && RowDoubt.isPadded(left)) || (isRightBare && RowDoubt.isPadded(right)));
+  }
+
+  private Row row(String left, String right, boolean isPadded) {
+    return isValueFirst ? new Row(right, left, isPadded) : new Row(left, right, isPadded);
   }
 
   private String cell() throws IOException, BadRecord {
@@ -242,5 +266,5 @@ final class RowReader implements RecordReader {
     return ByteString.copyFrom(cell, StandardCharsets.ISO_8859_1);
   }
 
-  private record Row(String key, String value) {}
+  private record Row(String key, String value, boolean isPadded) {}
 }

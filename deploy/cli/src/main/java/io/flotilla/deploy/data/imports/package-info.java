@@ -7,7 +7,7 @@
  * ├ RereadableInput             lets a pipe be read again
  * ├ RecordFormat, RecordReader  the file's format and its reader
  * │ ├ JsonLinesReader           JSON lines
- * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
+ * │ ├ RowReader, RowDoubt       rows of TSV or CSV; why one is refused
  * │ │ ├ HeaderDetector          notices a header
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord              a valid record

@@ -111,23 +111,42 @@ final class ImportTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Value,--header",
-    "'',title",
-    "\"x\",--quoted",
-    "\u00ff,--encoding",
-    "'x\ty',columns",
-    "'x ',space"
+    "Val,--header,--no-header",
+    "'',title,--no-header",
+    "\"x\",--quoted,--as-written",
+    "\u00ff,--encoding,--as-written",
+    "'x\ty',columns,--as-written",
+    "'x\ry',carriage return,--as-written",
+    "'x ',space,--as-written"
   })
-  void ambiguousRowIsStoredAsWrittenWithOneWarning(String value, String advice) {
-    CommandResult result = pipe(("Key\t" + value + "\n").repeat(2)).succeeded();
-    assertThat(result.err()).hasLineCount(2).contains("warning: standard input:1: ", advice);
+  void aDoubtfulRowIsRefusedUntilAFlagSettlesIt(String value, String advice, String flag) {
+    String rows = "Key\t" + value + "\nother\tplain\n";
+
+    pipe(rows).refused("standard input:1: ", advice, flag, "nothing was imported");
+    assertThat(exported()).isEmpty();
+
+    assertThat(pipe(rows, flag).succeeded().err()).startsWith("imported 2 ");
     assertThat(stored("Key")).isEqualTo(ByteString.copyFrom(value, ISO_8859_1));
   }
 
   @Test
-  void swappedColumnsAndMixedLineEndsAreReported() {
-    assertThat(pipe("value\tkey\n").err()).contains(":1: looks like a header with the value first");
-    assertThat(pipe("a\t1\rb\t2\n").err()).contains(":1: a carriage return");
+  void aFlagSettlesOnlyItsOwnDoubt() {
+    pipe("id\tvalue\na\t1 \n").refused(":1: looks like a header", ":2: a cell begins or ends");
+    pipe("id\tvalue\na\t1 \n", "--as-written").refused("--header");
+    pipe("id\tvalue\na\t1\nid\tvalue\n", "--header").refused(":3: looks like another header");
+    pipe("user\tkey\nada\t1\n", "--header").refused(":1: the second column is named key");
+    assertThat(exported()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"value,key,--header", "Value,Key,--format=tsv", "val,id,--header"})
+  void aHeadersNamesGiveTheOrderOfTheColumns(String first, String second, String flag) {
+    byte[] rows = (first + "\t" + second + "\nAda\tuser/1\n").getBytes(UTF_8);
+
+    node.run(rows, "import", "-", flag, flag.equals("--header") ? "--format=tsv" : "--quoted")
+        .succeeded();
+
+    assertThat(node.run("scan").out()).isEqualTo("user/1\tAda\n");
   }
 
   @Test

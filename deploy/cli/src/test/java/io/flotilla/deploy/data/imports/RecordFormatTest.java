@@ -117,20 +117,20 @@ final class RecordFormatTest {
         "k1,v1;k2,v2|false",
         "user/1,ada;user/2,7|false"
       })
-  void firstRowThatIsUnlikeTheRestGetsAWarning(String rows, boolean isWarned) throws IOException {
+  void firstRowThatIsUnlikeTheRestIsDoubted(String rows, boolean isDoubted) throws IOException {
     byte[] file = rows.replace(';', '\n').getBytes(StandardCharsets.UTF_8);
-    List<String> warnings = new ArrayList<>();
+    List<String> doubts = new ArrayList<>();
     RowReader reader =
         new RowReader(
             TextLines.of(new ByteArrayInputStream(file)),
-            new RowLayout(RowLayout.Cells.CSV, Optional.empty(), false),
-            (warning, line) -> warnings.add(line + " " + warning));
+            new RowLayout(RowLayout.Cells.CSV, Optional.empty(), RowLayout.Header.UNKNOWN),
+            (doubt, line) -> doubts.add(line + " " + doubt));
     int records = 0;
     while (reader.next().isPresent()) {
       records++;
     }
     assertThat(records).isEqualTo(rows.split(";").length);
-    assertThat(warnings).isEqualTo(isWarned ? List.of("1 HEADER") : List.of());
+    assertThat(doubts).isEqualTo(isDoubted ? List.of("1 HEADER") : List.of());
   }
 
   private static ImportRecord json(byte[] file) throws IOException {
@@ -139,7 +139,10 @@ final class RecordFormatTest {
 
   private static ImportRecord tsv(byte[] file) throws IOException {
     TextLines lines = TextLines.of(new ByteArrayInputStream(file));
-    return new RowReader(lines, RowLayout.tsv(RowLayout.Cells.PLAIN, false), (warning, line) -> {})
+    return new RowReader(
+            lines,
+            RowLayout.tsv(RowLayout.Cells.PLAIN, RowLayout.Header.ABSENT),
+            (doubt, line) -> {})
         .next()
         .orElseThrow();
   }

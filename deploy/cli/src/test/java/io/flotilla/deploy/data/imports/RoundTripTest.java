@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one command or a spreadsheet writes, the next command reads unchanged, or one warns. */
+/** What one command or a spreadsheet writes, the next command reads unchanged, or one objects. */
 @Tag("process")
 final class RoundTripTest {
   /** Each character is one byte. The last two are U+0085 and a byte order mark in UTF-8. */
@@ -157,7 +157,8 @@ final class RoundTripTest {
 
   @Test
   void withoutTheOptionBackslashesKeepTheirMeaning() {
-    assertThat(imported("a\tC:\\\\temp\n", "tsv").succeeded().err()).contains("give --escaped");
+    imported("a\tC:\\\\temp\n", "tsv").refused("give --escaped");
+    imported("a\tC:\\\\temp\n", "tsv", "--as-written").succeeded();
     assertThat(node.run("get", "a").out()).isEqualTo("C:\\\\temp");
     assertThat(imported("a\tC:\\temp\n", "tsv").succeeded().err()).doesNotContain("warning");
     imported("a\tC:\\temp\n", "tsv", "--escaped").refused(":1: a backslash");
@@ -230,9 +231,16 @@ final class RoundTripTest {
   }
 
   @Test
-  void otherTitlesGetAWarning() {
-    assertThat(imported("id,city\n", "csv").succeeded().err()).contains("give --header");
+  void otherTitlesNeedAFlag() {
+    imported("id,city\n", "csv").refused("give --header");
     assertThat(imported("id,city\n", "csv", "--header").err()).startsWith("imported 0 ");
+  }
+
+  @Test
+  void aSpaceInsideQuotesIsMeant() {
+    imported("a, 1\n", "csv").refused("space");
+    imported("a,\" 1\"\n", "csv").succeeded();
+    assertThat(node.run("get", "a").out()).isEqualTo(" 1");
   }
 
   @Test
