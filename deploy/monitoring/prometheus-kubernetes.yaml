@@ -1,5 +1,5 @@
-# Scrapes the pods of deploy/k8s/overlays/secure; see docs/run/kubernetes.md.
-# For the other overlays, leave out `scheme` and `tls_config`.
+# Scrapes the pods of deploy/k8s/overlays/production; see docs/run/kubernetes.md.
+# For the insecure overlay, leave out `scheme` and `tls_config`.
 rule_files: [alerts.yaml]
 scrape_configs:
   - job_name: flotilla

@@ -1,10 +1,10 @@
-# The secure overlay as the standby of another cluster. It needs the Secrets flotilla-mirror and
+# The production overlay as the standby of another cluster. It needs the Secrets flotilla-mirror and
 # flotilla-primary; see docs/run/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: flotilla
 resources:
-  - ../secure
+  - ../production
   - access.yaml
   - mirror.yaml
 images:

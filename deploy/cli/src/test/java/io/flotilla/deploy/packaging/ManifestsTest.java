@@ -183,10 +183,22 @@ class ManifestsTest {
     assertThat(job.path("scheme").asText()).isEqualTo("https");
     assertThat(job.path("tls_config").fieldNames()).toIterable().contains("cert_file", "key_file");
     assertThat(
-            tree("../k8s/overlays/secure/statefulset.yaml")
+            tree("../k8s/overlays/production/statefulset.yaml")
                 .findValue("prometheus.io/scrape")
                 .asText())
         .isEqualTo("false");
+  }
+
+  @Test
+  void theProductionOverlayRequiresTls() throws IOException {
+    Map<String, String> env = new TreeMap<>();
+    tree("../k8s/overlays/production/statefulset.yaml")
+        .findValue("env")
+        .forEach(each -> env.put(each.path("name").asText(), each.path("value").asText()));
+
+    assertThat(env)
+        .containsEntry("FLOTILLA_TLS_MODE", "required")
+        .containsEntry("FLOTILLA_INSECURE", "false");
   }
 
   @Test
