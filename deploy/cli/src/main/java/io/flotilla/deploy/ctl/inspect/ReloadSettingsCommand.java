@@ -13,19 +13,22 @@ import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.view.ReloadTable;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReloadSettingsResponse;
+import io.flotilla.v1.NodeStatus;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Makes every server read its own file again. It asks the nodes, and needs no leader. */
+/** Makes every server read its own file again. It needs a leader only to find drained nodes. */
 @Command(
     name = "reload",
     header = "Apply changed settings without a restart.",
@@ -54,11 +57,16 @@ final class ReloadSettingsCommand extends ListingCommand {
     NestedCommand.refuseMisplacedOptions(spec);
     try (GrpcRpc rpc = openRpc()) {
       MonitorClient monitor = new MonitorClient(rpc, timeout().dividedBy(2));
-      NodeReports reports = reports(monitor);
+      NodeReports serving = reports(monitor);
+      List<NodeStatus> drained = drained(client, serving);
+      NodeReports reports = withRunning(drained, serving, monitor);
       Map<Integer, Caller.Result<ReloadSettingsResponse>> results =
           Await.end(monitor.reload(oneOfEachProcess(reports)));
       ReloadTable table = new ReloadTable();
       Map<Integer, String> silent = reports.addresses();
+      drained.stream()
+          .filter(NodeStatus::getReachable)
+          .forEach(node -> silent.put(node.getNode().getNode(), node.getNode().getClient()));
       results.forEach(
           (node, result) -> {
             Set<Integer> process = reports.processOf(node);
@@ -69,21 +77,37 @@ final class ReloadSettingsCommand extends ListingCommand {
           });
       silent.forEach(table::unreachable);
       print(table.rows());
-      warnOfRest(reports, results.values());
+      RestartCheck.problems(serving).forEach(fault -> shell().warn(Printable.of(fault.text())));
       boolean isRefused = results.values().stream().anyMatch(each -> each.failure().isPresent());
       return isRefused || !silent.isEmpty() ? Exit.NO : Exit.DONE;
     }
   }
 
-  private void warnOfRest(
-      NodeReports reports, Collection<Caller.Result<ReloadSettingsResponse>> results) {
-    Set<Integer> skipped = new TreeSet<>(reports.unasked());
-    results.forEach(
-        each -> each.response().ifPresent(done -> done.getNodesList().forEach(skipped::remove)));
-    if (!skipped.isEmpty()) {
-      shell().warn("the drained nodes " + skipped + " were not asked");
-    }
-    RestartCheck.problems(reports).forEach(fault -> shell().warn(Printable.of(fault.text())));
+  /**
+   * The reports leave out drained nodes without replicas, so only the controller has their
+   * addresses.
+   */
+  private List<NodeStatus> drained(FlotillaClient client, NodeReports reports) {
+    List<Integer> unasked = reports.unasked();
+    return unasked.isEmpty()
+        ? List.of()
+        : awaitController(client.admin().nodes()).getNodesList().stream()
+            .filter(node -> unasked.contains(node.getNode().getNode()))
+            .toList();
+  }
+
+  /** Adds those that answer. One that is switched off may have left its address to a stranger. */
+  private static NodeReports withRunning(
+      List<NodeStatus> drained, NodeReports serving, MonitorClient monitor) {
+    Map<String, CompletableFuture<Optional<NodeHealth>>> asked = new TreeMap<>();
+    drained.forEach(node -> asked.computeIfAbsent(node.getNode().getClient(), monitor::report));
+    Map<String, NodeHealth> all = new TreeMap<>(serving.byAddress());
+    asked.forEach(
+        (address, answer) ->
+            Await.end(answer)
+                .filter(report -> report.getCluster().equals(serving.cluster()))
+                .ifPresent(report -> all.put(address, report)));
+    return new NodeReports(all);
   }
 
   /** A process reloads all its nodes at once, so a second request would find nothing changed. */
