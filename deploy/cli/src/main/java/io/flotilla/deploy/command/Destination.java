@@ -14,8 +14,14 @@ public enum Destination {
   /** A file that every user may read. */
   PUBLIC_FILE,
 
-  /** A pipe, or any other file. */
+  /** A pipe or a socket, which loses what its reader has not taken. */
+  PIPE,
+  /** Any other file. */
   OTHER;
+
+  private static final int TYPE_MASK = 0xf000;
+  private static final int TYPE_PIPE = 0x1000;
+  private static final int TYPE_SOCKET = 0xc000;
 
   /** That of this process. The start script sets a property if it is a terminal. */
   static Destination real() {
@@ -23,8 +29,12 @@ public enum Destination {
       return SCREEN;
     }
     try {
-      PosixFileAttributes file =
-          Files.readAttributes(Path.of("/dev/stdout"), PosixFileAttributes.class);
+      Path out = Path.of("/dev/stdout");
+      int type = (int) Files.getAttribute(out, "unix:mode") & TYPE_MASK;
+      if (type == TYPE_PIPE || type == TYPE_SOCKET) {
+        return PIPE;
+      }
+      PosixFileAttributes file = Files.readAttributes(out, PosixFileAttributes.class);
       return file.isRegularFile() && file.permissions().contains(PosixFilePermission.OTHERS_READ)
           ? PUBLIC_FILE
           : OTHER;

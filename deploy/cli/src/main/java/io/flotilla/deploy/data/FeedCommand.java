@@ -13,6 +13,7 @@ import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.DataCommand;
+import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
@@ -57,7 +58,7 @@ public final class FeedCommand extends DataCommand {
       paramLabel = "FILE",
       description =
           "Save each printed cut's token in FILE; if FILE exists, resume from it instead of"
-              + " --from.")
+              + " --from. Refused if the output is a pipe.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
@@ -147,6 +148,11 @@ public final class FeedCommand extends DataCommand {
   private Optional<WatchToken> start() throws IOException {
     if (file.isEmpty()) {
       return token.map(WatchToken::parse);
+    }
+    if (shell().destination() == Destination.PIPE) {
+      throw CommandFailure.usage(
+          "--position-file would skip the changes that the reader of this pipe has not processed;"
+              + " append the output to a file, or let the reader save the tokens and give --from");
     }
     Path path = file.get();
     if (!Files.exists(path)) {

@@ -2,10 +2,18 @@ package io.flotilla.deploy.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.cli.CommandTree;
+import io.flotilla.deploy.command.Destination;
+import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.SingleNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +52,25 @@ final class FeedCommandTest {
     }
     new SingleNode(temp.resolve("node"), false, "feed: {history-size: 0B}\n").close();
     assertThat(temp.resolve("node/node1/changes")).isEmptyDirectory();
+  }
+
+  @Test
+  void aPositionFileIsRefusedForAPipe() throws IOException {
+    Path position = temp.resolve("position");
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(said, true, StandardCharsets.UTF_8);
+    try (SingleNode node = new SingleNode(temp.resolve("node"))) {
+      Map<String, String> env = Map.of("FLOTILLA_ENDPOINTS", node.endpoint());
+      Shell piped =
+          new Shell(InputStream.nullInputStream(), both, both, env, false, Destination.PIPE);
+
+      assertThat(new CommandTree(piped).run("feed", "--cuts=1", "--position-file=" + position))
+          .isEqualTo(2);
+
+      assertThat(said.toString(StandardCharsets.UTF_8)).contains("pipe", "--from");
+      assertThat(position).doesNotExist();
+      assertThat(new CommandTree(piped).run("feed", "--cuts=1")).isZero();
+    }
   }
 
   @Test
