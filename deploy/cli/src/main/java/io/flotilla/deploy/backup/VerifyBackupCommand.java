@@ -15,13 +15,13 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.Strictness;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Reads a backup as a restore would, without a cluster. */
@@ -34,15 +34,12 @@ import picocli.CommandLine.Parameters;
           + " ranges that it can restore. No cluster is needed.",
       "",
       "The exit code is 1 if a file is damaged or missing, the backup is incomplete, or it"
-          + " contains a broken collection. With --strict, it is also 1 after any warning."
+          + " contains a broken collection. It is also 1 after any warning, such as an absent archive."
     })
 public final class VerifyBackupCommand extends FlotillaCommand {
   @Mixin private KeyOption key = new KeyOption();
 
-  @Option(
-      names = "--strict",
-      description = "Fail on any warning, such as an archive that is absent.")
-  private boolean isStrict;
+  @Mixin private Strictness strictness = new Strictness();
 
   @Parameters(paramLabel = "SOURCE", description = "Directory or s3://BUCKET/PATH.")
   private String source = "";
@@ -71,7 +68,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       List<BackupSeries.Unusable> unusable = BackupSeries.unusable(place);
       unusable.forEach(each -> warn(each.reason()));
       for (String name : BackupSeries.newerThanGood(place)) {
-        warn(place.child(name) + ": is newer, but incomplete, so restores pass over it");
+        warn(place.child(name) + ": is newer, but incomplete, so a restore must name its backup");
       }
       Set<ByteString> broken = new LinkedHashSet<>(contents.broken());
       if (Replay.isPossible(place)) {
@@ -84,7 +81,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       if (unusable.stream().anyMatch(BackupSeries.Unusable::isDamaged)) {
         throw CommandFailure.of(
             Exit.NO,
-            "%s: has a damaged backup, which restores pass over; take a new one, and delete the"
+            "%s: has a damaged backup, which no restore can use; take a new one, and delete the"
                 + " damaged one",
             place);
       }
@@ -99,9 +96,9 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     } catch (IOException failure) {
       throw Failures.ofReader(failure);
     }
-    if (isStrict && warnings > 0) {
+    if (strictness.isStrict() && warnings > 0) {
       throw CommandFailure.of(
-          Exit.NO, "%s: has %s, and --strict allows none", source, Plural.of(warnings, "warning"));
+          Exit.NO, "%s: has %s; --no-strict accepts that", source, Plural.of(warnings, "warning"));
     }
     return Exit.DONE;
   }
@@ -111,7 +108,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     return new Verified(backup, verification.read(backup));
   }
 
-  /** A copy of a series may leave the archive out on purpose. */
+  /** Only a warning, because a copy of a series may leave the archive out on purpose. */
   private void reportWithoutArchive(Place series) throws IOException {
     List<SavedBackup> backups = BackupSeries.good(series);
     backups.stream()

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The releases that the nodes run. Several releases share a feature level, and an older controller
@@ -65,6 +66,11 @@ public record Releases(SortedMap<Integer, String> byNode, List<Integer> unknown)
     return unknown.isEmpty()
         ? Optional.empty()
         : Optional.of("nodes " + unknown + " do not respond, so their release is not known");
+  }
+
+  /** Why not all nodes may run one release; empty if they do. */
+  List<String> doubts() {
+    return Stream.concat(lines().stream(), warning().stream()).toList();
   }
 
   /** The state of a cluster whose feature level cannot rise. */

@@ -9,6 +9,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.Strictness;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Shows how far an upgrade is, and finishes it. */
@@ -112,7 +114,8 @@ public final class UpgradeCommand extends ClientCommand {
         "Enable the features of the new release. After this, no node can be downgraded to"
             + " the old release.",
         "",
-        "The exit code is 1 if a node blocks the upgrade, or if a standby has not finished"
+        "The command refuses with exit code 1 if a node blocks the upgrade or does not respond,"
+            + " if the nodes run different releases, or if a standby has not finished"
             + " its own upgrade."
       })
   static final class Finish extends NestedCommand {
@@ -120,6 +123,8 @@ public final class UpgradeCommand extends ClientCommand {
         names = "--before-standbys",
         description = "Finish even if a standby uses a lower feature level.")
     private boolean beforeStandbys;
+
+    @Mixin private Strictness strictness = new Strictness();
 
     Finish(Shell shell) {
       super(shell);
@@ -147,9 +152,21 @@ public final class UpgradeCommand extends ClientCommand {
       if (!check.obstacle().isEmpty() && await(admin.status()).getFeatureLevel() < check.target()) {
         throw CommandFailure.of(Exit.NO, "the upgrade cannot be finished: %s", check.obstacle());
       }
+      Releases releases = releases(openRpc(), timeout(), check);
+      if (strictness.isStrict() && !releases.doubts().isEmpty()) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "the upgrade is not complete: %s; --no-strict finishes it anyway",
+            String.join("; ", releases.doubts()));
+      }
       FinishUpgradeResponse done = await(admin.finishUpgrade());
       done.getWarningsList().forEach(shell()::warn);
-      printFinished(shell(), done.getFeatureLevel(), releases(openRpc(), timeout(), check));
+      printFinished(shell(), done.getFeatureLevel(), releases);
+      if (strictness.isStrict() && done.getWarningsCount() > 0) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "not all nodes have confirmed the level; run the command again, or give --no-strict");
+      }
     }
   }
 }

@@ -18,6 +18,7 @@ final class ReleasesTest {
     assertThat(mixed.lines())
         .containsExactly("release 0.8.0 runs on nodes [2, 3]", "release 0.9.0 runs on nodes [1]");
     assertThat(mixed.warning()).isEmpty();
+    assertThat(mixed.doubts()).isEqualTo(mixed.lines());
   }
 
   @Test
