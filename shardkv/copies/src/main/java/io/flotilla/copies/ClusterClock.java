@@ -62,7 +62,7 @@ public final class ClusterClock {
         seams.await(
             client.call(
                 key,
-                () -> Operation.newBuilder().setLook(look),
+                () -> Operation.newBuilder().setLook(look).setOfRestore(true),
                 found -> found.getLook().getNowMs()));
     return new Reading(millis == 0 ? seams.now() : Instant.ofEpochMilli(millis), seams.nanoTime());
   }

@@ -11,7 +11,6 @@ import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.message.Refusals;
-import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.GetResponse;
@@ -116,7 +115,7 @@ final class FollowerReads {
                   return;
                 }
                 // SAFETY followers-know-the-successor: the leader refuses the read
-                if (isSuperseded()) {
+                if (isRefused()) {
                   leaveToLeader();
                   return;
                 }
@@ -148,7 +147,7 @@ final class FollowerReads {
           operation,
           page -> {
             // As at the leader, a shard may have brought the lock of an acknowledged write.
-            if (machine.transactions() == rows && rows.arrivals() == arrivals && !isSuperseded()) {
+            if (machine.transactions() == rows && rows.arrivals() == arrivals && !isRefused()) {
               found(page);
             } else {
               leaveToLeader();
@@ -156,8 +155,8 @@ final class FollowerReads {
           });
     }
 
-    private boolean isSuperseded() {
-      return SuccessorRefusals.refusalOfRead(machine, request).isPresent();
+    private boolean isRefused() {
+      return Reads.refusalOf(machine, request).isPresent();
     }
 
     private void found(Outcome found) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.TransactionRows;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.service.lock.LockedReads;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.ReservedCalls;
+import io.flotilla.shardkv.service.message.RestoreRefusals;
 import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -80,7 +82,14 @@ final class Reads {
     if (!group.machine().isOpen()) {
       operation.complete(Refusals.notLeader(0));
     } else if (state.phase().serves()) {
-      lookUp(group, operation.request(), found -> expiry.answerStale(group, operation, found));
+      RestoreRefusals.ofRead(group.machine(), operation.request())
+          .ifPresentOrElse(
+              operation::complete,
+              () ->
+                  lookUp(
+                      group,
+                      operation.request(),
+                      found -> expiry.answerStale(group, operation, found)));
     } else {
       operation.complete(Refusals.wrongOwner(state.forward()));
     }
@@ -149,7 +158,7 @@ final class Reads {
 
   private void scan(OpenGroup group, PendingOperation operation) {
     // The shards of a page may have left when it is checked again.
-    if (refuseIfSuperseded(group, operation)) {
+    if (refuseIfReserved(group, operation)) {
       return;
     }
     TransactionRows rows = group.machine().transactions();
@@ -236,15 +245,21 @@ final class Reads {
     // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
     if (gate.pass(group, operation)) {
       // SAFETY superseded-shards-refuse-reads: the successor may have acknowledged a newer value
-      if (refuseIfSuperseded(group, operation)) {
+      if (refuseIfReserved(group, operation)) {
         return;
       }
       expiry.answer(group, operation, found);
     }
   }
 
-  private static boolean refuseIfSuperseded(OpenGroup group, PendingOperation read) {
-    Optional<Outcome> refusal = SuccessorRefusals.refusalOfRead(group.machine(), read.request());
+  /** The refusal of a cluster that has a successor, or that a restore has closed. */
+  static Optional<Outcome> refusalOf(KvMachine machine, Operation read) {
+    return SuccessorRefusals.refusalOfRead(machine, read)
+        .or(() -> RestoreRefusals.ofRead(machine, read));
+  }
+
+  private static boolean refuseIfReserved(OpenGroup group, PendingOperation read) {
+    Optional<Outcome> refusal = refusalOf(group.machine(), read.request());
     refusal.ifPresent(read::complete);
     return refusal.isPresent();
   }

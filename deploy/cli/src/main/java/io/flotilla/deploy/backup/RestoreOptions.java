@@ -17,9 +17,16 @@ final class RestoreOptions {
       names = "--prefix",
       paramLabel = "P",
       description =
-          "Restore only the keys that start with P into a running cluster, and delete those"
-              + " that the backup lacks.")
+          "Restore only the keys that start with P into a running cluster; needs --replace if a"
+              + " live key would be changed or deleted.")
   private Optional<String> prefix = Optional.empty();
+
+  @Option(
+      names = "--replace",
+      description =
+          "With --prefix: give live keys their saved values, and delete those that the backup"
+              + " lacks.")
+  private boolean replaces;
 
   @Option(
       names = "--exact",
@@ -29,7 +36,8 @@ final class RestoreOptions {
 
   @Option(
       names = "--replace-all",
-      description = "Like --prefix, but for all keys of a running cluster.")
+      description =
+          "Like --prefix with --replace, but for all keys; the cluster rejects reads and writes meanwhile.")
   private boolean replacesAll;
 
   @Option(
@@ -85,8 +93,12 @@ final class RestoreOptions {
       throw CommandFailure.usage("--replace-all takes neither --prefix nor --overwrite");
     } else if (prefix.isPresent() && overwrites) {
       throw CommandFailure.usage(
-          "--prefix takes --overwrite only with --into-prefix; by itself, it overwrites its keys"
+          "--prefix takes --overwrite only with --into-prefix; with --replace, it overwrites its keys"
               + " and deletes those that the backup does not have");
+    }
+    if (replaces && mode() != Restore.Mode.REPLACE) {
+      throw CommandFailure.usage(
+          "--replace needs --prefix, without --only-missing and --into-prefix");
     }
     if (acceptsEmpty && prefix.isEmpty() && !replacesAll) {
       throw CommandFailure.usage("--accept-empty needs --prefix or --replace-all");
@@ -109,9 +121,9 @@ final class RestoreOptions {
         mode(), bytes(from), bytes(into.orElse(from)), risks(), !isWithoutUsers, isExact);
   }
 
-  /** Whether the restore changes keys that a cluster in use may have, or has lost. */
-  boolean touchesLiveKeys() {
-    return overwrites || (into.isEmpty() && mode() != Restore.Mode.CLUSTER);
+  /** Whether the restore would replace the keys of a prefix, and the user has not allowed that. */
+  boolean mustKeepLiveKeys() {
+    return mode() == Restore.Mode.REPLACE && !replaces && !replacesAll && !force;
   }
 
   /** Whether restored keys take their old places beside keys that stay as they are. */
@@ -158,6 +170,9 @@ final class RestoreOptions {
     }
     if (force || acceptsEmpty) {
       risks.add(RestoreRisk.EMPTY_BACKUP);
+    }
+    if (replacesAll) {
+      risks.add(RestoreRisk.OUTAGE);
     }
     return risks;
   }

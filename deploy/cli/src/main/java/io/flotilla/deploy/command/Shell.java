@@ -6,6 +6,7 @@ import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -30,7 +31,7 @@ public record Shell(
     Destination destination) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
-  /** A shell whose output goes to another program. */
+  /** A shell whose output stays in this process. */
   public Shell(
       InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean terminal) {
     this(in, out, err, env, terminal, Destination.OTHER);
@@ -55,6 +56,13 @@ public record Shell(
         System.getenv(),
         Boolean.getBoolean("flotilla.terminal"),
         Destination.real());
+  }
+
+  /** The same without standard error, for a step whose progress and warnings would mislead. */
+  public Shell muted() {
+    PrintStream nowhere =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    return new Shell(in, out, nowhere, env, false, destination);
   }
 
   /** Prints one line to standard output. */

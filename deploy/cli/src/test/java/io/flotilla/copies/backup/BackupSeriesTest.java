@@ -75,18 +75,18 @@ final class BackupSeriesTest {
   }
 
   @Test
-  void absentArchiveFailsOnlyAStrictVerification() throws IOException {
+  void anAbsentArchiveFailsTheVerificationUnlessThereNeverWasOne() throws IOException {
     String series = temp.resolve("series").toString();
     node.run("ctl", "backup", "--into", series).succeeded();
-    node.run("ctl", "verify-backup", series, "--strict").succeeded();
+    node.run("ctl", "verify-backup", series).succeeded();
     Path folder = Files.createDirectories(Path.of(series, "archive", "000000000"));
     Path piece = Files.createFile(folder.resolve("000000000001.jsonl"));
     String newer = node.run("ctl", "backup", "--into", series).succeeded().out().strip();
     Files.delete(piece);
 
-    assertThat(node.run("ctl", "verify-backup", series).succeeded().err())
+    assertThat(node.run("ctl", "verify-backup", series, "--no-strict").succeeded().err())
         .contains("warning: " + newer, "which is absent", "not read: the records of 1 older");
-    assertThat(node.run("ctl", "verify-backup", series, "--strict").exit()).isOne();
+    assertThat(node.run("ctl", "verify-backup", series).exit()).isOne();
     node.run("ctl", "verify-backup", newer, "--strict").succeeded();
   }
 
@@ -109,8 +109,14 @@ final class BackupSeriesTest {
 
     Files.delete(Path.of(newer, file));
     assertThat(node.run("ctl", "verify-backup", series).exit()).isOne();
-    assertThat(node.run("ctl", "restore", series, "--prefix=large", "--dry-run").err())
-        .contains(newer, file);
+    CommandResult restored = node.run("ctl", "restore", series, "--into-prefix=old/");
+    assertThat(restored.exit()).isOne();
+    assertThat(restored.err()).contains(newer, file);
+    if (file.equals(Checksums.NAME)) {
+      assertThat(node.run("ctl", "restore", series, "--into-prefix=old/", "--to=latest").err())
+          .contains("nothing was restored", "restore " + older);
+    }
+    assertThat(node.run("count", "--prefix=old/").out()).isEqualTo("0\n");
   }
 
   @Test

@@ -87,9 +87,12 @@ final class BackupFaultsTest {
     assertThat(backup.out()).isEmpty();
     assertThat(backup.err().lines().reduce((first, last) -> last).orElseThrow())
         .contains("-unresolved: is a partial backup", "group 3");
-    assertThat(run("ctl", "verify-backup", series).succeeded().out()).contains(good + "\n");
-    assertThat(run("ctl", "verify-backup", series, "--strict").err())
-        .contains(": is newer, but incomplete", "--strict allows none");
+    assertThat(run("ctl", "verify-backup", series, "--no-strict").succeeded().out())
+        .contains(good + "\n");
+    assertThat(run("ctl", "verify-backup", series).err())
+        .contains(": is newer, but incomplete", "--no-strict accepts that");
+    assertThat(run("ctl", "restore", series).err())
+        .contains(": is newer, but incomplete; nothing was restored", "restore " + good);
     String marked = backup.err().replaceFirst("(?s).*flotilla: (.*-unresolved): .*", "$1");
     long reachable = keys(0, 500).filter(key -> map.shard(map.shardOf(key)).owner() != 3).count();
     CommandResult verified = run("ctl", "verify-backup", marked);

@@ -52,7 +52,15 @@ class PointInTimeTest {
       Instant bad = archiveWhile(() -> run("put-many", "a/3", "bad", "b/1", "bad"));
 
       assertThat(
-              withKey("ctl", "restore", SERIES, "--to", good.toString(), "--prefix", "a/")
+              withKey(
+                      "ctl",
+                      "restore",
+                      SERIES,
+                      "--to",
+                      good.toString(),
+                      "--prefix",
+                      "a/",
+                      "--replace")
                   .succeeded()
                   .out())
           .isEqualToIgnoringNewLines(good.toString());

@@ -67,7 +67,7 @@ final class RestoreTest {
   }
 
   @Test
-  void interruptedRestoreKeepsWritersOutUntilItIsRepeated() throws IOException {
+  void interruptedRestoreKeepsClientsOutUntilItIsRepeated() throws IOException {
     String other = temp.resolve("other").toString();
     old.run("ctl", "backup", other).succeeded();
     SavedBackup saved =
@@ -84,9 +84,10 @@ final class RestoreTest {
             throw new IOException("the bucket is gone");
           };
       assertThatThrownBy(() -> restore.run(saved, failing))
-          .hasMessageContainingAll("the bucket is gone", "rejects writes");
+          .hasMessageContainingAll("the bucket is gone", "rejects its clients");
 
       assertThat(target.run("put", "k", "v").err()).contains("restore");
+      assertThat(target.run("get", "a/1").err()).contains("is being restored");
       assertThat(target.run("ctl", "status").out()).contains("being restored");
       assertThat(target.run("ctl", "restore", other).err()).contains("a part of another restore");
 
@@ -168,18 +169,38 @@ final class RestoreTest {
       old.run("put", key, "new").succeeded();
     }
 
-    assertThat(old.run("ctl", "restore", backup, "--prefix", "a/").succeeded().err())
+    assertThat(old.run("ctl", "restore", backup, "--prefix", "a/", "--replace").succeeded().err())
         .contains("restored 2 records", "deleted 1 key");
     assertThat(old.run("ctl", "restore", backup, "--prefix", "c/").exit()).isOne();
     old.run("ctl", "restore", backup, "--prefix", "").refused("all keys");
 
     assertThat(old.run("scan").out()).isEqualTo("a/1\tsecret\na/2\tsecret\nb/1\tnew\nc/1\tnew\n");
 
-    old.run("ctl", "restore", backup, "--prefix", "c/", "--accept-empty").succeeded();
+    old.run("ctl", "restore", backup, "--prefix", "c/", "--accept-empty", "--replace").succeeded();
     old.run("put", "d/1", "new").succeeded();
     assertThat(old.run("scan", "--from", "b").out()).isEqualTo("b/1\tnew\nd/1\tnew\n");
     old.run("ctl", "restore", backup, "--replace-all").succeeded();
     assertThat(old.run("scan", "--from", "b").out()).isEqualTo("b/1\tsecret\n");
+  }
+
+  @Test
+  void aPrefixChangesAndDeletesLiveKeysOnlyWithReplace() {
+    String[] restore = {"ctl", "restore", backup, "--prefix=a/"};
+    old.run("delete", "a/1").succeeded();
+    for (String key : new String[] {"a/2", "a/3"}) {
+      old.run("put", key, "new").succeeded();
+
+      CommandResult refused = old.run(restore);
+
+      assertThat(refused.exit()).isOne();
+      assertThat(refused.err()).hasLineCount(1).contains("--replace", "--only-missing");
+      assertThat(old.run("scan", "--prefix=a/").out()).isEqualTo(key + "\tnew\n");
+      old.run("delete", key).succeeded();
+    }
+
+    old.run(restore).succeeded();
+    assertThat(old.run("scan", "--prefix=a/").out()).isEqualTo("a/1\tsecret\na/2\tsecret\n");
+    old.run("ctl", "restore", backup, "--replace").refused("needs --prefix");
   }
 
   @Test
@@ -230,21 +251,13 @@ final class RestoreTest {
   }
 
   @Test
-  void aRestoreAndAnExportOfAPrefixWarnOfTheReceiptsThatTheyLeaveBehind() {
+  void anExportOfAPrefixWarnsOfTheReceiptsThatItLeavesBehind() {
     String warning = "receipts under idempotency/";
-    assertThat(old.run("ctl", "restore", backup, "--prefix=a/").err()).doesNotContain(warning);
     assertThat(old.run("export", "--prefix=a/").err()).doesNotContain(warning);
-
     old.run("put", "idempotency/1", "receipt:").succeeded();
-    String later = temp.resolve("later").toString();
-    old.run("ctl", "backup", later).succeeded();
-    assertThat(old.run("ctl", "restore", backup, "--prefix=a/").err()).contains(warning, ".under");
+
     assertThat(old.run("export", "--prefix=a/").succeeded().err()).contains(warning, ".under");
     assertThat(old.run("export").err()).doesNotContain(warning);
-    assertThat(old.run("ctl", "restore", backup, "--replace-all").err()).doesNotContain(warning);
-
-    // Now only the later backup has the receipt.
-    assertThat(old.run("ctl", "restore", later, "--prefix=a/").succeeded().err()).contains(warning);
   }
 
   @Test
@@ -307,7 +320,7 @@ final class RestoreTest {
   }
 
   @Test
-  void liveKeysBesideAnArchiveNeedATime() throws Exception {
+  void aSeriesWithAnArchiveNeedsATime() throws Exception {
     String series = temp.resolve("series").toString();
     String newest = old.run("ctl", "backup", "--into", series).succeeded().out().strip();
     Place place = new Place(new DirectoryStorage(Path.of(series)), Encoding.PLAIN);
@@ -320,13 +333,13 @@ final class RestoreTest {
     archiver.join();
 
     for (String flag :
-        new String[] {"--prefix=a/", "--replace-all", "--overwrite", "--only-missing"}) {
+        new String[] {"--prefix=a/", "--replace-all", "--into-prefix=old/", "--only-missing"}) {
       old.run("ctl", "restore", series, flag).refused("--to TIME", newest);
     }
-    old.run("ctl", "restore", series, "--into-prefix=a/", "--overwrite").refused("--to TIME");
+    old.run("ctl", "restore", series).refused("--to latest", newest);
     old.run("exists", "a/3").succeeded();
 
-    old.run("ctl", "restore", newest, "--prefix=a/").succeeded();
+    old.run("ctl", "restore", newest, "--prefix=a/", "--replace").succeeded();
     assertThat(old.run("exists", "a/3").exit()).isOne();
   }
 

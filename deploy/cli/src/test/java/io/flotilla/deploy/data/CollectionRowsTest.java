@@ -305,7 +305,7 @@ final class CollectionRowsTest {
     assertThat(run("ctl", "backup", folder.resolve("next").toString(), "--since", full).err())
         .contains("saved 1 change ");
     assertThat(run("ctl", "verify-backup", full).succeeded().out()).contains("records  4\n");
-    assertThat(run("ctl", "restore", full, "--prefix=c/").succeeded().err())
+    assertThat(run("ctl", "restore", full, "--prefix=c/", "--replace").succeeded().err())
         .contains("restored 4 records");
     assertThat(imported(lines).succeeded().err()).contains("imported 4 records");
   }
@@ -398,7 +398,7 @@ final class CollectionRowsTest {
     }
 
     assertThat(file).hasContent(exported);
-    run("ctl", "restore", good, "--prefix=c/large", "--exact").succeeded();
+    run("ctl", "restore", good, "--prefix=c/large", "--exact", "--replace").succeeded();
     imported(Files.readAllLines(folder.resolve("export.incomplete"))).succeeded();
     run("ctl", "verify").succeeded();
     assertThat(eval(DIGEST)).isEqualTo(whole);

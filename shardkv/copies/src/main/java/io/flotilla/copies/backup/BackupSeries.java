@@ -165,6 +165,25 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     return complete(parent).stream().takeWhile(name -> !isGood(name)).toList();
   }
 
+  /** Why {@link #choose} passes over each backup that is newer than its choice. */
+  public static List<String> passedOver(Place parent) throws IOException {
+    List<String> reasons = new ArrayList<>();
+    for (String name : names(parent)) {
+      Place home = parent.child(name);
+      if (!Checksums.isIn(home)) {
+        // In a bucket, such a backup may still be running.
+        if (parent.storage() instanceof Directory) {
+          reasons.add(Reasons.of(Checksums.absent(home)));
+        }
+      } else if (isGood(name)) {
+        break;
+      } else {
+        reasons.add(home + ": is newer, but incomplete");
+      }
+    }
+    return reasons;
+  }
+
   /** The newest good backup below {@code parent}. */
   static Optional<Place> newest(Place parent) throws IOException {
     for (String name : names(parent)) {

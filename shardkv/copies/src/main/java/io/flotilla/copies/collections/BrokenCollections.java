@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public final class BrokenCollections {
   /** What to do about a broken collection in a cluster. */
   public static final String REMEDY =
-      "bring each back with 'flotilla ctl restore BACKUP --prefix KEY --exact' from a backup that has"
+      "bring each back with 'flotilla ctl restore BACKUP --prefix KEY --exact --replace' from a backup that has"
           + " it whole, or remove it with DEL";
 
   private BrokenCollections() {}

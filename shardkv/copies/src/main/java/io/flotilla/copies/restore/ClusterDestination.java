@@ -1,10 +1,8 @@
 package io.flotilla.copies.restore;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
@@ -16,7 +14,6 @@ import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.backup.SavedUsers;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.UserList;
 import java.util.Collection;
 import java.util.Optional;
@@ -65,7 +62,7 @@ final class ClusterDestination implements Destination {
     this.replay = replay;
     this.name =
         ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
-    this.whyNotReserved = whyNotReserved();
+    this.whyNotReserved = new Reserving(client, seams).obstacle();
     look();
   }
 
@@ -129,7 +126,7 @@ final class ClusterDestination implements Destination {
   @Override
   public String unfinished() {
     return mayBeReserved
-        ? "the cluster may be restored in part and then rejects writes, so run the command"
+        ? "the cluster may be restored in part and then rejects its clients, so run the command"
             + " again"
         : "the cluster may be restored in part, so run the command again with --overwrite";
   }
@@ -146,21 +143,6 @@ final class ClusterDestination implements Destination {
       throw holdsData();
     }
     return Optional.empty();
-  }
-
-  private Optional<String> whyNotReserved() {
-    try {
-      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.RESERVATIONS) {
-        return Optional.of("the cluster is below feature level 4");
-      }
-      seams.await(client.reservations().first());
-      return Optional.empty();
-    } catch (FlotillaException refused) {
-      if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
-        throw refused;
-      }
-      return Optional.of("you are not an admin of the cluster");
-    }
   }
 
   private void requireFit(ReservationSnapshot standing) {
@@ -212,8 +194,9 @@ final class ClusterDestination implements Destination {
         Math.max(backup.manifest().highestEpoch(), replay.map(Replay::highestEpoch).orElse(0L));
     long floor = VersionFloor.above(highest, epoch, now);
     mayBeReserved = true;
-    ReservedWriter reserved =
-        seams.await(client.reservations().reserve(seen, Purpose.RESTORE, floor));
+    // A key that is not restored yet would read as absent. Only live keys are worth serving.
+    boolean closes = seen.rows() == 0 || seen.isClosed() || !options.accepts(RestoreRisk.OVERWRITE);
+    ReservedWriter reserved = new Reserving(client, seams).reserve(seen, floor, closes);
     boolean isOvertaken =
         seen.rows() == 0
             && !options.accepts(RestoreRisk.OVERWRITE)

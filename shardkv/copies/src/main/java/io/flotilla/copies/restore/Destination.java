@@ -52,6 +52,11 @@ interface Destination {
     return records;
   }
 
+  /** Follows a refusal. If nothing has been written, it takes back what {@link #begin} has done. */
+  default CompletableFuture<?> abandon() {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /** The state in which a failure has left the cluster, and what to do. */
   String unfinished();
 
@@ -61,7 +66,8 @@ interface Destination {
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
     while (token.isPresent()) {
       Range range = keys.keysOnly().after(token.get()).pageSize(PAGE_ROWS);
-      ScanResponse page = seams.await(client.scan(range.request()));
+      ScanResponse page =
+          seams.await(client.scan(range.request().toBuilder().setOfRestore(true).build()));
       pages.accept(page.getRowsList());
       token = ScanPage.of(page).next();
     }

@@ -70,7 +70,10 @@ final class LiveDeadlines {
     if (deadline == 0 && lacksDeadlines) {
       GetResponse live =
           seams.await(
-              client.call(expired.key(), () -> Requests.exists(expired.key()), Outcome::getGet));
+              client.call(
+                  expired.key(),
+                  () -> Requests.exists(expired.key()).setOfRestore(true),
+                  Outcome::getGet));
       deadline = live.getLease() == 0 ? live.getExpiresAtMs() : 0;
     }
     return deadline == 0

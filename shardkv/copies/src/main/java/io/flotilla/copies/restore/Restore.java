@@ -9,7 +9,6 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.ClusterRole;
@@ -56,8 +55,6 @@ public final class Restore {
   /** Without an answer in this time, a restore goes on, and a standby refuses its writes. */
   private static final Duration ROLE_TIME = Duration.ofSeconds(5);
 
-  private static final ByteString RECEIPTS = ByteString.copyFromUtf8(IdempotencyKey.PREFIX_DEFAULT);
-
   private final FlotillaClient client;
   private final CopySeams seams;
   private final Options options;
@@ -70,14 +67,15 @@ public final class Restore {
   /** Whether a key with the prefix lives at the restored moment, even if it was left out. */
   private volatile boolean hasKey;
 
-  private volatile boolean hasLeftOutReceipts;
-
   private final LiveDeadlines live;
   private Optional<BiConsumer<RestorePreview.Effect, ByteString>> preview = Optional.empty();
   private Consumer<OptionalLong> recorder = keys -> {};
   private Optional<Cut> reached = Optional.empty();
 
-  /** What happens to the keys of the cluster. In all modes but the first, it keeps serving. */
+  /**
+   * What happens to the keys of the cluster. In all modes but the first, it keeps serving, unless
+   * the user accepts an outage.
+   */
   public enum Mode {
     /** The records and the users fill a whole cluster. */
     CLUSTER,
@@ -113,6 +111,11 @@ public final class Restore {
     /** All records, under their own keys. */
     public Options(Mode mode, Set<RestoreRisk> risks, boolean withUsers) {
       this(mode, ByteString.EMPTY, ByteString.EMPTY, risks, withUsers);
+    }
+
+    /** The same selection, of which only the absent keys are written. */
+    public Options onlyMissing() {
+      return new Options(Mode.ONLY_MISSING, prefix, into, risks, withUsers, isExact);
     }
 
     /** Whether the saved row with this key is restored. A page goes with its head. */
@@ -195,11 +198,6 @@ public final class Restore {
     return reached;
   }
 
-  /** Whether the backup has receipts of idempotent transactions outside the chosen keys. */
-  public boolean hasLeftOutReceipts() {
-    return hasLeftOutReceipts;
-  }
-
   /** Restores {@code backup}, followed by {@code sequel}. */
   public void run(SavedBackup backup, Sequel sequel) throws IOException {
     run(backup, sequel, Optional.empty());
@@ -239,6 +237,19 @@ public final class Restore {
     RestoredReceipts receipts =
         new RestoredReceipts(client, seams, clock, writer, options, preview);
     receipts.begin(backup, sequel);
+    change(backup, changes, destination, real, receipts);
+  }
+
+  /**
+   * Carries out a restore that has passed its checks. In a dry run, {@code real} is not written.
+   */
+  private void change(
+      SavedBackup backup,
+      Sequel changes,
+      Destination destination,
+      Destination real,
+      RestoredReceipts receipts)
+      throws IOException {
     recorder.accept(OptionalLong.empty());
     try {
       destination.begin();
@@ -256,6 +267,9 @@ public final class Restore {
         receipts.end();
         recorder.accept(OptionalLong.of(destination.touched(records) + writer.deleted()));
       }
+    } catch (CopyFailure refusal) {
+      seams.awaitAtMost(destination.abandon().thenApply(any -> true), ABANDON_TIME);
+      throw refusal;
     } catch (FlotillaException | IOException failure) {
       if (preview.isPresent()) {
         seams.warn(destination.unfinished());
@@ -303,21 +317,35 @@ public final class Restore {
     seams
         .awaitAtMost(client.reservations().role(), ROLE_TIME)
         .map(ClusterRole::of)
-        .filter(ClusterRole::isSecondary)
-        .ifPresent(
-            role -> {
-              throw CopyFailure.refused(
-                  "the cluster is %s, so nothing was changed; name its primary with --endpoints",
-                  role.words());
-            });
+        .ifPresent(Restore::refuseSecondary);
+  }
+
+  static void refuseSecondary(ClusterRole role) {
+    if (role.isSecondary()) {
+      throw CopyFailure.refused(
+          "the cluster is %s, so nothing was changed; name its primary with --endpoints",
+          role.words());
+    }
   }
 
   private Destination destination(SavedBackup backup, Optional<Replay> replay) {
     return switch (options.mode()) {
       case CLUSTER -> new ClusterDestination(client, seams, writer, options, backup, replay);
-      case REPLACE -> new PrefixDestination(client, seams, writer, options, backup, collections);
+      case REPLACE -> replacing(backup);
       case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, clock, writer, options);
     };
+  }
+
+  private Destination replacing(SavedBackup backup) {
+    SurplusKeys surplus = new SurplusKeys(client, seams, options.target(), backup, collections);
+    if (options.accepts(RestoreRisk.OUTAGE) && options.prefix().isEmpty()) {
+      Optional<String> obstacle = new Reserving(client, seams).obstacle();
+      if (obstacle.isEmpty()) {
+        return new ClosedDestination(client, seams, surplus, writer.salt());
+      }
+      seams.warn(obstacle.get() + ", so clients are not kept out");
+    }
+    return new PrefixDestination(client, seams, writer, surplus);
   }
 
   /** A prefix without any record is more likely a mistake than a wish. */
@@ -332,7 +360,9 @@ public final class Restore {
         backup,
         options.isExact() ? "name" : "prefix",
         reached.map(cut -> " at " + cut.time()).orElse(""),
-        options.mode() == Mode.REPLACE ? "; --accept-empty deletes the cluster's " + deleted : "");
+        options.mode() == Mode.REPLACE
+            ? "; --accept-empty with --replace deletes the cluster's " + deleted
+            : "");
   }
 
   private void check(SavedBackup backup) throws IOException {
@@ -447,9 +477,6 @@ public final class Restore {
     source.write(
         saved -> {
           writer.renewal().ifPresent(seams::await);
-          if (saved.key().startsWith(RECEIPTS) && !options.chooses(saved.key())) {
-            hasLeftOutReceipts = true;
-          }
           // Where clients work, the key of an old lock would block them, or replace a holder's key.
           if (options.chooses(saved.key())
               && (destination.isReserved() || !LockKeys.is(saved.key()))

@@ -7,5 +7,7 @@ public enum RestoreRisk {
   /** It writes a whole backup into a cluster that holds data. */
   OVERWRITE,
   /** It deletes all keys of a prefix, because the backup has none of them. */
-  EMPTY_BACKUP
+  EMPTY_BACKUP,
+  /** It closes a running cluster to all clients while it replaces all keys. */
+  OUTAGE
 }

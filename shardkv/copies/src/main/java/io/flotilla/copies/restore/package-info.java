@@ -8,12 +8,16 @@
  * ├ LostHistoryCheck        notices that the archive ends in a lost history
  * ├ BrokenCollectionFilter  keeps broken collections away from live keys
  * │ └ ArchivedCollections   finds those that the archive breaks, also for a check of the series
+ * ├ RestoredReceipts        takes the receipts of a prefix's work back with it
+ * ├ Reserving               keeps other writers, or all clients, out of the cluster
  * ├ LiveDeadlines           what the keys with a sliding TTL keep
  * └ BatchSender             sends the records to a destination
  * Destination               where the records go
  * ├ ClusterDestination      a whole cluster, which it reserves
  * │ └ RestoredParts         what a repeated restore can leave out
  * ├ PrefixDestination       a prefix whose other keys it deletes
+ * │ └ SurplusKeys           those keys
+ * ├ ClosedDestination       the same for all keys, in a closed cluster
  * ├ AddingDestination       a new prefix, or the missing keys
  * │ └ KeptCollections       what a restore of missing keys must warn of
  * └ RestorePreview          a dry run, which only compares

@@ -20,6 +20,9 @@ public final class RestoreRefusals {
 
   /** The refusal of a get, a scan, a look or a vote; empty if it may be answered. */
   public static Optional<Outcome> ofRead(KvMachine machine, Operation read) {
+    if (read.getOfRestore() || read.getScan().getOfRestore()) {
+      return Optional.empty();
+    }
     // A restore writes only while it holds all shards, so any one of them can tell.
     return read.hasScan()
         ? read.getScan().getShardsList().stream()
@@ -37,7 +40,8 @@ public final class RestoreRefusals {
   /** Gives the reason for such an abort, after which the caller would try until its deadline. */
   public static Outcome explained(KvMachine machine, Operation write, Outcome outcome) {
     boolean isForced =
-        outcome.getDecide().getOutcome() == TransactionOutcome.ABORTED
+        outcome.hasDecide()
+            && outcome.getDecide().getOutcome() == TransactionOutcome.ABORTED
             && write.getDecide().getVotes() != TransactionOutcome.ABORTED;
     return isForced ? refusal(machine, write.getShard()).orElse(outcome) : outcome;
   }

@@ -190,7 +190,9 @@ final class Restores {
     Restore.Options options =
         new Restore.Options(
             isFirst ? Restore.Mode.CLUSTER : Restore.Mode.REPLACE,
-            EnumSet.of(RestoreRisk.EMPTY_BACKUP),
+            random.nextBoolean()
+                ? EnumSet.of(RestoreRisk.EMPTY_BACKUP, RestoreRisk.OUTAGE)
+                : EnumSet.of(RestoreRisk.EMPTY_BACKUP),
             /* withUsers= */ false);
     List<Cut> reached = new ArrayList<>();
     Series.Work work =

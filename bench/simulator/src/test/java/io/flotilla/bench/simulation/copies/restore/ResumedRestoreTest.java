@@ -3,7 +3,9 @@ package io.flotilla.bench.simulation.copies.restore;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -11,12 +13,15 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.backup.CopyScene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.Transaction;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.restore.Restore;
+import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.copies.storage.Upload;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.service.replica.OpenGroup;
@@ -24,6 +29,7 @@ import io.flotilla.sim.SimDisk;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
+import io.flotilla.v1.ScanRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -31,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +54,7 @@ final class ResumedRestoreTest {
       new SimCluster(
           scene.simulation, ClusterConfig.smallest().with(1, 2).withShards(16), "restored-");
   private final Map<String, byte[]> files = new TreeMap<>();
+  private Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), false);
   private int restores;
 
   ResumedRestoreTest() {
@@ -66,6 +74,83 @@ final class ResumedRestoreTest {
     assertThat(rows(target.operator()))
         .as("some keep their versions")
         .containsAnyElementsOf(before);
+  }
+
+  @Test
+  void noReadSeesAPartOfTheKeys() {
+    killNearTheEnd();
+    assertReadsAreRefused();
+
+    complete();
+    assertThat(scene.await(target.operator().get("key-1"))).isPresent();
+  }
+
+  @Test
+  void aRepetitionWithOverwriteKeepsReadersOutToo() {
+    killNearTheEnd();
+    options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(RestoreRisk.OVERWRITE), false);
+    killOnceReserved();
+
+    assertReadsAreRefused();
+  }
+
+  @Test
+  void anOverwriteOfLiveKeysKeepsServing() {
+    scene.await(target.operator().put("live", "1"));
+    options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(RestoreRisk.OVERWRITE), false);
+    killNearTheEnd();
+
+    assertThat(scene.await(target.operator().get("live"))).isPresent();
+  }
+
+  @Test
+  void aReplacementOfAllKeysKeepsReadersOutUntilItIsRepeated() {
+    scene.await(target.operator().put("key-1", "newer"));
+    scene.await(target.operator().put("surplus", "newer"));
+    options = new Restore.Options(Restore.Mode.REPLACE, Set.of(RestoreRisk.OUTAGE), false);
+    killNearTheEnd();
+    assertReadsAreRefused();
+
+    complete();
+  }
+
+  @Test
+  void aRefusedReplacementOpensTheClusterAgain() {
+    scene.await(scene.client.deleteRange(Range.prefix("key-")));
+    scene.backUp();
+    scene.await(target.operator().put("live", "1"));
+    options = new Restore.Options(Restore.Mode.REPLACE, Set.of(RestoreRisk.OUTAGE), false);
+
+    assertThat(fail(process -> {})).hasMessageContaining("--accept-empty");
+    assertThat(scene.await(target.operator().get("live"))).isPresent();
+  }
+
+  private void killOnceReserved() {
+    long earlier = look().writer();
+    SimProcess process = start(any -> {});
+    while (look().shards().stream().anyMatch(shard -> shard.getWriter() == earlier)) {
+      assertThat(process.isRunning()).isTrue();
+    }
+    process.kill();
+  }
+
+  private void assertReadsAreRefused() {
+    FlotillaClient reader = target.operator();
+    for (int i = 0; i < KEYS; i += KEYS / 10) {
+      ByteString key = copyFromUtf8("key-" + i);
+      Transaction ifPresent = Transaction.when(Transaction.present(key));
+      for (CompletableFuture<?> read :
+          List.of(
+              reader.get(key),
+              reader.getResponse(key, ReadLevel.STALE),
+              reader.count(Range.all()),
+              reader.scan(Range.all()),
+              reader.transact(ifPresent),
+              reader.transact(ifPresent.then(Transaction.delete(key))),
+              reader.transact(ifPresent.then(Transaction.delete(copyFromUtf8("other")))))) {
+        assertThatThrownBy(() -> scene.await(read)).hasMessageContaining("is being restored");
+      }
+    }
   }
 
   @Test
@@ -151,7 +236,6 @@ final class ResumedRestoreTest {
 
   private SimProcess start(Meddling meddling) {
     SimProcess process = new SimProcess(scene.simulation, "restore-" + ++restores);
-    Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), false);
     Restore restore = new Restore(target.client(process.name(), TIMEOUT), process, options);
     restore.observe(
         keys -> {
@@ -205,7 +289,8 @@ final class ResumedRestoreTest {
   }
 
   private List<KeyValue> rows(FlotillaClient client) {
-    return scene.await(client.scan(Range.all().pageSize(2 * KEYS).request())).getRowsList();
+    ScanRequest all = Range.all().pageSize(2 * KEYS).request();
+    return scene.await(client.scan(all.toBuilder().setOfRestore(true).build())).getRowsList();
   }
 
   private List<String> pairs(FlotillaClient client) {

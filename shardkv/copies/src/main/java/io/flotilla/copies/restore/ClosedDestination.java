@@ -1,0 +1,106 @@
+package io.flotilla.copies.restore;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.ClusterRole;
+import io.flotilla.client.reserve.ReservationSnapshot;
+import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.line.JsonLine;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ReservationResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * All keys of a running cluster, which is closed to readers and writers meanwhile. They would
+ * otherwise find a mixture of two moments, also long after an interrupted restore.
+ */
+final class ClosedDestination implements Destination {
+  /** No {@link ClusterDestination} has this name, so none takes this restore for its own. */
+  private static final ByteString NAME = ByteString.copyFromUtf8("replace-all");
+
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final SurplusKeys surplus;
+
+  /** A live collection may have the saved id, and pages that its saved head does not name. */
+  private final long salt;
+
+  private Optional<ReservedWriter> writer = Optional.empty();
+  private List<Long> positions = List.of();
+
+  /** Whether this run or an earlier one may have changed a key. */
+  private volatile boolean isMixed;
+
+  ClosedDestination(FlotillaClient client, CopySeams seams, SurplusKeys surplus, long salt) {
+    this.client = client;
+    this.seams = seams;
+    this.surplus = surplus;
+    this.salt = salt;
+  }
+
+  @Override
+  public void begin() {
+    ReservationSnapshot seen = seams.await(client.reservations().look());
+    Restore.refuseSecondary(seen.role());
+    isMixed = seen.role() == ClusterRole.RESTORING;
+    writer = Optional.of(new Reserving(client, seams).reserve(seen, 0, /* closes= */ true));
+    seams.await(writer.get().remember(NAME, 0, /* isReached= */ false));
+    positions =
+        seams.await(client.reservations().look()).shards().stream()
+            .map(ReservationResponse::getCounter)
+            .toList();
+  }
+
+  @Override
+  public boolean replacesLiveKeys() {
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
+    isMixed = true;
+    return writer
+        .orElseThrow()
+        .write(changes.stream().map(each -> each.salted(salt).toRow()).toList());
+  }
+
+  @Override
+  public void end() {
+    surplus.delete(key -> positions.get(KeySlot.shard(key, positions.size())), this::delete);
+    seams.await(writer.orElseThrow().release(0));
+  }
+
+  @Override
+  public long touched(long records) {
+    return records + surplus.deleted();
+  }
+
+  @Override
+  public CompletableFuture<?> abandon() {
+    return writer
+        .filter(any -> !isMixed)
+        .map(unused -> unused.release(0))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  @Override
+  public String unfinished() {
+    return "the cluster may be restored in part and then rejects its clients, so run the command again";
+  }
+
+  private long delete(List<KeyValue> rows) {
+    if (!rows.isEmpty()) {
+      seams.await(
+          write(
+              rows.stream()
+                  .map(row -> new JsonLine.Change(row.getKey(), Optional.empty()))
+                  .toList()));
+    }
+    return rows.size();
+  }
+}

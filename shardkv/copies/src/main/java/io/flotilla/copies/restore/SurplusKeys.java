@@ -1,0 +1,78 @@
+package io.flotilla.copies.restore;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.text.Plural;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.WriteVersions;
+import io.flotilla.copies.backup.SavedBackup;
+import io.flotilla.v1.KeyValue;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * The live keys that the backup lacks. Once all records are written, they are those that were last
+ * written before the restore. A key with a lease stays. One thread.
+ */
+final class SurplusKeys {
+  private final FlotillaClient client;
+  private final CopySeams seams;
+  private final Range keys;
+  private final SavedBackup backup;
+  private final BrokenCollectionFilter collections;
+  private long deleted;
+
+  /** Whether a key has changed between its scan and its deletion, which may have been a rewrite. */
+  private boolean hasMissed;
+
+  SurplusKeys(
+      FlotillaClient client,
+      CopySeams seams,
+      Range keys,
+      SavedBackup backup,
+      BrokenCollectionFilter collections) {
+    this.client = client;
+    this.seams = seams;
+    this.keys = keys;
+    this.backup = backup;
+    this.collections = collections;
+  }
+
+  /**
+   * Deletes them all.
+   *
+   * @param before the position of a key's shard before the restore's first write
+   * @param deleter deletes the rows that are unchanged, and counts them
+   */
+  void delete(ToLongFunction<ByteString> before, ToLongFunction<List<KeyValue>> deleter) {
+    if (backup.manifest().lacksShards()) {
+      seams.warn("no key was deleted, because the backup lacks some shards");
+      return;
+    }
+    do {
+      hasMissed = false;
+      // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
+      Destination.scanKeys(client, seams, keys, rows -> deleteOld(rows, before, deleter));
+    } while (hasMissed);
+    seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
+  }
+
+  long deleted() {
+    return deleted;
+  }
+
+  private void deleteOld(
+      List<KeyValue> rows,
+      ToLongFunction<ByteString> before,
+      ToLongFunction<List<KeyValue>> deleter) {
+    List<KeyValue> old =
+        rows.stream()
+            .filter(row -> row.getLease() == 0 && !collections.isLeftOut(row.getKey()))
+            .filter(row -> WriteVersions.writtenVersion(row) <= before.applyAsLong(row.getKey()))
+            .toList();
+    long done = deleter.applyAsLong(old);
+    deleted += done;
+    hasMissed |= done < old.size();
+  }
+}
