@@ -149,7 +149,7 @@ final class Backups {
         new ArrayList<>(List.of("ctl", "restore", "--endpoints=" + spare, TIMEOUT));
     command.addAll(List.of(source));
     if (isSpareFilled) {
-      command.add("--prefix=" + Banks.PREFIX);
+      command.addAll(List.of("--prefix=" + Banks.PREFIX, "--replace"));
     }
     isSpareFilled = true;
     Toolbox.Outcome restore = tools.flotilla(command.toArray(String[]::new));
