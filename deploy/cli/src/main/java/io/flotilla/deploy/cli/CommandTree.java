@@ -359,7 +359,7 @@ public final class CommandTree implements Commands {
     }
     if (failure instanceof FlotillaException refused) {
       shell.error(oneLine(withAdvice(refused)));
-      return Exit.of(refused.code());
+      return Exit.of(refused);
     }
     if (failure instanceof IOException refused) {
       shell.error("cannot read or write: " + Reasons.of(refused));

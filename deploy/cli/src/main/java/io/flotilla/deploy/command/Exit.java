@@ -1,6 +1,7 @@
 package io.flotilla.deploy.command;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.reserve.ClusterRole;
 
 /** The exit codes of every command, and nothing else is ever returned. */
 public final class Exit {
@@ -23,6 +24,14 @@ public final class Exit {
   public static final int UNDECIDED = 5;
 
   private Exit() {}
+
+  /** The exit code for a call on keys. During a restore, NO would read as "the key is absent". */
+  public static int of(FlotillaException failure) {
+    boolean isRestoring =
+        failure.code() == FlotillaException.Code.RESERVED
+            && String.valueOf(failure.getMessage()).contains(ClusterRole.RESTORING.words());
+    return isRestoring ? UNAVAILABLE : of(failure.code());
+  }
 
   /** The exit code for a failed client call. */
   public static int of(FlotillaException.Code code) {

@@ -80,8 +80,7 @@ public final class TxnCommand extends DataCommand {
     } catch (FlotillaException failure) {
       if (failure.code() == FlotillaException.Code.LEASE_EXPIRED) {
         throw CommandFailure.of(
-            Exit.of(failure.code()),
-            "a lease has expired or was revoked; neither branch was applied");
+            Exit.of(failure), "a lease has expired or was revoked; neither branch was applied");
       }
       throw failure;
     }

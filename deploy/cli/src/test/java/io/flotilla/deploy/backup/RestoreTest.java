@@ -87,7 +87,7 @@ final class RestoreTest {
           .hasMessageContainingAll("the bucket is gone", "rejects its clients");
 
       assertThat(target.run("put", "k", "v").err()).contains("restore");
-      assertThat(target.run("get", "a/1").err()).contains("is being restored");
+      assertThat(target.run("get", "a/1").exit()).as("neither found nor absent").isEqualTo(3);
       assertThat(target.run("ctl", "status").out()).contains("being restored");
       assertThat(target.run("ctl", "restore", other).err()).contains("a part of another restore");
 
@@ -400,6 +400,8 @@ final class RestoreTest {
           .contains("restored 2 users", "keeps its own", "[admin]");
       assertThat(secure(target, "target", ada, "get a/1").out()).isEqualTo("v");
       secure(target, "target", ada, "put a/1 w").refused("role write");
+      assertThat(secure(target, "target", ada, "ctl restore " + saved).err())
+          .contains("log in as an admin, or give --overwrite");
     }
     assertThat(old.run("ctl", "restore", saved, "--overwrite").succeeded().err())
         .contains("3 users are not restored, because users need TLS");

@@ -101,7 +101,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
       return "this cluster is DEMOTED, and takes no writes";
     }
     if (!isStandby()) {
-      return "this cluster is being restored, and rejects other writes";
+      return "this cluster is being restored, and rejects writes and maybe reads";
     }
     if (isBeingPromoted()) {
       return "this cluster is in an UNFINISHED promotion, and rejects some or all writes";

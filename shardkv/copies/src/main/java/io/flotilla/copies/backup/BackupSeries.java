@@ -171,10 +171,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     for (String name : names(parent)) {
       Place home = parent.child(name);
       if (!Checksums.isIn(home)) {
-        // In a bucket, such a backup may still be running.
-        if (parent.storage() instanceof Directory) {
-          reasons.add(Reasons.of(Checksums.absent(home)));
-        }
+        reasons.add(Reasons.of(Checksums.absent(home)));
       } else if (isGood(name)) {
         break;
       } else {

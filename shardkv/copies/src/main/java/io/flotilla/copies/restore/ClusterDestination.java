@@ -139,6 +139,13 @@ final class ClusterDestination implements Destination {
       return Optional.of(standing);
     }
     if (!options.accepts(RestoreRisk.OVERWRITE)
+        && whyNotReserved.get().equals(Reserving.NO_ADMIN)) {
+      throw CopyFailure.refused(
+          "%s, so the restore could neither keep clients out, nor raise the versions, nor bring"
+              + " back the users; log in as an admin, or give --overwrite to write only the keys",
+          Reserving.NO_ADMIN);
+    }
+    if (!options.accepts(RestoreRisk.OVERWRITE)
         && !seams.await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
       throw holdsData();
     }

@@ -11,6 +11,8 @@ import java.util.Optional;
 
 /** Reserves a cluster for a restore. */
 record Reserving(FlotillaClient client, CopySeams seams) {
+  static final String NO_ADMIN = "you are not an admin of the cluster";
+
   /** Why this caller cannot reserve the cluster; empty if it can. */
   Optional<String> obstacle() {
     try {
@@ -23,7 +25,7 @@ record Reserving(FlotillaClient client, CopySeams seams) {
       if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
         throw refused;
       }
-      return Optional.of("you are not an admin of the cluster");
+      return Optional.of(NO_ADMIN);
     }
   }
 
