@@ -12,6 +12,7 @@ import io.flotilla.bench.simulation.copies.backup.CopyScene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.backup.BackupSeries;
@@ -19,6 +20,7 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ScanRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -361,7 +363,8 @@ final class LiveRestoreTest {
         };
     SimProcess first = scene.start(whole(other, Set.of(), unreadable));
     scene.until("the restore ends", () -> !first.isRunning());
-    assertThat(scene.await(other.get(key))).isPresent();
+    ScanRequest written = Range.prefix(key).request().toBuilder().setOfRestore(true).build();
+    assertThat(scene.await(other.scan(written)).getRowsList()).hasSize(1);
 
     JsonLine.Change expired = new JsonLine.Change(key, Optional.of(copyFromUtf8("saved")), 1);
     scene.run(whole(other, Set.of(RestoreRisk.OVERWRITE), sink -> sink.write(expired)));
