@@ -204,7 +204,7 @@ public final class TransactionRun implements PendingWork.Work {
     readBytes += outcome.hasRefusal() ? UNFIT_BYTES : 0;
     if (readBytes > TransactionLimits.TOTAL_BYTES_MAX) {
       fail(new FlotillaException(Code.INVALID_ARGUMENT, TransactionLimits.READS_TOO_LARGE));
-    } else if (readBytes > TransactionLimits.BYTES_MAX && !hasRoom.test(readBytes)) {
+    } else if (readBytes > 0 && !hasRoom.test(readBytes)) {
       fail(new FlotillaException(withoutRoom, CallerMemory.FULL.message()));
     }
     return !isOver;

@@ -41,7 +41,10 @@ final class BatchConnection implements RpcStream.Listener {
   private static final int FRAME_BYTES = 1 << 20;
 
   /** The limit on read results buffered for a slow client. */
-  private static final long UNSENT_READ_BYTES_MAX = 64L << 20;
+  static final long UNSENT_READ_BYTES_MAX = 64L << 20;
+
+  /** The same for a client inside the node, whose stream no budget counts. */
+  static final long LOCAL_READ_BYTES_MAX = 8L << 20;
 
   /** Adds headroom for all small outcomes that may be outstanding. */
   private static final long UNSENT_BYTES_MAX = UNSENT_READ_BYTES_MAX + (16L << 20);
@@ -58,6 +61,7 @@ final class BatchConnection implements RpcStream.Listener {
   private final RpcStream stream;
   private final String cluster;
   private final CallerMemory memory;
+  private final long readBytesMax;
   private final EventLoop loop;
 
   private final Backlogs backlogs;
@@ -86,6 +90,7 @@ final class BatchConnection implements RpcStream.Listener {
 
   BatchConnection(
       RpcStream stream,
+      long readBytesMax,
       String cluster,
       EventLoop loop,
       Backlogs backlogs,
@@ -95,6 +100,7 @@ final class BatchConnection implements RpcStream.Listener {
     this.stream = stream;
     this.cluster = cluster;
     this.memory = stream.memory();
+    this.readBytesMax = readBytesMax;
     this.loop = loop;
 
     this.backlogs = backlogs;
@@ -289,7 +295,7 @@ final class BatchConnection implements RpcStream.Listener {
    */
   private boolean fits(Outcome outcome) {
     return !ReadResults.isRefusable(outcome)
-        || (outboxBytes + outcome.getSerializedSize() <= UNSENT_READ_BYTES_MAX
+        || (outboxBytes + outcome.getSerializedSize() <= readBytesMax
             && ReadResults.fits(outcome, memory));
   }
 

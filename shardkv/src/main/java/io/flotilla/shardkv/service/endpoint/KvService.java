@@ -88,7 +88,7 @@ public final class KvService {
 
   /** Binds every method of the service except OpenSession. */
   public void bind(LoopServer server) {
-    server.bindStream(Kv.BATCH, this::accept);
+    server.bindStream(Kv.BATCH, stream -> accept(stream, BatchConnection.UNSENT_READ_BYTES_MAX));
     Map<Operation.RequestCase, Method<?, ?>> unary = UnaryCalls.methods();
     unary.forEach(
         (kind, method) ->
@@ -103,11 +103,13 @@ public final class KvService {
 
   /** The network for a client on this node's loop, whose own address is {@code self}. */
   public Rpc withoutSocketTo(String self) {
-    return new LocalBatches(rpc, self, this::accept);
+    return new LocalBatches(
+        rpc, self, stream -> accept(stream, BatchConnection.LOCAL_READ_BYTES_MAX));
   }
 
-  private RpcStream.Listener accept(RpcStream stream) {
-    return new BatchConnection(stream, cluster, loop, backlogs, nodeState.stats(), observer);
+  private RpcStream.Listener accept(RpcStream stream, long readBytesMax) {
+    return new BatchConnection(
+        stream, readBytesMax, cluster, loop, backlogs, nodeState.stats(), observer);
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {

@@ -91,7 +91,7 @@ public final class Commit {
       return;
     }
     // Writes that depend on no row, such as those of SET and MSET, save the read.
-    Shortcuts.start(jobs.inTime(), jobs.all)
+    Shortcuts.start(jobs.inTime(), jobs.all, jobs.held)
         .ifPresentOrElse(
             replies -> store.when(replies, this::shortcutEnded, this::shortcutFailed), this::run);
   }
@@ -106,6 +106,7 @@ public final class Commit {
 
   private void shortcutFailed(FlotillaException failure) {
     if (failure.code() == Code.INVALID_ARGUMENT) {
+      jobs.held.release();
       run();
     } else {
       end.failAll(failure);
@@ -177,6 +178,10 @@ public final class Commit {
         rows.keysRead().stream().filter(key -> hasPages(rows.read(key))).toList();
     if (paged.isEmpty()) {
       follow(draft);
+      return;
+    }
+    // The draft stays in memory while the commit waits for its priority.
+    if (!end.holds(draft)) {
       return;
     }
     priorities.end();

@@ -52,13 +52,22 @@ final class CommitEnd {
     } else if (IntStream.range(1, replies.size())
         .anyMatch(i -> jobs.all.get(i).lacksRoomFor(replies.get(i)))) {
       handBack();
-    } else if (!jobs.held.raiseTo(draft.madeBytes(jobs.all))) {
-      fail(replies.size(), HeldValues.noRoom());
-    } else {
+    } else if (holds(draft)) {
       draft.rows().attempt().ifPresent(attempt -> missing = List.copyOf(attempt.missing()));
       return true;
     }
     return false;
+  }
+
+  /**
+   * Counts the memory of a draft, and returns whether it may be kept. If not, the commit has ended.
+   */
+  boolean holds(Draft draft) {
+    boolean fits = jobs.held.raiseTo(draft.madeBytes(jobs.all));
+    if (!fits) {
+      fail(draft.replies().size(), jobs.held.refusal());
+    }
+    return fits;
   }
 
   /** Returns whether a job has a {@linkplain Job#veto veto}. If so, the commit has ended. */

@@ -11,9 +11,12 @@ import io.flotilla.shardkv.redis.rows.ScriptAttempt;
 import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The jobs that share a {@link Commit}, their keys and their memory. Owned by the loop. */
@@ -40,7 +43,9 @@ final class CommitJobs {
     this.store = store;
     this.all = all;
     this.keys = Job.keysOf(all);
-    this.held = new HeldValues(all.get(0).caller().memory());
+    this.held =
+        new HeldValues(
+            all.get(0).caller().memory(), store.node().options().workLimit().heldBytes());
   }
 
   /** The job with the earliest deadline. */
@@ -51,6 +56,16 @@ final class CommitJobs {
   /** The keys of the jobs, and those that a script has used in its last run. */
   List<ByteString> keys() {
     return keys;
+  }
+
+  /** The keys whose values the jobs may look at. A script may look at any. */
+  Predicate<ByteString> valueKeys() {
+    if (hasScript()) {
+      return key -> true;
+    }
+    Set<ByteString> wanted = new LinkedHashSet<>();
+    all.forEach(job -> wanted.addAll(job.valueKeys()));
+    return wanted::contains;
   }
 
   void lostAt(ByteString key) {

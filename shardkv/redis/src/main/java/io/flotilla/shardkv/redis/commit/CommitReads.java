@@ -10,9 +10,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.rows.KnownPages;
 import io.flotilla.shardkv.redis.rows.PageCache.Name;
 import io.flotilla.shardkv.redis.rows.Rows;
-import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
-import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
@@ -27,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -93,9 +92,8 @@ final class CommitReads {
 
   private void read(List<ByteString> all, Runnable then) {
     List<ByteString> keys = all.subList(0, Math.min(all.size(), ROWS_AT_ONCE));
-    boolean needsValues = jobs.all.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
     store.when(
-        getAll(keys, needsValues, isUnconfirmed),
+        getAll(keys, jobs.valueKeys(), isUnconfirmed),
         outcomes -> {
           for (int i = 0; i < keys.size(); i++) {
             stored.put(keys.get(i), outcomes.get(i).getGet());
@@ -110,15 +108,15 @@ final class CommitReads {
   }
 
   private CompletableFuture<List<Outcome>> getAll(
-      List<ByteString> keys, boolean needsValues, boolean mayBeOutdated) {
+      List<ByteString> keys, Predicate<ByteString> needsValue, boolean mayBeOutdated) {
     Store inTime = jobs.inTime();
     List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
     for (ByteString key : keys) {
       Operation.Builder get =
-          needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
-      gets.add(jobs.held.counting(inTime.call(key, get.setUnconfirmed(mayBeOutdated))));
+          needsValue.test(key) ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key);
+      gets.add(inTime.call(key, get.setUnconfirmed(mayBeOutdated)));
     }
-    return Futures.all(gets);
+    return jobs.held.counting(gets);
   }
 
   /**
@@ -127,7 +125,7 @@ final class CommitReads {
    */
   void addPages(Rows rows, Runnable then, Runnable onConflict) {
     if (!jobs.held.raiseTo(rows.pageBytes())) {
-      failed.accept(HeldValues.noRoom());
+      failed.accept(jobs.held.refusal());
       return;
     }
     pages.beginRound();
@@ -165,7 +163,7 @@ final class CommitReads {
   private void fetch(List<Name> names, boolean mayBeOutdated, Consumer<List<Name>> then) {
     List<ByteString> keys = names.stream().map(name -> name.key().bytes()).toList();
     store.when(
-        getAll(keys, /* needsValues= */ true, mayBeOutdated),
+        getAll(keys, key -> true, mayBeOutdated),
         outcomes -> {
           List<Name> wrong = new ArrayList<>();
           for (int i = 0; i < names.size(); i++) {

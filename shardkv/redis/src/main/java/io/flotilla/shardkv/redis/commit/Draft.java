@@ -32,6 +32,12 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
   private static final long REPLY_BYTES_MAX = 1 << 20;
 
   /**
+   * The same for all connections. Each asks for room before any reply is encoded, so these bytes
+   * must fit between the port's refusing and its closing of connections.
+   */
+  private static final long ALL_REPLY_BYTES_MAX = 4 << 20;
+
+  /**
    * @param unchanged makes the rows as they are before the first job
    */
   static Draft of(List<Job> jobs, Supplier<Rows> unchanged) {
@@ -66,9 +72,12 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
     List<Reply> replies = new ArrayList<>(jobs.size());
     Passing passing = new Passing();
     Map<Object, Long> replyBytes = new LinkedHashMap<>();
+    long allReplyBytes = 0;
     int sharing = 1;
     for (Job job : jobs) {
-      boolean hasEnough = replyBytes.getOrDefault(job.caller().connection(), 0L) > REPLY_BYTES_MAX;
+      boolean hasEnough =
+          allReplyBytes > ALL_REPLY_BYTES_MAX
+              || replyBytes.getOrDefault(job.caller().connection(), 0L) > REPLY_BYTES_MAX;
       // The connection must learn of a refusal before a DEL runs that relies on that command.
       boolean followsRefusal =
           !replies.isEmpty() && Reply.isRefusal(replies.get(replies.size() - 1));
@@ -91,7 +100,9 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
       if (rows.isLarge() || rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
         break;
       }
-      replyBytes.merge(job.caller().connection(), ReplyWriter.bytesMax(reply), Long::sum);
+      long bytes = ReplyWriter.bytesMax(reply);
+      allReplyBytes += bytes;
+      replyBytes.merge(job.caller().connection(), bytes, Long::sum);
       passing.follow(job, rows);
       // SAFETY redis-created-keys-are-written: a WATCH would miss a key that came and went
       if (!passing.gone.isEmpty()) {
@@ -117,12 +128,13 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
 
   /**
    * The bytes of the pages, and of the writes and replies beyond those of the requests, which the
-   * connection counts. A read's single value was counted when it arrived.
+   * connection counts. A read's single value was counted when it arrived. A write counts twice,
+   * because a leader on this node holds a copy of it that no other budget counts.
    */
   long madeBytes(List<Job> jobs) {
     long pageBytes =
         plan.isStaged ? Math.max(rows.pageBytes(), plan.bytes()) : rows.pageBytes() + plan.bytes();
-    long bytes = pageBytes + rows.writtenBytes();
+    long bytes = pageBytes + 2 * rows.writtenBytes();
     for (int i = 0; i < replies.size(); i++) {
       Job job = jobs.get(i);
       if (!job.isRead() || replies.get(i) instanceof Reply.Aggregate) {

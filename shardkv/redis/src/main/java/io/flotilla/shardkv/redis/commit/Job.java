@@ -120,6 +120,14 @@ public record Job(
         : caller.memory.vetoOn(rule.command(), request);
   }
 
+  /** The keys whose values it needs, unless it has a script. */
+  List<ByteString> valueKeys() {
+    if (rule.function() instanceof Multi.Exec exec) {
+      return exec.commands().valueKeys();
+    }
+    return rule.needs() == Rule.Needs.HEAD ? List.of() : keys;
+  }
+
   /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
   public Optional<WatchedKeys> absent() {
     return guards.filter(WatchedKeys::hasAbsentKeys);

@@ -155,6 +155,14 @@ public final class Multi {
         .toList();
   }
 
+  /** The keys of those commands that need more than a head. */
+  List<ByteString> valueKeys() {
+    return steps.stream()
+        .filter(step -> step.rule().needs() != Rule.Needs.HEAD)
+        .flatMap(step -> step.rule().command().keys(step.request()).stream())
+        .toList();
+  }
+
   /** The keys of the commands, and the watched ones. */
   public List<ByteString> keys() {
     return List.copyOf(keys);

@@ -8,7 +8,6 @@ import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
 import io.flotilla.shardkv.redis.script.ScriptLanes;
 import io.flotilla.shardkv.redis.script.ScriptLanes.Lane;
-import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.shardkv.service.call.Sender;
 import java.util.LinkedHashMap;
@@ -110,7 +109,7 @@ final class ScriptRuns {
     } else if (draft.rows().lacksPages()) {
       then.accept(draft);
     } else if (!jobs.held.raiseTo(listings.bytes())) {
-      end.failAll(HeldValues.noRoom());
+      end.failAll(jobs.held.refusal());
     } else if (attempt.lackingListing().isPresent() && lane != Lane.SLOW) {
       // A listing asks every shard, for which the other commands on these keys must not wait.
       onSlow.run();

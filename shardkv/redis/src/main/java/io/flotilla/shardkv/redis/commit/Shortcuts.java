@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.commands.Expiries;
@@ -13,6 +14,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.Deadline;
 import io.flotilla.shardkv.redis.rows.Rows;
 import io.flotilla.shardkv.redis.rows.Rule;
+import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.KeyValue;
@@ -37,14 +39,15 @@ final class Shortcuts {
   private Shortcuts() {}
 
   /** Starts the operation that serves all these jobs, if there is one. */
-  static Optional<CompletableFuture<List<Reply>>> start(Store store, List<Job> jobs) {
+  static Optional<CompletableFuture<List<Reply>>> start(
+      Store store, List<Job> jobs, HeldValues held) {
     try {
       List<ByteString> keys = jobs.get(0).keys();
       if (jobs.stream().allMatch(job -> isIncrement(job.rule()) && job.keys().equals(keys))) {
         return increments(store, jobs);
       }
       return jobs.size() == 1
-          ? single(store, jobs.get(0)).map(reply -> reply.thenApply(List::of))
+          ? single(store, jobs.get(0), held).map(reply -> reply.thenApply(List::of))
           : Optional.empty();
     } catch (CommandError | ArithmeticException forTheRule) {
       return Optional.empty();
@@ -90,13 +93,14 @@ final class Shortcuts {
                     Arrays.stream(sums).mapToObj(part -> Reply.of(last - total + part)).toList()));
   }
 
-  private static Optional<CompletableFuture<Reply>> single(Store store, Job job) {
+  private static Optional<CompletableFuture<Reply>> single(Store store, Job job, HeldValues held) {
     return switch (job.rule().command().name()) {
       case "del", "unlink" ->
           job.keys().size() == 1
               ? Optional.of(store.client().delete(job.keys().get(0)).thenApply(Shortcuts::count))
               : Optional.empty();
-      case "mget" -> job.keys().size() > 1 ? Optional.of(snapshot(store, job)) : Optional.empty();
+      case "mget" ->
+          job.keys().size() > 1 ? Optional.of(snapshot(store, job, held)) : Optional.empty();
       case "expire", "pexpire", "expireat", "pexpireat" -> touch(store, job.request());
       case "set" -> setIfAbsent(store, job.request());
       case "setnx" ->
@@ -105,13 +109,16 @@ final class Shortcuts {
     };
   }
 
-  /** Leaves values of over 1 MiB in all to the rule, which counts their memory. */
-  private static CompletableFuture<Reply> snapshot(Store store, Job job) {
+  /**
+   * The values count twice, because the first of two looks is kept until the second has ended.
+   * Those of over 1 MiB in all are left to the rule, which reads each once and can wait for room.
+   */
+  private static CompletableFuture<Reply> snapshot(Store store, Job job, HeldValues held) {
     return store
         .client()
         .transactWithin(
             Transaction.always().read(job.keys()),
-            bytes -> false,
+            bytes -> bytes <= TransactionLimits.BYTES_MAX && held.raiseTo(2 * bytes),
             FlotillaException.Code.INVALID_ARGUMENT)
         .thenApply(
             result -> {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
-import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
@@ -58,7 +57,7 @@ final class ManyKeys {
     this.rule = rule;
     this.request = request;
     this.caller = caller;
-    this.held = new HeldValues(caller.memory());
+    this.held = new HeldValues(caller.memory(), store.node().options().workLimit().heldBytes());
     this.done = held.releasing(done);
   }
 
@@ -81,11 +80,7 @@ final class ManyKeys {
       int from = position;
       position = Math.min(request.size(), from + CALLS_AT_ONCE);
       store.when(
-          Futures.all(
-              request.words().subList(from, position).stream()
-                  .map(this::call)
-                  .map(held::counting)
-                  .toList()),
+          held.counting(request.words().subList(from, position).stream().map(this::call).toList()),
           outcomes -> {
             outcomes.forEach(this::take);
             next();
@@ -130,7 +125,7 @@ final class ManyKeys {
             values.set(place, one.items().get(0));
             next();
           } else {
-            failed(HeldValues.noRoom());
+            failed(held.refusal());
           }
         };
     Request single = new Request(List.of(request.word(0), key), request.database());

@@ -96,7 +96,7 @@ public final class Keyspace {
 
   private void keys(Glob glob, int database, Consumer<Reply> done) {
     List<Reply> found = new ArrayList<>();
-    HeldValues held = new HeldValues(memory);
+    HeldValues held = new HeldValues(memory, KEYS_BYTES_MAX);
     Consumer<Reply> end = held.releasing(done);
     // Some libraries send a pattern with a tag only to the master of its slot.
     BitSet slots = masters.map(Masters::slots).orElseGet(Keyspace::allSlots);
@@ -111,13 +111,12 @@ public final class Keyspace {
                       .filter(key -> slots.get(KeySlot.slot(key)) && glob.matches(key))
                       .toList();
               keys.forEach(key -> found.add(Reply.of(Databases.nameOf(key, database))));
-              return held.add(keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum())
-                  && held.bytes() <= KEYS_BYTES_MAX;
+              return held.add(keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum());
             },
             () -> {
               if (held.isRefused()) {
                 end.accept(Failures.of(CallerMemory.FULL));
-              } else if (held.bytes() > KEYS_BYTES_MAX) {
+              } else if (held.isExceeded()) {
                 end.accept(
                     Refusal.BYTES.error(
                         "the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN"));

@@ -26,6 +26,9 @@ final class ShardWalk {
   /** While shards fit in one page each, up to this many are read ahead. */
   private static final int SHARDS_AT_ONCE_MAX = 16;
 
+  /** The pages that are read at once share the usual size of one. */
+  private static final int BYTES_AT_ONCE = 1 << 20;
+
   /** Takes the pages. */
   interface Visitor {
     /** Returns whether the walk goes on. */
@@ -108,6 +111,9 @@ final class ShardWalk {
       for (int shard : shards.stream().limit(width).toList()) {
         ScanRequest.Builder page =
             scan.toBuilder().addShards(shard).setAfter(pages.isEmpty() ? after : ByteString.EMPTY);
+        if (!scan.getCountOnly()) {
+          page.setLimitBytes(BYTES_AT_ONCE / width);
+        }
         pages.add(store.call(keyOf(shard), Operation.newBuilder().setScan(page)));
       }
       store.when(Futures.all(pages), this::take, failed);

@@ -9,30 +9,39 @@ import io.flotilla.base.FeatureLevel;
  *
  * @param most the work of one {@link Cost} in the slow lane, beyond which the command is refused
  * @param pageBytes the most pages that it may hold in memory
+ * @param heldBytes the most that it may hold in all: values, pages, writes and replies
  * @param copiedBytes the most that RENAME and COPY may write again
  * @param large with more work or bytes of pages than this, the command is <i>large</i>
  */
-public record WorkLimit(long most, long pageBytes, long copiedBytes, long large) {
-  /** That of the smallest heap. Only simulations choose less, so that small commands meet it. */
-  public static final WorkLimit USUAL = new WorkLimit(32 << 20, 32 << 20, 512 << 20, 4 << 20);
+public record WorkLimit(long most, long pageBytes, long heldBytes, long copiedBytes, long large) {
+  /**
+   * A port fits it to its heap. Only simulations choose less work, so that small commands meet it.
+   */
+  public static final WorkLimit USUAL =
+      new WorkLimit(32 << 20, 32 << 20, 256 << 20, 512 << 20, 4 << 20);
 
   /** Rewriting more would keep the other writers of the key waiting for too long. */
   private static final long PAGE_BYTES_MAX = 128 << 20;
 
   /** A limit under which no command is large, as below feature level 7. */
   public WorkLimit(long most) {
-    this(most, most, most / 2, Long.MAX_VALUE);
+    this(most, most, USUAL.heldBytes, most / 2, Long.MAX_VALUE);
   }
 
-  /** The limit for a port, which closes a connection that holds half of its budget for long. */
+  /**
+   * The limit for a port, which closes a connection that holds half of its budget for long, and has
+   * no room beyond three quarters. A command that can never find room must not be told to try
+   * again.
+   */
   public static WorkLimit within(long budgetBytes) {
     long pageBytes = Longs.constrainToRange(budgetBytes / 5 * 2, USUAL.pageBytes, PAGE_BYTES_MAX);
-    return new WorkLimit(USUAL.most, pageBytes, USUAL.copiedBytes, USUAL.large);
+    long heldBytes = Math.min(budgetBytes / 3 * 2, USUAL.heldBytes);
+    return new WorkLimit(USUAL.most, pageBytes, heldBytes, USUAL.copiedBytes, USUAL.large);
   }
 
   /** For simulations with tiny pages, whose small commands then take the ways of large ones. */
   public WorkLimit largeAbove(long units) {
-    return new WorkLimit(most, pageBytes, copiedBytes, units);
+    return new WorkLimit(most, pageBytes, heldBytes, copiedBytes, units);
   }
 
   public WorkLimit at(int level) {

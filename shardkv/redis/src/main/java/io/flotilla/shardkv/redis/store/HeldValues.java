@@ -2,43 +2,79 @@ package io.flotilla.shardkv.redis.store;
 
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
  * What one command has read and computed so far, counted against its connection's budget. Neither
- * has an effect, so a command that finds no room can still be refused. Owned by the loop.
+ * has an effect, so a command that finds no room or exceeds its limit can still be refused. Owned
+ * by the loop.
  */
 public final class HeldValues {
   /** So little is never refused, and is not worth the budget's lock. */
   private static final int UNCOUNTED_BYTES_MAX = 8 << 10;
 
   private final CallerMemory memory;
+  private final long bytesMax;
   private long bytes;
   private long countedBytes;
   private long readBytes;
   private boolean isRefused;
+  private boolean isExceeded;
 
-  public HeldValues(CallerMemory memory) {
+  public HeldValues(CallerMemory memory, long bytesMax) {
     this.memory = memory;
+    this.bytesMax = bytesMax;
   }
 
   public static FlotillaException noRoom() {
     return new FlotillaException(FlotillaException.Code.BUSY, CallerMemory.FULL.message());
   }
 
-  /** Counts the value of a get when it arrives. Without room, it is dropped and the get fails. */
-  public CompletableFuture<Outcome> counting(CompletableFuture<Outcome> get) {
-    return get.thenApply(
-        outcome -> {
-          readBytes += outcome.getGet().getValue().size();
-          if (!raiseTo(readBytes)) {
-            throw noRoom();
-          }
-          return outcome;
-        });
+  /** Why it has not taken more bytes. */
+  public FlotillaException refusal() {
+    return isExceeded
+        ? Requests.invalid(
+            "a command, transaction or script may hold "
+                + bytesMax
+                + " bytes of values, pages and replies with this node's heap; work in parts")
+        : noRoom();
+  }
+
+  /**
+   * Counts the value of each get when it arrives. After a refusal, the other gets are cancelled,
+   * because each would go on to read a value that nobody wants.
+   */
+  public CompletableFuture<List<Outcome>> counting(List<CompletableFuture<Outcome>> gets) {
+    List<CompletableFuture<Outcome>> counted = new ArrayList<>(gets.size());
+    for (CompletableFuture<Outcome> get : gets) {
+      counted.add(
+          get.thenApply(
+              outcome -> {
+                readBytes += outcome.getGet().getValue().size();
+                if (!raiseTo(readBytes)) {
+                  gets.forEach(other -> other.cancel(false));
+                }
+                return outcome;
+              }));
+    }
+    return Futures.all(counted)
+        .handle(
+            (outcomes, failure) -> {
+              if (isRefused || isExceeded) {
+                throw refusal();
+              } else if (failure != null) {
+                throw new CompletionException(failure);
+              }
+              return outcomes;
+            });
   }
 
   /** Counts at least so many bytes in all, and returns whether there is room. */
@@ -48,6 +84,10 @@ public final class HeldValues {
 
   /** Returns whether there is room. It asks for the sum, as it would for a reply of that size. */
   public boolean add(long more) {
+    isExceeded |= bytes + more > bytesMax;
+    if (isExceeded) {
+      return false;
+    }
     if (!isRefused && bytes + more - countedBytes > UNCOUNTED_BYTES_MAX) {
       memory.add(-countedBytes);
       isRefused = !memory.hasRoom(bytes + more);
@@ -62,6 +102,12 @@ public final class HeldValues {
     return bytes;
   }
 
+  /** Whether the command would hold more than it may, however much room there is. */
+  public boolean isExceeded() {
+    return isExceeded;
+  }
+
+  /** Whether its connection has had no room. */
   public boolean isRefused() {
     return isRefused;
   }
@@ -75,6 +121,7 @@ public final class HeldValues {
     countedBytes = 0;
     readBytes = 0;
     isRefused = false;
+    isExceeded = false;
   }
 
   /** Releases the bytes before it passes the reply on, which is counted by itself. */

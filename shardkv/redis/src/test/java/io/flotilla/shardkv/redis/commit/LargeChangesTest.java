@@ -38,7 +38,7 @@ class LargeChangesTest {
           return Reply.OK;
         },
         "k");
-    port.limit = new WorkLimit(32 << 20, 8 << 20, 0, 4 << 20);
+    port.limit = new WorkLimit(32 << 20, 8 << 20, 256 << 20, 0, 4 << 20);
     assertThat(call("ZREMRANGEBYRANK k 0 999999").toString())
         .contains("8388608 bytes", "the key is 'k'");
     assertThat(port.pagesRead).isLessThan(300);
