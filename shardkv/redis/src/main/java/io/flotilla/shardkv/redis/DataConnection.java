@@ -31,9 +31,10 @@ public interface DataConnection {
    * Queues a command that uses no data, such as PING. EXEC calls {@code command} once if it
    * commits.
    *
+   * @param example like the reply that it will give, for which memory is counted from now on
    * @return QUEUED, or an error if the transaction is too large
    */
-  Reply queue(Request request, Supplier<Reply> command);
+  Reply queue(Request request, Reply example, Supplier<Reply> command);
 
   /** The keys that the commands since MULTI would read. The result outlasts the EXEC. */
   Supplier<List<ByteString>> queuedReads();

@@ -44,7 +44,7 @@ public final class Multi {
   /** The memory of a word, apart from its bytes. */
   private static final int WORD_BYTES = 48;
 
-  /** Stands for the reply of a command without data, such as INFO. */
+  /** The least that the reply of a command without data counts for, because it may yet grow. */
   private static final int REPLY_BYTES = 2 << 10;
 
   private static final int STEP_WORK = 500;
@@ -85,8 +85,9 @@ public final class Multi {
     return reply;
   }
 
-  public Reply add(Request request, Supplier<Reply> command) {
-    bytes += isSpoiled ? 0 : REPLY_BYTES;
+  public Reply add(Request request, Reply example, Supplier<Reply> command) {
+    // The reply will be in memory as objects and as bytes.
+    bytes += isSpoiled ? 0 : Math.max(REPLY_BYTES, 2 * ReplyWriter.bytesMax(example));
     Reply reply = admit(request, List.of());
     if (!isSpoiled) {
       withoutData.put(steps.size() + withoutData.size(), command);

@@ -85,7 +85,8 @@ final class ConnectionState implements DataConnection {
       case "multi" -> done.accept(begin());
       case "exec" -> exec(request, caller, done);
       case "discard" -> done.accept(isQueuing() ? forget() : Reply.error("DISCARD without MULTI"));
-      case "unwatch" -> done.accept(isQueuing() ? queue(request, () -> Reply.OK) : forget());
+      case "unwatch" ->
+          done.accept(isQueuing() ? queue(request, Reply.OK, () -> Reply.OK) : forget());
       case "watch" -> watch(distinct(command.keys(request)), caller.memory(), done);
       default -> {
         if (isQueuing()) {
@@ -248,8 +249,8 @@ final class ConnectionState implements DataConnection {
   }
 
   @Override
-  public Reply queue(Request request, Supplier<Reply> command) {
-    return multi.orElseThrow().add(request, command);
+  public Reply queue(Request request, Reply example, Supplier<Reply> command) {
+    return multi.orElseThrow().add(request, example, command);
   }
 
   @Override

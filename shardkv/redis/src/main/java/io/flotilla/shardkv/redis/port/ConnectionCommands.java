@@ -74,7 +74,7 @@ final class ConnectionCommands {
     }
     // A later SELECT may have changed the database by then.
     boolean isFinal = request.keyword(0).equals("select");
-    return data.queue(request, isFinal ? () -> tried : command);
+    return data.queue(request, tried, isFinal ? () -> tried : command);
   }
 
   /**

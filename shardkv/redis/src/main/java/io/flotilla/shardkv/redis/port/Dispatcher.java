@@ -399,7 +399,7 @@ final class Dispatcher {
   private void answerOrQueue(Call call, Reply reply) {
     // SAFETY redis-refused-scripts-fail-exec: the other commands would commit without the script
     if (data.isQueuing() && !Reply.isRefusal(reply)) {
-      answer(call, data.queue(call.request(), () -> reply));
+      answer(call, data.queue(call.request(), reply, () -> reply));
     } else {
       refuse(reply, call.place());
     }

@@ -51,6 +51,12 @@ final class RedisHeldBytesTest {
   }
 
   @Test
+  void theRepliesOfCommandsWithoutDataCountInAnExec() {
+    assertThat(ask("MULTI; " + "COMMAND; ".repeat(1_000) + "EXEC"))
+        .contains("have at most 33554432 bytes", "EXECABORT");
+  }
+
+  @Test
   void theCommandsOfAPipelineDoNotShareTheLimit() {
     assertThat(ask(each("STRLEN k#; ") + "PING")).isEqualTo("10000; ".repeat(KEYS) + "PONG");
   }
