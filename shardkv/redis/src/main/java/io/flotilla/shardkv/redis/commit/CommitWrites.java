@@ -38,6 +38,9 @@ import java.util.function.Consumer;
 record CommitWrites(
     Store store, CommitJobs jobs, CommitReads reads, CommitEnd end, Runnable onConflict) {
 
+  /** These commands depend only on which of their keys exist. */
+  private static final List<String> OF_PRESENCE = List.of("del", "unlink", "exists", "touch");
+
   void apply(Draft draft, KeyPriorities priorities) {
     if (draft.plan().stages.isEmpty()) {
       // Only a head of this very commit can name these versions, so its outcome does not matter.
@@ -91,7 +94,7 @@ record CommitWrites(
   }
 
   private void publish(Draft draft, KeyPriorities priorities) {
-    List<Compare> compares = draft.compares();
+    List<Compare> compares = comparesOf(draft);
     List<Write> writes = draft.writes(store.level());
 
     // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
@@ -112,6 +115,16 @@ record CommitWrites(
       return;
     }
     answerReads(draft.replies());
+  }
+
+  /** Among thousands of keys in use, some get a new version during each attempt. */
+  private List<Compare> comparesOf(Draft draft) {
+    if (jobs.all.size() > 1 || !OF_PRESENCE.contains(jobs.first().rule().command().name())) {
+      return draft.compares();
+    }
+    return draft.compares().stream()
+        .map(each -> each.getVersion() == 0 ? each : Transaction.present(each.getKey()))
+        .toList();
   }
 
   /** A first job with one key took effect when that key was read, which was before all others. */

@@ -104,11 +104,11 @@ final class ConnectionState implements DataConnection {
 
   private void submit(
       Rule rule, Request request, List<ByteString> keys, Job.Caller caller, Consumer<Reply> done) {
-    if (keys.size() > ManyKeys.ATOMIC_KEYS_MAX && ManyKeys.serves(rule.command())) {
+    if (LargeDelete.serves(rule.command(), keys)) {
       addAlone(
           caller.memory(),
           done,
-          reply -> new ManyKeys(store, rule, request, caller, reply).start());
+          reply -> new LargeDelete(store, rule, request, caller, reply).start(keys));
     } else if (keys.size() <= store.keysMax()) {
       long deadline = store.newDeadlineNanos();
       Job job =
@@ -163,7 +163,7 @@ final class ConnectionState implements DataConnection {
                 }));
   }
 
-  /** Of the commands that run alone, only reads need room, so they can run twice. */
+  /** A command that runs alone and lacks room has had no effect, so it can run twice. */
   private static void attempt(
       ReplyRoom room, Consumer<Consumer<Reply>> work, Consumer<Reply> done) {
     work.accept(

@@ -23,6 +23,11 @@ public enum Refusal {
   /** Any other difference from Redis, such as an empty key. */
   OTHER;
 
+  /** Whether the same command would run on less data. */
+  public boolean isOfSize() {
+    return this == KEYS || this == BYTES || this == WORK;
+  }
+
   /** The error with the general code {@code ERR}. */
   public Reply.Failure error(String message) {
     return new Reply.Failure("ERR " + message, Optional.of(this));

@@ -11,11 +11,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Makes a pipeline of commands with so many keys that the port executes them key by key. It writes
- * some keys of its own, finds them among absent ones, reads one list beside them, and deletes them.
+ * Makes a pipeline of commands with more keys than a batch of the port has. It writes some keys of
+ * its own, finds them among absent ones, reads one list beside them, and deletes them.
  */
 final class RedisManyKeys {
-  /** The port makes a transaction of up to 128 keys. */
+  /** From so many keys on, a DEL is prepared to go on in portions. */
   private static final int KEYS_MIN = 129;
 
   private static final int WRITTEN = 3;
