@@ -64,9 +64,8 @@ final class RollingSettingsTest {
       case LISTEN_REDIS_CLUSTER, ADVERTISE_REDIS_CLUSTER -> new Rolls(address(12 + node));
       case ADVERTISE_ADMIN_HOSTS -> new Rolls("localhost");
       case CONTROLLERS -> new Rolls(controllers(4));
-      case COMPRESSION, REFLECTION, REDIS_ORDERED_PIPELINES, REDIS_FLUSH_ALL, PLACEMENT_AUTO ->
-          new Rolls(false);
-      case LEASE, INSECURE -> new Rolls(true);
+      case COMPRESSION, REFLECTION, REDIS_ORDERED_PIPELINES, PLACEMENT_AUTO -> new Rolls(false);
+      case LEASE, INSECURE, REDIS_FLUSH_ALL -> new Rolls(true);
       case HEARTBEAT -> new Rolls("150ms");
       case ELECTION -> new Rolls("600ms-1s");
       case PROFILE -> new Rolls("fast");

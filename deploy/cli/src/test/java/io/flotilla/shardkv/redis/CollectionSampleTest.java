@@ -110,7 +110,11 @@ final class CollectionSampleTest {
 
   @Test
   void itIsImportedExportedAndServed(@TempDir Path directory) throws Exception {
-    try (RealCluster cluster = new RealCluster(1, 1, 1, 4, directory).withRedis().start()) {
+    try (RealCluster cluster =
+        new RealCluster(1, 1, 1, 4, directory)
+            .withRedis()
+            .withSettings(RedisComparisonTest.FLUSHES)
+            .start()) {
       // An export waits for the feature level of a new cluster.
       run(cluster, "export");
       try (Connection port = new Connection(HostPort.parse(cluster.redis().get(0)).port(), 2)) {

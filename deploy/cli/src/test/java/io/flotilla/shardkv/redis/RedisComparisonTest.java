@@ -52,6 +52,10 @@ class RedisComparisonTest {
   private static final long SEED = Long.getLong("flotilla.firstSeed", 1);
   private static final int COMMANDS = Integer.getInteger("flotilla.commands", 3_000);
   private static final int SCRIPTS = Integer.getInteger("flotilla.scripts", 200);
+
+  /** The setting that a {@link Connection} needs. */
+  static final String FLUSHES = "redis:\n  flush-all: true\n";
+
   private static final int PIPELINE_MAX = 24;
   private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -69,7 +73,11 @@ class RedisComparisonTest {
   static void start() throws Exception {
     assumeTrue(versionOfRedis().contains(" v=7.0."), "needs redis-server 7.0 on the PATH");
     cluster =
-        Optional.of(new RealCluster(3, 3, 3, 16, directory.resolve("cluster")).withRedis().start());
+        Optional.of(
+            new RealCluster(3, 3, 3, 16, directory.resolve("cluster"))
+                .withRedis()
+                .withSettings(FLUSHES)
+                .start());
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       redisPort = free.getLocalPort();
     }

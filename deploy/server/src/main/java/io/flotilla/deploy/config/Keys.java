@@ -106,9 +106,9 @@ public enum Keys {
   REDIS_FLUSH_ALL(
       "redis.flush-all",
       Kind.FLAG,
-      "true",
-      "Allow `FLUSHALL`, and `FLUSHDB` in database 0, to delete every key in the store; new"
-          + " installations set `false`."),
+      "false",
+      "Allow `FLUSHALL`, and `FLUSHDB` in database 0, which also delete the keys of"
+          + " non-Redis clients."),
   REDIS_IDLE_TIMEOUT(
       "redis.idle-timeout",
       Kind.DURATION,

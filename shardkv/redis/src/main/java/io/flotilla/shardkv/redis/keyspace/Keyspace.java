@@ -5,8 +5,6 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.Range;
-import io.flotilla.client.RangeDelete;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
@@ -81,7 +79,7 @@ public final class Keyspace {
         case "dbsize" -> ifAllowed(access, prefix, done, () -> dbsize(prefix, done));
         case "randomkey" -> ifAllowed(access, prefix, done, () -> randomkey(database, done));
         case "info" -> info(isOfMonitor(command, request), access, done);
-        default -> flush(request, command.flushedPrefix(request), access, done);
+        default -> new Flush(store, access, done).start(command, request);
       }
     } catch (CommandError error) {
       done.accept(error.reply());
@@ -166,36 +164,6 @@ public final class Keyspace {
                             Databases.nameOf(
                                 rows.get(store.node().random().nextInt(rows.size())).getKey(),
                                 database))));
-  }
-
-  private void flush(Request request, ByteString prefix, Access access, Consumer<Reply> done) {
-    if (request.size() > 2
-        || (request.size() == 2 && !List.of("sync", "async").contains(request.keyword(1)))) {
-      throw CommandError.syntax();
-    }
-    // SAFETY redis-flushes-are-guarded: clearing a cache would delete the keys of all applications
-    if (prefix.isEmpty() && !store.node().options().mayFlushAll()) {
-      throw CommandError.of(
-          Refusal.FLUSH,
-          "this would delete every key of the store, and redis.flush-all is false;"
-              + " keep a cache in one of the databases 1 to 15, and use FLUSHDB there");
-    }
-    walk(ShardWalk.counting(prefix), done)
-        .count(
-            IntStream.range(0, shardCount()).boxed().toList(),
-            keys -> delete(prefix, keys, access, done));
-  }
-
-  private void delete(ByteString prefix, long keys, Access access, Consumer<Reply> done) {
-    RangeDelete delete =
-        new RangeDelete(store.client(), store.loop().newFuture())
-            .withId(store.node().random().nextLong() | 1)
-            .includingBusyKeys(keys)
-            .onBehalfOf(access.name(), true, store.level());
-    store.when(
-        prefix.isEmpty() ? delete.startEverything() : delete.start(Range.prefix(prefix)),
-        count -> done.accept(Reply.OK),
-        failure -> done.accept(Failures.of(failure)));
   }
 
   private ShardWalk walk(ScanRequest.Builder scan, Consumer<Reply> done) {

@@ -80,6 +80,15 @@ class RedisDatabasesTest {
   }
 
   @Test
+  void aFlushOfDatabase0SparesTheOthers() {
+    ask(
+        "SELECT 9; SET k 9; SELECT 0; RPUSH list x; MSET z 0 redis-db1 0 redis-db10 0 redis-db16/k 0");
+
+    assertThat(ask("FLUSHDB; DBSIZE; MGET redis-db1/k redis-db9/k redis-db10/k"))
+        .isEqualTo("OK; 3; [1 9 10]");
+  }
+
+  @Test
   void aRefusedSelectKeepsTheDatabase() {
     assertThat(ask("SELECT 16; GET k")).isEqualTo("ERR DB index is out of range; 1");
     assertThat(ask("MULTI; SELECT 2; SET k 2; EXEC; GET k")).contains("EXECABORT").endsWith("; 1");
@@ -90,7 +99,8 @@ class RedisDatabasesTest {
   @Test
   void theGuardRefusesOnlyFlushesOfTheWholeStore() {
     assertThat(guarded("FLUSHDB", 0, Access.FULL))
-        .startsWith("ERR this would delete every key of the store, and redis.flush-all is false");
+        .startsWith(
+            "ERR this would delete the keys of all applications, and redis.flush-all is false");
     assertThat(guarded("FLUSHALL", 1, Access.FULL)).contains("redis.flush-all is false");
     assertThat(guarded("FLUSHDB", 1, Access.FULL)).isEqualTo("OK");
     assertThat(ask("SELECT 0; DBSIZE")).isEqualTo("OK; 2");
