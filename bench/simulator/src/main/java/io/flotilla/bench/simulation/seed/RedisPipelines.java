@@ -175,7 +175,7 @@ final class RedisPipelines {
     add(refused.words(), refused.error());
     pipeline();
     if (refused.equals(RedisRefusals.LONG_READ)) {
-      add(List.of("DEL", "long"), Reply.error("an earlier read of the key"));
+      add(List.of("DEL", "long"), RedisRefusals.limit("an earlier read of the key"));
     }
   }
 

@@ -31,7 +31,9 @@ final class RedisRefusals {
       List.of(
           LONG_READ,
           command("RENAME long other", "RENAME and COPY take"),
-          command("LRANGE " + BROKEN + " 0 -1", "the collection is damaged"),
+          new Refused(
+              words("LRANGE " + BROKEN + " 0 -1"),
+              new Reply.Failure("DAMAGED the collection is damaged")),
           command("SETRANGE wide 10485760 x", "string exceeds"),
           command("LCS wide wide", "LCS takes"),
           command("EXPIRE wide 400000000", "invalid expire time"),
@@ -48,7 +50,9 @@ final class RedisRefusals {
           script("string.rep('x', 4e7)", "the script allocated"),
           script("local function f() f() f() end f()", "stack overflow"),
           script("return " + "(".repeat(150) + 1 + ")".repeat(150), "Error compiling"),
-          script("redis.pcall('pfadd', 'other', 1)", "Flotilla's scripts have no"),
+          new Refused(
+              List.of("EVAL", "redis.pcall('pfadd', 'other', 1)", "0"),
+              Reply.error("Flotilla's scripts have no")),
           script("redis.pcall('set', '', 1)", "a key has"),
           script(
               "redis.call('del', 'wide') redis.pcall('flotilla.version', 'wide')", "a key that"));
@@ -58,7 +62,7 @@ final class RedisRefusals {
       List.of(
           script("-".repeat(65_537), "a script has"),
           command("SET  v", "a key has"),
-          command("CLIENT PAUSE 9", "unknown subcommand"),
+          new Refused(words("CLIENT PAUSE 9"), Reply.error("unknown subcommand")),
           command("CLIENT SETNAME " + "n".repeat(1_100), "a client name has"),
           new Refused(
               Stream.concat(
@@ -66,7 +70,7 @@ final class RedisRefusals {
                       IntStream.range(0, 2 * TransactionLimits.TOTAL_KEYS_MAX + 2)
                           .mapToObj(i -> "k" + i))
                   .toList(),
-              Reply.error("an atomic command")));
+              limit("an atomic command")));
 
   static final List<Refused> ALL =
       Stream.of(COMMANDS, SCRIPTS, UNQUEUED).flatMap(List::stream).toList();
@@ -84,11 +88,15 @@ final class RedisRefusals {
   }
 
   private static Refused command(String text, String error) {
-    return new Refused(words(text), Reply.error(error));
+    return new Refused(words(text), limit(error));
   }
 
   private static Refused script(String source, String error) {
-    return new Refused(List.of("EVAL", source, "0"), Reply.error(error));
+    return new Refused(List.of("EVAL", source, "0"), limit(error));
+  }
+
+  static Reply limit(String error) {
+    return new Reply.Failure("LIMIT " + error);
   }
 
   private static List<String> words(String text) {

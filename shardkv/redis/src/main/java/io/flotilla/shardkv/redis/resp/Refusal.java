@@ -28,8 +28,18 @@ public enum Refusal {
     return this == KEYS || this == BYTES || this == WORK;
   }
 
-  /** The error with the general code {@code ERR}. */
+  /**
+   * The error. After the code {@code ERR}, phpredis returns false instead of throwing, which
+   * programs take for a miss or ignore. Only a missing command keeps that code, because libraries
+   * probe for it.
+   */
   public Reply.Failure error(String message) {
-    return new Reply.Failure("ERR " + message, Optional.of(this));
+    String code =
+        switch (this) {
+          case KEYS, BYTES, WORK, FLUSH, OTHER -> "LIMIT";
+          case DAMAGE -> "DAMAGED";
+          case MISSING -> "ERR";
+        };
+    return new Reply.Failure(code + " " + message, Optional.of(this));
   }
 }

@@ -257,7 +257,7 @@ class PagedCommitTest {
                       return Reply.OK;
                     },
                     "k")))
-        .startsWith("-ERR collections need feature level 6");
+        .startsWith("-LIMIT collections need feature level 6");
     assertThat(port.stored).isEmpty();
   }
 
@@ -291,7 +291,8 @@ class PagedCommitTest {
                   "k"));
 
       // An exception that is no fault of the decoder would be named in parentheses.
-      assertThat(reply).matches("\\+OK|-WRONGTYPE.*|-ERR .*(with DEL|or scans; the key is 'k')");
+      assertThat(reply)
+          .matches("\\+OK|-WRONGTYPE.*|-DAMAGED .*with DEL|-LIMIT .*or scans; the key is 'k'");
       refusals += reply.endsWith("with DEL") ? 1 : 0;
       assertThat(tiny.call("DEL", "k")).isEqualTo(Reply.of(1));
     }

@@ -42,7 +42,7 @@ class RedisChannelsTest {
   private Listener listen(RedisLink link, String commands) {
     Listener listener = new Listener(link, new ArrayList<>());
     link.listen(message -> listener.messages.add(RedisScene.text(message)));
-    assertThat(redis.ask(link, commands)).doesNotContain("ERR");
+    assertThat(redis.ask(link, commands)).doesNotContain("ERR", "LIMIT");
     return listener;
   }
 

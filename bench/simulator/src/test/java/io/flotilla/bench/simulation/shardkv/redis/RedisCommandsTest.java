@@ -67,7 +67,7 @@ class RedisCommandsTest {
         redis.scene.await(redis.library.getVersioned(bytes("k"))).orElseThrow().version();
     assertThat(replies).isEqualTo("0; OK; " + version);
     assertThat(ask("MULTI; SET k w; FLOTILLA.VERSION k; EXEC"))
-        .contains("QUEUED; ERR a key that MULTI");
+        .contains("QUEUED; LIMIT a key that MULTI");
   }
 
   /** Kvrocks 522, 891 and 1278, and Garnet 151, 875 and 960. */
@@ -166,8 +166,8 @@ class RedisCommandsTest {
 
     assertThat(ask("APPEND k 0")).isEqualTo("2");
     assertThat(ask("GET k; DECR k")).isEqualTo("10; 9");
-    assertThat(ask("SETRANGE k 0 x")).startsWith("ERR the key has a lease");
-    assertThat(ask("RENAME k l")).startsWith("ERR the key has a lease");
+    assertThat(ask("SETRANGE k 0 x")).startsWith("LIMIT the key has a lease");
+    assertThat(ask("RENAME k l")).startsWith("LIMIT the key has a lease");
     redis.scene.await(redis.library.revoke(lease));
     assertThat(ask("EXISTS k l")).isEqualTo("0");
   }
@@ -186,8 +186,8 @@ class RedisCommandsTest {
 
   @Test
   void limitsAreNamedAndChangeNothing() {
-    assertThat(ask("SET  v")).startsWith("ERR a key has 1 to 4096 bytes");
-    assertThat(ask("INCR " + "k".repeat(4_097))).startsWith("ERR a key has 1 to 4096 bytes");
+    assertThat(ask("SET  v")).startsWith("LIMIT a key has 1 to 4096 bytes");
+    assertThat(ask("INCR " + "k".repeat(4_097))).startsWith("LIMIT a key has 1 to 4096 bytes");
     assertThat(ask("SETRANGE k 10485760 x")).contains("maximum allowed size (10485760 bytes)");
     assertThat(ask("SETBIT k 83886080 1")).contains("maximum allowed size");
     assertThat(ask("BITFIELD k SET u8 0 1 SET u8 83886073 1")).contains("maximum allowed size");
@@ -212,7 +212,7 @@ class RedisCommandsTest {
     assertThat(ask("LCS a b LEN")).contains("multiply to at most");
     assertThat(ask("MULTI" + "; LCS a a LEN".repeat(20) + "; EXEC"))
         .endsWith(
-            "ERR the transaction computes or returns too much; split it; the first key is 'a'");
+            "LIMIT the transaction computes or returns too much; split it; the first key is 'a'");
     assertThat(ask("MULTI; SETRANGE c 1000000 x" + "; GET c".repeat(40) + "; EXEC; EXISTS c"))
         .endsWith("returns too much; split it; 0");
   }

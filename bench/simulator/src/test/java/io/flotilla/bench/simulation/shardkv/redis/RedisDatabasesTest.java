@@ -92,7 +92,7 @@ class RedisDatabasesTest {
   void aRefusedSelectKeepsTheDatabase() {
     assertThat(ask("SELECT 16; GET k")).isEqualTo("ERR DB index is out of range; 1");
     assertThat(ask("MULTI; SELECT 2; SET k 2; EXEC; GET k")).contains("EXECABORT").endsWith("; 1");
-    assertThat(ask("COPY k l DB 0")).startsWith("ERR COPY stays within one database");
+    assertThat(ask("COPY k l DB 0")).startsWith("LIMIT COPY stays within one database");
     assertThat(redis.ask(redis.connectToCluster(1), "SELECT 1")).contains("cluster mode");
   }
 
@@ -100,7 +100,7 @@ class RedisDatabasesTest {
   void theGuardRefusesOnlyFlushesOfTheWholeStore() {
     assertThat(guarded("FLUSHDB", 0, Access.FULL))
         .startsWith(
-            "ERR this would delete the keys of all applications, and redis.flush-all is false");
+            "LIMIT this would delete the keys of all applications, and redis.flush-all is false");
     assertThat(guarded("FLUSHALL", 1, Access.FULL)).contains("redis.flush-all is false");
     assertThat(guarded("FLUSHDB", 1, Access.FULL)).isEqualTo("OK");
     assertThat(ask("SELECT 0; DBSIZE")).isEqualTo("OK; 2");

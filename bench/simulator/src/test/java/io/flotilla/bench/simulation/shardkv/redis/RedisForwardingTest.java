@@ -301,7 +301,7 @@ class RedisForwardingTest {
     assertThat(redis.ask(link, other)).isEqualTo("1");
     assertThat(counted(FORWARDED)).isEqualTo(forwarded + 3);
     String refusedWatch = "WATCH " + "k".repeat(5_000);
-    assertThat(redis.ask(link, refusedWatch + "; " + set)).startsWith("ERR").endsWith("; nil");
+    assertThat(redis.ask(link, refusedWatch + "; " + set)).startsWith("LIMIT").endsWith("; nil");
 
     assertThat(redis.ask(link, "SETRANGE {hot}n 999999 x")).isEqualTo("1000000");
     assertThat(redis.ask(link, "GETSET {hot}n 7")).hasSize(1_000_000);

@@ -39,7 +39,7 @@ final class RedisInfoTest {
   void settingsAreFoundByAGlob() {
     assertThat(redis.ask(link, "CONFIG GET *MEMORY*; CONFIG GET s?v[a-e] maxc* x*"))
         .isEqualTo("[maxmemory 0 maxmemory-policy noeviction]; [save  maxclients 10000]");
-    assertThat(redis.ask(link, "CONFIG GET " + "?".repeat(300))).startsWith("ERR a pattern has");
+    assertThat(redis.ask(link, "CONFIG GET " + "?".repeat(300))).startsWith("LIMIT a pattern has");
   }
 
   @Test

@@ -27,7 +27,7 @@ class RedisLargeStringsTest {
         .isEqualTo("OK");
     assertThat(paged.ask(3, "GETSET c small").equals(value)).isTrue();
     assertThat(paged.ask(1, "MSET c new d " + value + "x; APPEND b x; GET c; DEL b"))
-        .matches("ERR string exceeds .* 'd'; ERR string exceeds .* 'b'; small; 1");
+        .matches("LIMIT string exceeds .* 'd'; LIMIT string exceeds .* 'b'; small; 1");
 
     paged.awaitPasses(1);
     assertThat(List.of("a", "b", "c", "d")).allMatch(key -> paged.rowsOf(key).isEmpty());
@@ -102,6 +102,6 @@ class RedisLargeStringsTest {
             node -> node.configure(config -> config.withFeatureLevel(FeatureLevel.SIXTH)));
 
     assertThat(old.ask(old.connect(1), "SET a old; SET a " + LARGE + "; STRLEN a"))
-        .matches("OK; ERR .* below feature level 7; .* 'a'; 3");
+        .matches("OK; LIMIT .* below feature level 7; .* 'a'; 3");
   }
 }

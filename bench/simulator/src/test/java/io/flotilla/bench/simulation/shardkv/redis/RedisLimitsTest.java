@@ -91,7 +91,7 @@ class RedisLimitsTest {
   }
 
   private void assertRefused(String commands, String error) {
-    assertThat(errorOf(commands)).as("%.40s", commands).startsWith("ERR ").contains(error);
+    assertThat(errorOf(commands)).as("%.40s", commands).startsWith("LIMIT ").contains(error);
   }
 
   private String errorOf(String commands) {

@@ -157,7 +157,7 @@ class RedisPagesTest {
             Transaction.always().then(PageWrites.delete(paged.rowsOf("k").get(0)))));
 
     assertThat(paged.ask(2, "LRANGE k 0 -1; LLEN k; DEL k"))
-        .matches("ERR the collection is damaged.*; 3; 1");
+        .matches("DAMAGED the collection is damaged.*; 3; 1");
   }
 
   /** A mirror or a restore writes a head and its pages in several steps. */

@@ -35,7 +35,7 @@ class RedisPipelineGuardTest {
 
     for (RedisLink user : links) {
       assertThat(redis.ask(user, "LRANGE events 0 -1; DEL events; LLEN events"))
-          .matches("ERR a command or transaction may read .* " + STOPPED + "; 40000");
+          .matches("LIMIT a command or transaction may read .* " + STOPPED + "; 40000");
     }
     assertThat(stopped()).isEqualTo(links.size());
 
@@ -107,7 +107,7 @@ class RedisPipelineGuardTest {
 
         assertThat(ask(user, failure + others + "; PING"))
             .as("%.40s", failure)
-            .contains("ERR ")
+            .containsPattern("(ERR|LIMIT) ")
             .containsPattern("; 1; OK; 1; OK; 2; PONG$");
       }
     }
@@ -133,7 +133,7 @@ class RedisPipelineGuardTest {
     redis.scene.pass(500 * MILLI);
 
     assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
-    assertThat(redis.scene.await(slow).get(0)).startsWith("ERR a pattern");
+    assertThat(redis.scene.await(slow).get(0)).startsWith("LIMIT a pattern");
   }
 
   @Test

@@ -109,7 +109,7 @@ class RedisRefusalsTest {
             "EVAL `redis.call('getdel', 'to') redis.pcall('lpop', 'list', 40)` 0")) {
       assertThat(small.ask(user, command + "; " + sizes))
           .as(command)
-          .matches("ERR .*; 40; 40; 40; old");
+          .matches("LIMIT .*; 40; 40; 40; old");
     }
   }
 
@@ -118,7 +118,7 @@ class RedisRefusalsTest {
     redis.ask(link, repeat(60, "RPUSH events " + HALF));
 
     assertThat(redis.ask(link, "MULTI; LRANGE events 0 -1; DEL events; EXEC; LLEN events"))
-        .matches("OK; QUEUED; QUEUED; ERR a command or transaction may read .*; 60");
+        .matches("OK; QUEUED; QUEUED; LIMIT a command or transaction may read .*; 60");
   }
 
   @Test
@@ -148,7 +148,7 @@ class RedisRefusalsTest {
     redis.ask(link, "HSET profile name old");
 
     assertThat(redis.ask(link, "MULTI; " + replace + "; EXEC; HGET profile name"))
-        .matches("OK; QUEUED; QUEUED; ERR an element of a collection .*; old");
+        .matches("OK; QUEUED; QUEUED; LIMIT an element of a collection .*; old");
   }
 
   @Test
@@ -156,7 +156,7 @@ class RedisRefusalsTest {
     String script = "EVAL " + "-".repeat(65_537) + " 0";
 
     assertThat(redis.ask(link, "SET a 1; MULTI; " + script + "; DEL a; EXEC; GET a"))
-        .matches("OK; OK; ERR a script has at most .*; QUEUED; EXECABORT .*; 1");
+        .matches("OK; OK; LIMIT a script has at most .*; QUEUED; EXECABORT .*; 1");
   }
 
   @Test

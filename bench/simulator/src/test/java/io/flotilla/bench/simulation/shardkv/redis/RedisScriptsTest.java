@@ -53,7 +53,7 @@ class RedisScriptsTest {
   void aValueThatGrowsTooLongUndoesTheWholeScript() {
     assertThat(
             ask("EVAL `redis.call('incr', 'k') redis.call('setrange', 'v', 2e7, 'x')` 0; EXISTS k"))
-        .matches("ERR string exceeds .*; 0");
+        .matches("LIMIT string exceeds .*; 0");
   }
 
   @Test
@@ -175,7 +175,7 @@ class RedisScriptsTest {
     String exceeds = "EVAL `redis.call('incr', KEYS[1]) string.rep('x', 1e9)` 1 k";
     String all = String.join("; ", COUNT, raises, exceeds, "INCR k");
 
-    assertThat(ask(all)).matches("1; ERR user_script:1: no script: .*; ERR .* no effect; 3");
+    assertThat(ask(all)).matches("1; ERR user_script:1: no script: .*; LIMIT .* no effect; 3");
     assertThat(ask("MULTI; " + all + "; EXEC; GET k")).endsWith("no effect; 3");
   }
 
@@ -199,7 +199,7 @@ class RedisScriptsTest {
           """)
   void aBadScriptIsNamedAndHasNoEffect(String script, String cause) {
     assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
-        .startsWith("ERR")
+        .startsWith(cause.equals("Error compiling") ? "ERR" : "LIMIT")
         .contains(cause)
         .endsWith("; 0");
   }
@@ -225,7 +225,7 @@ class RedisScriptsTest {
           """)
   void whatOnlyRedisCanDoEndsTheScriptWithoutEffect(String script, String cause) {
     assertThat(ask("EVAL `redis.call('set', 'k', 1) " + script + "` 1 k; DBSIZE"))
-        .startsWith("ERR")
+        .startsWith(cause.matches("no '.*|invalid cursor") ? "ERR" : "LIMIT")
         .contains(cause)
         .endsWith("; 0");
   }

@@ -67,7 +67,7 @@ final class BuiltValue {
 
   private void apply(Rule rule, Request request) {
     if (rule.apply(request, rows) instanceof Reply.Failure refusal) {
-      throw new UnfitKey(refusal.line().replaceAll("^ERR |; the key is 'k'", ""));
+      throw new UnfitKey(refusal.line().replaceAll("^(ERR|LIMIT) |; the key is 'k'", ""));
     }
   }
 
