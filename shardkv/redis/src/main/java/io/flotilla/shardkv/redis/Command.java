@@ -42,6 +42,8 @@ public record Command(
     STORES,
     /** It reads its other keys, and writes the result to the key in its second argument. */
     COPIES,
+    /** It returns a fact about its keys, such as a length, and none of their data. */
+    DESCRIBES,
     /** It removes or overwrites data of its keys without returning it. */
     REMOVES,
     /** It removes its key if its second argument, a time, is not positive. */
@@ -136,6 +138,11 @@ public record Command(
     List<ByteString> sources = new ArrayList<>(keys);
     sources.remove(destination(request));
     return sources;
+  }
+
+  /** Those of the {@link #readKeys} of which its caller gets or keeps some data. */
+  public List<ByteString> seenKeys(Request request) {
+    return has(Flag.DESCRIBES) ? List.of() : readKeys(request);
   }
 
   /** The keys whose data a request removes or overwrites without returning it. */

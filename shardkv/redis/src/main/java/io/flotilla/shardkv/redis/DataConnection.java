@@ -1,10 +1,8 @@
 package io.flotilla.shardkv.redis;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -36,8 +34,8 @@ public interface DataConnection {
    */
   Reply queue(Request request, Reply example, Supplier<Reply> command);
 
-  /** The keys that the commands since MULTI would read. The result outlasts the EXEC. */
-  Supplier<List<ByteString>> queuedReads();
+  /** The keys of the commands since MULTI. The result outlasts the EXEC. */
+  NamedKeys queuedKeys();
 
   /** The memory of its transactions and watched keys, whose commands already have replies. */
   long heldBytes();

@@ -1,9 +1,11 @@
 package io.flotilla.shardkv.redis;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The memory of a connection, as one command sees it. A command that finds no room has had no
@@ -22,8 +24,12 @@ public interface ReplyRoom extends CallerMemory {
   /** Whether the connection has ended. */
   boolean isClosed();
 
-  /** The error for the command, if it would remove what its pipeline has failed to read. */
-  default Optional<Reply> vetoOn(Command command, Request request) {
+  /**
+   * The error for the command, if it would remove what its connection has failed to read.
+   *
+   * @param isSeen whether an earlier command of the same transaction reads a key
+   */
+  default Optional<Reply> vetoOn(Command command, Request request, Predicate<ByteString> isSeen) {
     return Optional.empty();
   }
 }

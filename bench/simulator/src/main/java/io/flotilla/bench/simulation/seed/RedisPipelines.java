@@ -101,8 +101,10 @@ final class RedisPipelines {
         pipeline();
       }
       if (hasTinyLimit) {
+        readGuardedKeys(link);
         refuse(round);
         flush(link);
+        readGuardedKeys(link);
         refuseBesideOthers(round);
       }
       if (random.nextBoolean()) {
@@ -142,6 +144,13 @@ final class RedisPipelines {
     ByteString broken = ByteString.copyFromUtf8(RedisRefusals.BROKEN);
     scene.await(scene.operator().transact(PagedRows.writing(broken, 0)));
     ask(link, RedisRefusals.preparation());
+  }
+
+  /** After a read at a size limit, the connection may remove a key only when it has read it. */
+  private void readGuardedKeys(RedisLink link) {
+    ask(
+        link,
+        List.of(Stream.concat(Stream.of("MGET", "long", "wide", "hash"), KEYS.stream()).toList()));
   }
 
   /** Each scene meets each refusal, between random commands that the model does not execute. */

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.commands;
 
 import static io.flotilla.shardkv.redis.Command.Flag.COPIES;
+import static io.flotilla.shardkv.redis.Command.Flag.DESCRIBES;
 import static io.flotilla.shardkv.redis.Command.Flag.EXPIRES;
 import static io.flotilla.shardkv.redis.Command.Flag.REMOVES;
 import static io.flotilla.shardkv.redis.Command.Kind.ADMIN;
@@ -49,7 +50,7 @@ public final class CommandTable {
   private static final List<Rule> ON_STRINGS_AND_KEYS =
       List.of(
           read("get", 2, Strings::get),
-          read("strlen", 2, Strings::strlen),
+          read("strlen", 2, Strings::strlen).with(DESCRIBES),
           read("getrange", 4, Strings::getrange),
           read("substr", 4, Strings::getrange),
           new Rule(new Command("mget", -2, READ, 1, -1, 1), Needs.VALUE, Strings::mget),
@@ -73,8 +74,8 @@ public final class CommandTable {
           write("decrby", 3, Counters::add),
           write("incrbyfloat", 3, Counters::addFloat),
           read("getbit", 3, Bits::getbit),
-          read("bitcount", -2, Bits::bitcount),
-          read("bitpos", -3, Bits::bitpos),
+          read("bitcount", -2, Bits::bitcount).with(DESCRIBES),
+          read("bitpos", -3, Bits::bitpos).with(DESCRIBES),
           write("setbit", 4, Bits::setbit).with(REMOVES),
           new Rule(new Command("bitop", -4, WRITE, 2, -1, 1), Needs.VALUE, Bits::bitop)
               .with(COPIES),
@@ -89,9 +90,11 @@ public final class CommandTable {
           deadline("pttl", Form.PX),
           deadline("expiretime", Form.EXAT),
           deadline("pexpiretime", Form.PXAT),
-          read("type", 2, Keys::type),
-          new Rule(new Command("exists", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists),
-          new Rule(new Command("touch", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists),
+          read("type", 2, Keys::type).with(DESCRIBES),
+          new Rule(new Command("exists", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists)
+              .with(DESCRIBES),
+          new Rule(new Command("touch", -2, READ, 1, -1, 1), Needs.HEAD, Keys::exists)
+              .with(DESCRIBES),
           new Rule(new Command("del", -2, WRITE, 1, -1, 1), Needs.HEAD, Keys::del).with(REMOVES),
           new Rule(new Command("unlink", -2, WRITE, 1, -1, 1), Needs.HEAD, Keys::del).with(REMOVES),
           Eval.rule("eval", WRITE),
@@ -103,15 +106,18 @@ public final class CommandTable {
           read("dump", 2, Dumps::dump),
           write("restore", -4, Dumps::restore).with(REMOVES),
           write("restore-asking", -4, Dumps::restore).with(REMOVES),
-          new Rule(new Command("memory", -2, READ, 2, 2, 1), Needs.VALUE, Keys::memory),
-          new Rule(new Command("object", -2, READ, 2, 2, 1), Needs.VALUE, Keys::object),
+          new Rule(new Command("memory", -2, READ, 2, 2, 1), Needs.VALUE, Keys::memory)
+              .with(DESCRIBES),
+          new Rule(new Command("object", -2, READ, 2, 2, 1), Needs.VALUE, Keys::object)
+              .with(DESCRIBES),
           write("delifeq", 3, Keys::delifeq).with(REMOVES),
           write("delex", -2, Keys::delex).with(REMOVES),
           new Rule(new Command("rename", 3, WRITE, 1, 2, 1), Needs.VALUE, Keys::rename)
               .with(COPIES),
           new Rule(new Command("renamenx", 3, WRITE, 1, 2, 1), Needs.VALUE, Keys::renamenx),
           new Rule(new Command("copy", -3, WRITE, 1, 2, 1), Needs.VALUE, Keys::copy).with(COPIES),
-          new Rule(Command.onKey("flotilla.version", 2, READ), Needs.VERSION, Keys::version));
+          new Rule(Command.onKey("flotilla.version", 2, READ), Needs.VERSION, Keys::version)
+              .with(DESCRIBES));
 
   private static final List<Rule> RULES =
       Stream.concat(ON_STRINGS_AND_KEYS.stream(), TypeCommands.rules().stream()).toList();
@@ -140,7 +146,7 @@ public final class CommandTable {
 
   private static Rule deadline(String name, Form form) {
     return new Rule(
-        Command.onKey(name, 2, READ),
+        Command.onKey(name, 2, READ).with(DESCRIBES),
         Needs.HEAD,
         (request, rows) -> Expiries.show(request, rows, form));
   }

@@ -117,7 +117,7 @@ public record Job(
   public Optional<Reply> veto() {
     return rule.function() instanceof Multi.Exec exec
         ? exec.commands().veto(caller.memory)
-        : caller.memory.vetoOn(rule.command(), request);
+        : caller.memory.vetoOn(rule.command(), request, key -> false);
   }
 
   /** The keys whose values it needs, unless it has a script. */

@@ -6,6 +6,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.NamedKeys;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.commands.Keys;
 import io.flotilla.shardkv.redis.resp.Refusal;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
 public final class Multi {
-  static final Reply QUEUED = new Reply.Status("QUEUED");
+  public static final Reply QUEUED = new Reply.Status("QUEUED");
   public static final Reply NOT_ALLOWED =
       Refusal.OTHER.error("Command not allowed inside a transaction");
 
@@ -140,20 +141,23 @@ public final class Multi {
 
   /** The first veto on a command. */
   Optional<Reply> veto(ReplyRoom room) {
+    Set<ByteString> seen = new LinkedHashSet<>();
     for (Step step : steps) {
-      Optional<Reply> veto = room.vetoOn(step.rule().command(), step.request());
+      Optional<Reply> veto = room.vetoOn(step.rule().command(), step.request(), seen::contains);
       if (veto.isPresent()) {
         return veto;
       }
+      seen.addAll(step.rule().command().seenKeys(step.request()));
     }
     return Optional.empty();
   }
 
-  /** The keys whose data the commands return or copy. */
-  public List<ByteString> readKeys() {
-    return steps.stream()
-        .flatMap(step -> step.rule().command().readKeys(step.request()).stream())
-        .toList();
+  /** The keys of the commands. */
+  public NamedKeys named() {
+    return part ->
+        steps.stream()
+            .flatMap(step -> part.apply(step.rule().command(), step.request()).stream())
+            .toList();
   }
 
   /** The keys of those commands that need more than a head. */

@@ -9,6 +9,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.DataConnection;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.NamedKeys;
 import io.flotilla.shardkv.redis.ReplyRoom;
 import io.flotilla.shardkv.redis.commands.CommandTable;
 import io.flotilla.shardkv.redis.commands.Keys;
@@ -254,8 +255,8 @@ final class ConnectionState implements DataConnection {
   }
 
   @Override
-  public Supplier<List<ByteString>> queuedReads() {
-    return multi.isPresent() ? multi.get()::readKeys : List::of;
+  public NamedKeys queuedKeys() {
+    return multi.map(Multi::named).orElse(NamedKeys.NONE);
   }
 
   @Override

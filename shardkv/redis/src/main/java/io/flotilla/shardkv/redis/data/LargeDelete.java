@@ -52,7 +52,7 @@ final class LargeDelete {
    */
   void start(List<ByteString> keys) {
     portions.add(keys);
-    caller.memory().vetoOn(rule.command(), request).ifPresentOrElse(done, this::next);
+    caller.memory().vetoOn(rule.command(), request, key -> false).ifPresentOrElse(done, this::next);
   }
 
   private void next() {

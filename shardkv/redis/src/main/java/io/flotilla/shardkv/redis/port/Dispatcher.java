@@ -143,8 +143,11 @@ final class Dispatcher {
     count(request, known.isPresent());
     if (known.isEmpty()) {
       CommandTable.missingRead(request)
-          .map(read -> read.readKeys(Databases.place(read, request, connection.database())))
-          .ifPresent(keys -> place.reads(() -> keys));
+          .ifPresent(
+              read ->
+                  place.names(
+                      part ->
+                          part.apply(read, Databases.place(read, request, connection.database()))));
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
@@ -156,8 +159,10 @@ final class Dispatcher {
     }
     Call call =
         new Call(known.get(), Databases.place(command, request, connection.database()), place);
-    place.reads(
-        command.has(Flag.ENDS_MULTI) ? data.queuedReads() : () -> command.readKeys(call.request()));
+    place.names(
+        command.has(Flag.ENDS_MULTI)
+            ? data.queuedKeys()
+            : part -> part.apply(command, call.request()));
     if (command.has(Flag.SHOWS_ROLE) && !port.role().isKnown()) {
       await(port.role()::find, () -> admit(call, hasRoom));
     } else {

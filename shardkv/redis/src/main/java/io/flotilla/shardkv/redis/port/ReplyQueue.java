@@ -7,7 +7,9 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.NamedKeys;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
@@ -15,7 +17,7 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
  * The unanswered commands of one connection, whose replies leave in order. It accounts for all
@@ -52,7 +54,7 @@ final class ReplyQueue {
     SKIP
   }
 
-  final RefusedReads refusedReads = new RefusedReads();
+  final RefusedReads refusedReads;
 
   private final EventLoop loop;
   private final ByteStream stream;
@@ -86,6 +88,7 @@ final class ReplyQueue {
     this.meter = meter;
     this.refusals = refusals;
     this.onReply = onReply;
+    this.refusedReads = new RefusedReads(loop, this::report);
   }
 
   /** The place of one command in the order. */
@@ -95,7 +98,7 @@ final class ReplyQueue {
     private ByteString reply = ByteString.EMPTY;
     private long admittedBytes = SMALL_REPLY_BYTES;
     private Optional<Runnable> waiter = Optional.empty();
-    private Supplier<List<ByteString>> readKeys = List::of;
+    private NamedKeys keys = NamedKeys.NONE;
     private boolean hasWaited;
     private boolean isSilent = mode != Mode.ON;
 
@@ -145,8 +148,8 @@ final class ReplyQueue {
     }
 
     @Override
-    public Optional<Reply> vetoOn(Command command, Request request) {
-      return refusedReads.vetoOn(command, request, position);
+    public Optional<Reply> vetoOn(Command command, Request request, Predicate<ByteString> isSeen) {
+      return refusedReads.vetoOn(command, request, position, isSeen);
     }
 
     private void wake() {
@@ -170,9 +173,9 @@ final class ReplyQueue {
       answer(given, protocol);
     }
 
-    /** Names the keys that its command reads. They are needed only if it fails. */
-    void reads(Supplier<List<ByteString>> keys) {
-      readKeys = keys;
+    /** Names the keys of its command, for the {@link RefusedReads}. */
+    void names(NamedKeys named) {
+      keys = named;
     }
 
     void answer(Reply result, int protocol) {
@@ -187,10 +190,12 @@ final class ReplyQueue {
       if (result instanceof Reply.Failure failure) {
         count(failure);
         failure.refusal().ifPresent(refusals::count);
-        refusedReads.note(readKeys, failure, position);
+        refusedReads.failed(keys, failure, position);
+      } else if (!result.equals(Multi.QUEUED) && !result.equals(Reply.NIL_ARRAY)) {
+        refusedReads.succeeded(keys, position);
       }
       // The request no longer counts as memory of the connection.
-      readKeys = List::of;
+      keys = NamedKeys.NONE;
       set(ReplyWriter.encode(result, protocol));
       // A blocking command can end while its attempt waits for room.
       wake();
@@ -326,6 +331,7 @@ final class ReplyQueue {
     isDiscarded = true;
     places.forEach(Place::wake);
     places.clear();
+    refusedReads.close();
     pushed = ByteString.EMPTY;
     memory.add(-reportedBytes);
     reportedBytes = 0;
@@ -344,7 +350,7 @@ final class ReplyQueue {
   }
 
   private void report() {
-    long held = queuedBytes + inputBytes + pushed.size();
+    long held = queuedBytes + inputBytes + pushed.size() + refusedReads.heldBytes();
     long change = held - reportedBytes;
     if (!isDiscarded && (Math.abs(change) > UNREPORTED_BYTES_MAX || (held == 0 && change != 0))) {
       reportedBytes = held;

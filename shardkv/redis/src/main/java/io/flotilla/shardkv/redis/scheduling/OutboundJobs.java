@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.internal.v1.ForwardedJob;
 import io.flotilla.internal.v1.ForwardedRun;
+import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.commands.Keys;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.commit.Multi;
@@ -67,7 +68,7 @@ final class OutboundJobs implements OutboundBatch.Jobs {
     if (job.rule().function() instanceof Multi.Exec exec) {
       return job.inbound().isEmpty()
           && !exec.watched().isSpoiled()
-          && exec.commands().readKeys().stream().allMatch(Keys::isValid);
+          && exec.commands().named().of(Command::readKeys).stream().allMatch(Keys::isValid);
     }
     return job.inbound().isEmpty()
         && job.rule().command().readKeys(job.request()).stream().allMatch(Keys::isValid);

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.types;
 
+import static io.flotilla.shardkv.redis.Command.Flag.DESCRIBES;
 import static io.flotilla.shardkv.redis.Command.Flag.REMOVES;
 import static io.flotilla.shardkv.redis.rows.Rule.read;
 import static io.flotilla.shardkv.redis.rows.Rule.write;
@@ -38,9 +39,9 @@ public final class TypeCommands {
           write("hincrbyfloat", 4, Hashes::hincrbyfloat),
           read("hget", 3, Hashes::hget),
           read("hmget", -3, Hashes::hmget),
-          read("hexists", 3, Hashes::hexists),
-          read("hstrlen", 3, Hashes::hstrlen),
-          read("hlen", 2, Hashes::hlen),
+          read("hexists", 3, Hashes::hexists).with(DESCRIBES),
+          read("hstrlen", 3, Hashes::hstrlen).with(DESCRIBES),
+          read("hlen", 2, Hashes::hlen).with(DESCRIBES),
           read("hkeys", 2, Hashes::hkeys),
           read("hvals", 2, Hashes::hvals),
           read("hgetall", 2, Hashes::hgetall),
@@ -53,13 +54,13 @@ public final class TypeCommands {
           write("srem", -3, Sets::srem).with(REMOVES),
           write("spop", -2, Sets::spop),
           rule(new Command("smove", 4, WRITE, 1, 2, 1), Sets::smove),
-          read("sismember", 3, Sets::sismember),
-          read("smismember", -3, Sets::smismember),
-          read("scard", 2, Sets::scard),
+          read("sismember", 3, Sets::sismember).with(DESCRIBES),
+          read("smismember", -3, Sets::smismember).with(DESCRIBES),
+          read("scard", 2, Sets::scard).with(DESCRIBES),
           read("smembers", 2, Sets::smembers),
           read("srandmember", -2, with(Samples::sample, Kind.SET)),
           read("sscan", -3, with(Scans::scan, Kind.SET)),
-          counted("sintercard", -3, READ, SetCombinations::sintercard));
+          counted("sintercard", -3, READ, SetCombinations::sintercard).with(DESCRIBES));
 
   private static final List<Rule> LISTS =
       List.of(
@@ -76,8 +77,8 @@ public final class TypeCommands {
           write("ltrim", 4, Lists::ltrim).with(REMOVES),
           write("linsert", 5, ListSearches::linsert),
           write("lrem", 4, ListSearches::lrem).with(REMOVES),
-          read("lpos", -3, ListSearches::lpos),
-          read("llen", 2, Lists::llen),
+          read("lpos", -3, ListSearches::lpos).with(DESCRIBES),
+          read("llen", 2, Lists::llen).with(DESCRIBES),
           read("lindex", 3, Lists::lindex),
           read("lrange", 4, Lists::lrange));
 
@@ -92,13 +93,13 @@ public final class TypeCommands {
           write("zpopmin", -2, with(Pops::zpop, false)),
           write("zpopmax", -2, with(Pops::zpop, true)),
           counted("zmpop", -4, WRITE, atOnce(Pops::zmpop)),
-          read("zcard", 2, SortedSets::zcard),
+          read("zcard", 2, SortedSets::zcard).with(DESCRIBES),
           read("zscore", 3, SortedSets::zscore),
           read("zmscore", -3, SortedSets::zmscore),
-          read("zrank", 3, with(SortedSets::rank, false)),
-          read("zrevrank", 3, with(SortedSets::rank, true)),
-          read("zcount", 4, Bounds.SCORE::count),
-          read("zlexcount", 4, Bounds.LEX::count),
+          read("zrank", 3, with(SortedSets::rank, false)).with(DESCRIBES),
+          read("zrevrank", 3, with(SortedSets::rank, true)).with(DESCRIBES),
+          read("zcount", 4, Bounds.SCORE::count).with(DESCRIBES),
+          read("zlexcount", 4, Bounds.LEX::count).with(DESCRIBES),
           read("zrange", -4, ZrangeCommand::zrange),
           read("zrevrange", -4, ZrangeCommand.fixed(Bounds.RANK, true)),
           read("zrangebyscore", -4, ZrangeCommand.fixed(Bounds.SCORE, false)),
@@ -108,14 +109,14 @@ public final class TypeCommands {
           rule(Command.storing("zrangestore", -5, 2, 2), ZrangeCommand::zrangestore),
           read("zrandmember", -2, with(Samples::sample, Kind.ZSET)),
           read("zscan", -3, with(Scans::scan, Kind.ZSET)),
-          counted("zintercard", -3, READ, CombineCommand::zintercard));
+          counted("zintercard", -3, READ, CombineCommand::zintercard).with(DESCRIBES));
 
   private static final List<Rule> STREAMS =
       List.of(
           write("xadd", -5, StreamWrites::xadd),
           write("xtrim", -4, StreamWrites::xtrim).with(REMOVES),
           write("xdel", -3, StreamWrites::xdel).with(REMOVES),
-          read("xlen", 2, StreamReads::xlen),
+          read("xlen", 2, StreamReads::xlen).with(DESCRIBES),
           read("xrange", -4, with(StreamReads::range, false)),
           read("xrevrange", -4, with(StreamReads::range, true)),
           rule(new Command("xread", -4, READ, 2, 0, 1).with(Flag.STREAM_KEYS), new XreadCommand()));

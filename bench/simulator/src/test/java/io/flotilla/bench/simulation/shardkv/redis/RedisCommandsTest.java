@@ -215,6 +215,8 @@ class RedisCommandsTest {
             "LIMIT the transaction computes or returns too much; split it; the first key is 'a'");
     assertThat(ask("MULTI; SETRANGE c 1000000 x" + "; GET c".repeat(40) + "; EXEC; EXISTS c"))
         .endsWith("returns too much; split it; 0");
+    // The connection guards the keys of these reads, which the next test writes.
+    redis.scene.pass(5_000 * RedisScene.MILLI);
   }
 
   @Test

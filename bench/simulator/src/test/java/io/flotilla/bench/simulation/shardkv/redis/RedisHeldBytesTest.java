@@ -33,7 +33,7 @@ final class RedisHeldBytesTest {
 
   @AfterEach
   void allMemoryReturns() {
-    redis.scene.pass(100 * MILLI);
+    redis.scene.pass(5_100 * MILLI);
     assertThat(redis.scene.node(1).callerMemory().heldBytes()).isZero();
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A read that fails for a reason that Redis lacks stops the removals of its key that have already
- * arrived, and nothing else. In virtual time.
+ * arrived. One at a size limit also stops those of the next seconds. In virtual time.
  */
 @Tag("slow")
 class RedisPipelineGuardTest {
@@ -103,7 +103,7 @@ class RedisPipelineGuardTest {
               "FCALL drain 0",
               "RPUSH list " + "x".repeat(1_000_000),
               "HMGET hash" + (" " + "x".repeat(1 << 20)).repeat(21))) {
-        redis.ask(user, "HSET hash f v; SET a 0");
+        redis.ask(user, "HGET hash f; HSET hash f v; SET a 0");
 
         assertThat(ask(user, failure + others + "; PING"))
             .as("%.40s", failure)
@@ -129,11 +129,44 @@ class RedisPipelineGuardTest {
     assertThat(ask(link, "DEL k; SORT k; PING")).matches("nil; 1; ERR .*");
 
     redis.ask(link, "HSET hash f v");
-    var slow = redis.send(link, REFUSED_READ + "; BLPOP none 1");
+    var slow = redis.send(link, "SORT hash; BLPOP none 1");
     redis.scene.pass(500 * MILLI);
 
     assertThat(redis.ask(link, "DEL hash")).isEqualTo("1");
-    assertThat(redis.scene.await(slow).get(0)).startsWith("LIMIT a pattern");
+    assertThat(redis.scene.await(slow).get(0)).startsWith("ERR unknown command");
+  }
+
+  @Test
+  void afterASizeLimitTheKeyIsGuardedForFiveSecondsOnThatConnection() {
+    for (RedisLink user : links) {
+      redis.ask(user, "HSET hash f v; " + REFUSED_READ);
+      redis.scene.pass(4_000 * MILLI);
+
+      assertThat(
+              redis.ask(
+                  user, "HLEN hash; EXISTS hash; TYPE hash; MULTI; HGET hash f; DISCARD; DEL hash"))
+          .endsWith(STOPPED);
+      assertThat(redis.ask(user, "MULTI; HLEN hash; HSET hash f 0; EXEC")).endsWith(STOPPED);
+      assertThat(redis.ask(user, "SET other v; DEL other")).isEqualTo("OK; 1");
+      assertThat(redis.ask(redis.connect(1), "HSET hash g v")).isEqualTo("1");
+      redis.scene.pass(1_000 * MILLI);
+      assertThat(redis.ask(user, "DEL hash")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void aSmallerReadEndsThatGuard() {
+    for (RedisLink user : links) {
+      for (String drain :
+          List.of(
+              "HSCAN hash 0; DEL hash",
+              "MULTI; HGET hash f; DEL hash; EXEC",
+              "COPY hash copy REPLACE; DEL hash")) {
+        redis.ask(user, "HSET hash f v; " + REFUSED_READ);
+
+        assertThat(redis.ask(user, drain + "; EXISTS hash")).as(drain).endsWith("; 0");
+      }
+    }
   }
 
   @Test
