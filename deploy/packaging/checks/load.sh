@@ -34,6 +34,7 @@ has_begun_or_ended() {
 
 # Usage: begin_load ENDPOINTS. The drill's clients run until its input ends.
 # The drill refuses to begin while a group elects a leader, which a busy machine can cause.
+# It judges only the history, because a check may end it while nodes are still recovering.
 begin_load() {
   for _ in 1 2 3; do
     rm -rf "$work/load"
@@ -41,7 +42,7 @@ begin_load() {
     mkfifo "$work/load/input"
     sleep infinity >"$work/load/input" &
     load_input=$!
-    flotilla drill manual --endpoints "$1" --report "$work/load" <"$work/load/input" >>"$work/load.log" 2>&1 &
+    flotilla drill manual --no-strict --endpoints "$1" --report "$work/load" <"$work/load/input" >>"$work/load.log" 2>&1 &
     load=$!
     await has_begun_or_ended
     [[ ! -e $work/load/manual/history.jsonl ]] || break

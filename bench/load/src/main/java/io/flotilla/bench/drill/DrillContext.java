@@ -36,7 +36,6 @@ final class DrillContext {
   private final RandomGenerator random;
   private final RecordedLoad load;
   private final CostMeter meter;
-  private final long endNanos;
   private final TreeMap<Long, MoveMessage> moves = new TreeMap<>();
   private final List<String> problems = new CopyOnWriteArrayList<>();
   private final List<String> notes = new CopyOnWriteArrayList<>();
@@ -47,6 +46,7 @@ final class DrillContext {
   private final long begunNanos = System.nanoTime();
   private final Optional<ShardLoan> loan;
   private final boolean isStrict;
+  private volatile long endNanos = begunNanos;
 
   DrillContext(
       DrillSite site,
@@ -54,7 +54,6 @@ final class DrillContext {
       RandomGenerator random,
       RecordedLoad load,
       CostMeter meter,
-      long endNanos,
       Optional<ShardLoan> loan,
       boolean isStrict) {
     this.isStrict = isStrict;
@@ -65,7 +64,6 @@ final class DrillContext {
     this.random = random;
     this.load = load;
     this.meter = meter;
-    this.endNanos = endNanos;
     this.firstMove = operator.lastMove();
   }
 
@@ -113,11 +111,16 @@ final class DrillContext {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Whether the drill has time left. */
+  /** Gives the script this time from now on. */
+  void allow(double seconds) {
+    endNanos = System.nanoTime() + (long) (seconds * 1e9);
+  }
+
+  /** Whether the drill has time left, and no budget has aborted it. */
   boolean goesOn() {
     // A script that never has to wait must notice a signal too.
     sleep(0);
-    return System.nanoTime() - endNanos < 0;
+    return System.nanoTime() - endNanos < 0 && exceeded().isEmpty();
   }
 
   /** Records the start of a fault or change. */
@@ -167,7 +170,8 @@ final class DrillContext {
     List<String> all = new ArrayList<>(problems);
     long warnings = notes.stream().filter(note -> note.startsWith(WARNING)).count();
     if (isStrict && warnings > 0) {
-      all.add("the drill has " + Plural.of(warnings, "warning") + ", and --strict allows none");
+      all.add(
+          "the drill has " + Plural.of(warnings, "warning") + ", which only --no-strict allows");
     }
     return all;
   }

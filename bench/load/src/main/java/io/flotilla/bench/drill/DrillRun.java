@@ -145,7 +145,6 @@ public final class DrillRun {
         CostMeter meter = new CostMeter(settings.budget(), shards, settings.directory());
         DrillLoad load = new DrillLoad(users, settings.load(), habits, shards, meter, history)) {
       load.storeKeys();
-      long end = System.nanoTime() + (long) (settings.seconds() * 1e9);
       DrillContext context =
           new DrillContext(
               site,
@@ -153,7 +152,6 @@ public final class DrillRun {
               random,
               load.recorded(),
               meter,
-              end,
               guest.flatMap(Guest::loan),
               settings.isStrict());
       guest.flatMap(Guest::warning).ifPresent(context::warn);
@@ -198,6 +196,8 @@ public final class DrillRun {
       throws IOException {
     context.holdFully(RecordedLoad.WARM_UP.toMillis());
     progress.accept(settings.clients() + " clients run; " + drill.about());
+    // If the warm-up counted, a short drill would pass without a single fault.
+    context.allow(settings.seconds());
     drill.steps().play(context);
     if (recovers(context, operator, load.prefix())) {
       checkLast(context, operator, load);

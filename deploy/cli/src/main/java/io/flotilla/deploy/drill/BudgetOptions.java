@@ -30,10 +30,10 @@ final class BudgetOptions {
       description = "Fail if the p99 latency of acknowledged requests exceeds this.")
   private Optional<Duration> maxP99 = Optional.empty();
 
-  Budget get() {
+  Budget get(boolean aborts) {
     if (maxFailed.orElse(0L) < 0) {
       throw CommandFailure.usage("--max-failed must be 0 or more");
     }
-    return new Budget(maxPause, maxFailed, maxP99);
+    return new Budget(maxPause, maxFailed, maxP99, aborts);
   }
 }

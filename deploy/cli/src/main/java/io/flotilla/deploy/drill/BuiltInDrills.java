@@ -61,9 +61,10 @@ record BuiltInDrills(DrillLauncher launcher) {
     ServerUse.requireTools();
     double time = launcher.isTimed() ? launcher.seconds() : Soak.SECONDS_DEFAULT;
     if (time < Soak.SECONDS_MIN) {
+      // The verdict is undecided then, so this need not keep a strict drill from starting.
       launcher
-          .warnings()
-          .accept("a soak of less than " + Soak.SECONDS_MIN + " s can fail, but it cannot pass");
+          .shell()
+          .warn("a soak of less than " + Soak.SECONDS_MIN + " s can fail, but it cannot pass");
     }
     Path directory = launcher.reports().open().resolve(Soak.NAME);
     DrillRun.Settings settings =

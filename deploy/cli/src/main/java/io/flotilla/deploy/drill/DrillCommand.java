@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
       "",
       "The exit code is 0 if the history was linearizable, every write was applied exactly"
           + " once, nothing was lost and every shard has one owner. It is 1 if not, or if a step"
-          + " failed or a budget was exceeded, or with --strict after any warning. It is 5 if the"
+          + " failed or a budget was exceeded, or after any warning unless --no-strict. It is 5 if the"
           + " check was undecided or the drill was cancelled.",
       "",
       "With --simulate, the plan runs once as written, and then once per seed with one"
@@ -97,7 +97,12 @@ public final class DrillCommand extends TlsCommand {
 
   @Option(
       names = "--strict",
-      description = "Fail on any warning, such as a node that has lost its data in a step.")
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Fail on any warning, such as a node that has lost its data in a step. This is the"
+              + " default, and --no-strict only warns.")
   private boolean isStrict;
 
   @Option(
@@ -231,7 +236,8 @@ public final class DrillCommand extends TlsCommand {
         this::tlsVariables,
         basePort,
         new ReportFolder(report),
-        budget.get(),
+        // A plan says itself whether it aborts.
+        budget.get(!endpoints.isEmpty() && !name.equals(PLAN)),
         warnings,
         seconds,
         seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1));
@@ -325,7 +331,7 @@ public final class DrillCommand extends TlsCommand {
   }
 
   private void warnOfClosedLoop(Optional<Plan> own, Warnings warnings) {
-    Budget limits = budget.get().or(own.map(Plan::budget).orElse(Budget.NONE));
+    Budget limits = budget.get(false).or(own.map(Plan::budget).orElse(Budget.NONE));
     if (limits.maxP99().isPresent() && own.map(plan -> plan.load().rate().isEmpty()).orElse(true)) {
       warnings.accept(
           "max-p99 can miss a stall, because clients that wait send no more requests; set a fixed"
@@ -342,7 +348,7 @@ public final class DrillCommand extends TlsCommand {
       in.mark(BEGINNING_BYTES);
       beginning = new String(in.readNBytes(BEGINNING_BYTES), StandardCharsets.UTF_8);
       in.reset();
-      plan = PlanFile.read(input.toString(), in, warnings);
+      plan = PlanFile.read(input.toString(), in, !endpoints.isEmpty(), warnings);
     } catch (CommandFailure refused) {
       clearVerdict(PlanFile.apparentName(input.toString(), beginning));
       throw refused;

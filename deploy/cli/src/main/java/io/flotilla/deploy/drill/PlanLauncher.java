@@ -48,7 +48,13 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
   int simulate(long firstSeed, int count) throws IOException {
     warnOfIgnoredCluster();
     launcher.warnings().failIfStrict();
-    return new PlanSimulation(launcher.shell(), plan, simulatedSetup(), budget(), launcher.spec())
+    return new PlanSimulation(
+            launcher.shell(),
+            plan,
+            simulatedSetup(),
+            budget(),
+            launcher.warnings().isStrict(),
+            launcher.spec())
         .run(firstSeed, count, launcher.reports().create());
   }
 

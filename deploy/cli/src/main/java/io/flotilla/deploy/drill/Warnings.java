@@ -34,7 +34,7 @@ final class Warnings implements Consumer<String> {
     if (isStrict && count > 0) {
       throw CommandFailure.of(
           Exit.NO,
-          "the drill has %s, and --strict allows none; nothing was run",
+          "the drill has %s, which only --no-strict allows; nothing was run",
           Plural.of(count, "warning"));
     }
   }

@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Compares the cluster with what the plan has done to it: before the first step, after each step
@@ -52,7 +54,9 @@ final class ClusterWatch {
   private static final Duration NOTICE = Duration.ofSeconds(3);
 
   private static final long POLL_MILLIS = 200;
+  private static final long HEALTH_POLL_MILLIS = 2_000;
   private static final int FINDINGS_SHOWN_MAX = 4;
+  private static final Pattern AMOUNT = Pattern.compile("[0-9.]+(%| (s|min|h|days?|MiB)\\b)");
 
   private final ClusterProbe cluster;
   private final Ctl ctl;
@@ -151,10 +155,11 @@ final class ClusterWatch {
     if (isWhole && (hasRunCommand || !faults.isEmpty())) {
       Await.pause(NOTICE.toMillis());
     }
+    Duration patience = isWhole ? SETTLING_MAX : SETTLING_AFTER_FAILURE_MAX;
     Survey now =
         await(
             cluster.survey(faults),
-            isWhole ? SETTLING_MAX : SETTLING_AFTER_FAILURE_MAX,
+            patience,
             survey -> findings(survey).isEmpty() || isHopeless(survey));
     Set<Finding> left = findings(now);
     if (!left.isEmpty()) {
@@ -171,13 +176,32 @@ final class ClusterWatch {
     }
     reserves.ifPresent(this::warnOfLosses);
     if (faults.isEmpty()) {
-      ctl.healthProblems().stream()
-          .filter(text -> !earlierHealth.contains(text))
-          .forEach(text -> warn("at the end, health reports: " + text));
+      lastingHealthProblems(patience).forEach(text -> warn("at the end, health reports: " + text));
     } else {
       note("ctl health was not asked at the end, because it would list the plan's own faults");
     }
     return true;
+  }
+
+  /** The drill's own load and copies make a node slow for a while, which must not fail it. */
+  private List<String> lastingHealthProblems(Duration patience) {
+    long begun = System.nanoTime();
+    List<String> found = newProblems(earlierHealth, ctl.healthProblems());
+    if (!found.isEmpty()) {
+      ctl.progress().accept("still waiting: " + summary(found));
+    }
+    while (!found.isEmpty() && System.nanoTime() - begun < patience.toNanos()) {
+      Await.pause(HEALTH_POLL_MILLIS);
+      found = newProblems(earlierHealth, ctl.healthProblems());
+    }
+    return found;
+  }
+
+  /** A problem stays the same one when its age or its amount changes. */
+  static List<String> newProblems(List<String> earlier, List<String> now) {
+    UnaryOperator<String> essence = text -> AMOUNT.matcher(text).replaceAll("");
+    List<String> known = earlier.stream().map(essence).toList();
+    return now.stream().filter(text -> !known.contains(essence.apply(text))).toList();
   }
 
   private void warnOfLosses(Reserves kept) {
@@ -255,8 +279,11 @@ final class ClusterWatch {
       since.put(each, when);
       if (each.kind() == Kind.DIVERGENCE) {
         log.problems().accept(when + ", " + each.text());
-      } else if (each.kind() != Kind.UNSETTLED) {
+      } else if (each.kind() == Kind.STORAGE) {
         warn(when + ", " + each.text());
+      } else if (each.kind() == Kind.SILENCE) {
+        // A later command may start the node again. The check at the end requires that.
+        note(when + ", " + each.text());
       }
     }
   }
@@ -271,7 +298,7 @@ final class ClusterWatch {
     if (allowsOutage) {
       warn(loss);
     } else {
-      log.problems().accept(loss + "; a budget with max-pause would allow that");
+      log.problems().accept(loss + SeedVerdict.OUTAGE_ADVICE);
     }
   }
 

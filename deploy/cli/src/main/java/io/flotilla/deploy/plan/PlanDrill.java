@@ -135,12 +135,22 @@ public final class PlanDrill {
         .play(plan, () -> keys.compareBeforeFinally(report));
   }
 
-  /** The plan is not refused, because it may stop a node for good. */
+  /** A node that the plan drains is meant to be switched off for good. */
   private void warnOfMissingUndo(Consumer<String> warnings) {
+    List<Integer> drained =
+        plan.allSteps().stream()
+            .flatMap(
+                step ->
+                    step.action() instanceof Action.Drain drain
+                        ? drain.nodes().stream()
+                        : Stream.empty())
+            .toList();
     plan.allSteps().stream()
         .flatMap(
             step ->
-                budget.abort() && step.action() instanceof Action.Control control
+                budget.abort()
+                        && step.action() instanceof Action.Control control
+                        && !(control.verb() == Verb.STOP && drained.containsAll(control.nodes()))
                     ? undoOf(control.verb()).stream()
                     : Stream.empty())
         .distinct()

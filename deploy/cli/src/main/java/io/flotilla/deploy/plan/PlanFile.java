@@ -56,23 +56,24 @@ public final class PlanFile {
   private static final Pattern NAME_LINE =
       Pattern.compile("(?m)^name: +[\"']?(" + NAME + ")[\"']? *(#.*)?$");
 
-  /** An outage must not pass only because its plan says nothing about budgets. */
   private static final Budget NO_FAILED_CALL =
       new Budget(Optional.empty(), Optional.of(0L), Optional.empty());
 
   private PlanFile() {}
 
-  /** The same without warnings. */
+  /** The same for a local cluster, and without warnings. */
   public static Plan read(String file, InputStream in) throws IOException {
-    return read(file, in, warning -> {});
+    return read(file, in, false, warning -> {});
   }
 
   /**
    * Checks the form of the plan. {@link PlanState} checks it against a cluster.
    *
+   * @param isForUsersCluster whether it aborts unless it says otherwise
    * @param warnings gets a line for each part that may not mean what its author meant
    */
-  public static Plan read(String file, InputStream in, Consumer<String> warnings)
+  public static Plan read(
+      String file, InputStream in, boolean isForUsersCluster, Consumer<String> warnings)
       throws IOException {
     try {
       YamlDocument document = new YamlDocument(TextLines.of(in));
@@ -89,7 +90,7 @@ public final class PlanFile {
               name(top, file),
               cluster(top, reader),
               load(top),
-              top.find("budget").isPresent() ? budget(top) : NO_FAILED_CALL,
+              budget(top, isForUsersCluster),
               texts(top, "preserve", document),
               reader.commands(top),
               reader.steps(top, "steps"),
@@ -240,7 +241,7 @@ public final class PlanFile {
     return texts;
   }
 
-  private static Budget budget(YamlSection top) throws TextException {
+  private static Budget budget(YamlSection top, boolean abortsByDefault) throws TextException {
     YamlSection budget =
         top.section("budget", List.of("max-pause", "max-failed", "max-p99", "abort"));
     boolean isUnlimited = budget.text("max-failed").equals(Optional.of(UNLIMITED));
@@ -251,10 +252,14 @@ public final class PlanFile {
                 ? Optional.of((long) fromZero(budget, "max-failed"))
                 : Optional.empty(),
             budget.duration("max-p99"),
-            budget.flag("abort"));
-    // The percentile counts only calls that succeed, so it would not notice an outage. And an
-    // abort without a limit would never happen.
-    boolean needsLimit = given.maxP99().isPresent() || budget.find("abort").isPresent();
+            budget.find("abort").isPresent() ? budget.flag("abort") : abortsByDefault);
+    // An outage must not pass only because its plan says nothing about budgets. The percentile
+    // counts only calls that succeed, so it would not notice one either. And an abort without a
+    // limit would never happen.
+    boolean needsLimit =
+        top.find("budget").isEmpty()
+            || given.maxP99().isPresent()
+            || budget.find("abort").isPresent();
     return needsLimit && given.maxPause().isEmpty() && !isUnlimited
         ? given.or(NO_FAILED_CALL)
         : given;

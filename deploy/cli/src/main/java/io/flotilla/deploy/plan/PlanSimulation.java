@@ -42,9 +42,11 @@ import picocli.CommandLine.Model.CommandSpec;
  * Plays a plan in the simulator, with its seeds on all processors.
  *
  * @param budget holds for every run
+ * @param isStrict whether a lost majority fails the plan even within its budget
  * @param spec the command as it was typed
  */
-public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget, CommandSpec spec) {
+public record PlanSimulation(
+    Shell shell, Plan plan, Setup setup, Budget budget, boolean isStrict, CommandSpec spec) {
   /** Follows the name of the plan in that of its folder. */
   public static final String SUFFIX = "-simulated";
 
@@ -171,6 +173,7 @@ public record PlanSimulation(Shell shell, Plan plan, Setup setup, Budget budget,
     }
     // A replay must not overwrite the report of all seeds.
     String command = Origins.commandWithout(spec, List.of("--simulate", "--seed", "--report"));
-    return SeedVerdict.of(run, setup.shards(), plan.clients(), budget, command + " " + options);
+    return SeedVerdict.of(
+        run, setup.shards(), plan.clients(), budget, isStrict, command + " " + options);
   }
 }

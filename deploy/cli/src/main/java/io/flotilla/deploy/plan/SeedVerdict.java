@@ -35,7 +35,10 @@ record SeedVerdict(
           .thenComparing(run -> run.complaint.isPresent())
           .thenComparingDouble(SeedVerdict::pauseMillis);
 
-  static SeedVerdict of(Outcome run, int shards, int clients, Budget budget, String replay) {
+  static final String OUTAGE_ADVICE = "; a budget with max-pause and --no-strict would allow that";
+
+  static SeedVerdict of(
+      Outcome run, int shards, int clients, Budget budget, boolean isStrict, String replay) {
     Pause pause =
         Pause.longest(
             run.history().stream().map(call -> OperationTiming.of(call, shards)).toList());
@@ -46,7 +49,7 @@ record SeedVerdict(
     if (complaint.isEmpty()) {
       complaint = excess(budget, pause.millis(), pause.subject(), run.failedInTurn(), clients);
     }
-    if (complaint.isEmpty() && !budget.allowsOutage()) {
+    if (complaint.isEmpty() && (isStrict || !budget.allowsOutage())) {
       complaint =
           run.outage()
               .map(
@@ -54,8 +57,8 @@ record SeedVerdict(
                       step.place()
                           + ": '"
                           + step.name()
-                          + "' leaves a group without a majority;"
-                          + " a budget with max-pause would allow that");
+                          + "' leaves a group without a majority"
+                          + OUTAGE_ADVICE);
     }
     return new SeedVerdict(
         replay,

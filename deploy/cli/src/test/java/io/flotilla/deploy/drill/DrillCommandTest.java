@@ -65,6 +65,7 @@ final class DrillCommandTest {
               steps,
               "drill",
               "manual",
+              "--no-strict", // The input comes before the clients run.
               "--endpoints",
               node.endpoint(),
               "--report",

@@ -105,6 +105,7 @@ final class GuestDrillTest {
             "--endpoints",
             node.endpoint(),
             "--report=" + temp,
+            "--no-strict",
             "--max-pause=1us");
 
     assertThat(result.exit()).isOne();
@@ -120,6 +121,21 @@ final class GuestDrillTest {
     assertThat(temp.resolve("manual/junit.xml"))
         .content()
         .contains("failures=\"2\"", client.admin().clusterId().join(), "--max-pause=1us --seed=");
+  }
+
+  @Test
+  void builtInDrillEndsAtItsBrokenBudget() {
+    CommandResult result =
+        node.run(
+            "drill",
+            "move-storm",
+            "--seconds=1h",
+            "--max-pause=1us",
+            "--endpoints=" + node.endpoint(),
+            "--report=" + temp);
+
+    assertThat(result.out()).contains("max-pause is exceeded");
+    assertThat(result.exit()).isOne();
   }
 
   @Test

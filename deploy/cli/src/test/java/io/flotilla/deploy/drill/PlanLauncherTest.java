@@ -40,7 +40,7 @@ final class PlanLauncherTest {
   void limitOfTheP99WarnsOnlyWithoutAFixedRate() throws IOException {
     String steps = "\nsteps: [wait: 1s]";
 
-    assertThat(drill("budget: {max-p99: 1s}" + steps, "--check").succeeded().err())
+    assertThat(drill("budget: {max-p99: 1s}" + steps, "--check", "--no-strict").succeeded().err())
         .contains("warning: max-p99", "load.rate");
     assertThat(drill(steps, "--check", "--max-p99=1s").err()).contains("load.rate");
     assertThat(drill("load: {rate: 9}" + steps, "--check", "--max-p99=1s").err()).isEmpty();
@@ -50,7 +50,7 @@ final class PlanLauncherTest {
   void checkWarnsOfPreservedKeysThatALocalClusterLacks() throws IOException {
     String plan = "cluster: {data: 1MiB}\npreserve: [data/, orders/]\nsteps: [wait: 1s]";
 
-    assertThat(drill(plan, "--check").succeeded().err())
+    assertThat(drill(plan, "--check", "--no-strict").succeeded().err())
         .hasLineCount(1)
         .contains("no keys below 'orders/'");
   }
@@ -77,11 +77,11 @@ final class PlanLauncherTest {
       String endpoints = "--endpoints=" + node.endpoint();
       String plan = "cluster: {data: 1MiB}\ncommands: {kill: touch $OUT/ran}\nsteps: [kill: 1]";
 
-      CommandResult valid = drill(plan, "--check", endpoints).succeeded();
+      CommandResult valid = drill(plan, "--check", "--no-strict", endpoints).succeeded();
       drill("steps: [kill: 2]", "--check", endpoints).refused("there is no node 2");
       drill("steps: [kill: 1]", "--check", endpoints).refused("needs your command");
 
-      assertThat(valid.err()).contains("'cluster' is ignored");
+      assertThat(valid.err()).contains("'cluster' is ignored", "the drill cannot start nodes");
       assertThat(node.run("count").succeeded().out()).isEqualToIgnoringWhitespace("0");
       assertThat(temp.toFile().list()).containsExactlyInAnyOrder("given", "change.yaml");
     }

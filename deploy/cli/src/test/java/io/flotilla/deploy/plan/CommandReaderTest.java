@@ -120,7 +120,8 @@ final class CommandReaderTest {
   private List<String> commands(String typed) throws IOException {
     String text = "steps:\n  - run: " + typed.replace("¶", "\n      ") + "\n";
     Plan plan =
-        PlanFile.read("p.yaml", new ByteArrayInputStream(text.getBytes(UTF_8)), warnings::add);
+        PlanFile.read(
+            "p.yaml", new ByteArrayInputStream(text.getBytes(UTF_8)), false, warnings::add);
     return ((Action.Run) plan.steps().get(0).action()).commands();
   }
 }

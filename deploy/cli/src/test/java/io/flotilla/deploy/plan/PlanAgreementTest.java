@@ -24,7 +24,7 @@ final class PlanAgreementTest {
       textBlock =
           """
           1 | {max-pause: 5m}              | [restart: 1]                   | []        | 0 | change:
-          1 | {}                           | [freeze: 1]                    | [thaw: 1] | 0 | change:
+          1 | {}                           | [freeze: 1]                    | [thaw: 1] | 1 | majority
           1 | {max-pause: 2s, abort: true} | [freeze: 1, wait: 5m, thaw: 1] | [thaw: 1] | 1 | aborted
           2 | {}                           | [kill: 2]                      | []        | 1 | majority
           """)

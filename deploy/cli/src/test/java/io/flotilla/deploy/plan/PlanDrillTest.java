@@ -87,7 +87,8 @@ final class PlanDrillTest {
       assertThat(result.out()).as(result.err()).contains("leaves a group without a majority");
       assertThat(result.exit()).isEqualTo(1);
     }
-    play(plan, "--simulate=0", "--max-pause=5s").succeeded();
+    assertThat(play(plan, "--simulate=0", "--max-pause=5s").exit()).isOne();
+    play(plan, "--simulate=0", "--max-pause=5s", "--no-strict").succeeded();
   }
 
   @Test
@@ -129,6 +130,7 @@ final class PlanDrillTest {
               set: echo "$DRILL_NODE on $DRILL_HOST gets $DRILL_SETTING=$DRILL_VALUE"
               restart: "true"
               partition: "true"
+            budget: {abort: false}
             steps:
               - partition: 1
               - set: {log.slow-operation: 1s}
@@ -171,14 +173,23 @@ final class PlanDrillTest {
   }
 
   @Test
+  void findingThatOnlyAgesDuringTheDrillIsNotNew() {
+    List<String> before = List.of("the archive is 119 min behind", "the disk of node 1 is slow");
+    List<String> after = List.of("the archive is 2 h behind", "the disk of node 2 is slow");
+
+    assertThat(ClusterWatch.newProblems(before, after)).containsExactly(after.get(1));
+  }
+
+  @Test
   void strictDrillDoesNotStartWithAWarning() throws IOException {
     String plan = "{budget: {max-p99: 1s}, steps: [run: touch $OUT/ran]}";
 
-    play(plan, "--check").succeeded();
+    play(plan, "--check", "--no-strict").succeeded();
     assertThat(play(plan, "--check", "--strict").exit()).isOne();
-    CommandResult result = play(plan, "--strict", "--base-port=1");
+    CommandResult result = play(plan, "--base-port=1");
 
-    assertThat(result.err()).contains("max-p99 can miss", "--strict allows none; nothing was run");
+    assertThat(result.err())
+        .contains("max-p99 can miss", "only --no-strict allows; nothing was run");
     assertThat(result.exit()).isOne();
     assertThat(temp.resolve("ran")).doesNotExist();
   }
@@ -191,12 +202,12 @@ final class PlanDrillTest {
     try (SingleNode node = new SingleNode(temp.resolve("given"))) {
       String given = "--endpoints=" + node.endpoint();
       node.run("ctl", "placement", "enable", "--replicas=1", "--wait").succeeded();
-      play(plan + "wait: 1ms", given, "--strict").succeeded();
+      play(plan + "wait: 1ms", given).succeeded();
       assertThat(play(plan + "wait: 1ms", given, "--max-pause=1ms").exit()).isOne();
 
       String command = "touch $OUT/asked; until [ -e $OUT/done ]; do sleep 0.1; done";
       FutureTask<CommandResult> drill =
-          new FutureTask<>(() -> play(plan + "run: " + command, given, "--strict"));
+          new FutureTask<>(() -> play(plan + "run: " + command, given));
       new Thread(drill).start();
       while (!drill.isDone() && Files.notExists(temp.resolve("asked"))) {
         Await.pause(50);
@@ -205,9 +216,9 @@ final class PlanDrillTest {
       Files.createFile(temp.resolve("done"));
 
       assertThat(drill.get().out())
-          .contains("warning: at the end, placement is off or paused", "--strict allows none");
+          .contains("warning: at the end, placement is off or paused", "only --no-strict allows");
       assertThat(drill.get().exit()).isOne();
-      assertThat(temp.resolve("reports/change/junit.xml")).content().contains("--strict allows");
+      assertThat(temp.resolve("reports/change/junit.xml")).content().contains("--no-strict allows");
       assertThat(temp.resolve("outcomes")).hasContent("passed\nfailed\npassed");
     }
   }

@@ -105,6 +105,27 @@ final class PlanFileTest {
     assertThat(BuiltInPlans.read("rolling-restart", 1).budget().hasLimits()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          name: plain             | false | true
+          budget: {max-pause: 1s} | false | true
+          budget: {abort: false}  | false | false
+          budget: {abort: true}   | true  | true
+          """)
+  void planAbortsOnAUsersClusterUnlessItSaysOtherwise(String line, boolean local, boolean users)
+      throws IOException {
+    String text = line + "\nsteps: [wait: 1s]";
+    Plan given =
+        PlanFile.read("p.yaml", new ByteArrayInputStream(text.getBytes(UTF_8)), true, any -> {});
+
+    assertThat(read(text).budget().abort()).isEqualTo(local);
+    assertThat(given.budget().abort()).isEqualTo(users);
+    assertThat(given.budget().hasLimits()).isTrue();
+  }
+
   @Test
   void builtInPlansPassTheCheck() throws IOException {
     for (String name : BuiltInPlans.NAMES) {

@@ -33,9 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dflotilla.rows=REGEX} runs only the tests with such a name.
  */
 final class SabotageTest {
-  private static final String LENIENT = "{max-pause: 2m}";
-  private static final String LIMITS = "{max-pause: 8s, max-failed: 0, max-p99: 8s}";
-  private static final String ABORT = "{max-pause: 8s, abort: true}";
+  private static final String LENIENT = "{max-pause: 2m, abort: false}";
+  private static final String LIMITS = "{max-pause: 8s, max-failed: 0, max-p99: 8s, abort: false}";
+
+  /** A plan aborts by default, because the drill takes this cluster for a user's. */
+  private static final String ABORT = "{max-pause: 8s}";
 
   /** Longer than the ten seconds for which a request is retried. */
   private static final String OUTAGE = ask("freeze 1,2,3") + "; sleep 13; " + ask("thaw 1,2,3");

@@ -87,7 +87,8 @@ final class SabotagedCluster implements AutoCloseable {
   }
 
   /**
-   * Runs a plan, and adds its load, and its commands unless it has some.
+   * Runs a plan, and adds its load, and its commands unless it has some. The drill is not strict,
+   * so that no warning can stand in for the failure that a sabotage must cause.
    *
    * @param broken the user's command or the command of ctl that succeeds without doing anything
    * @param cue the test restarts node 3 when the drill has printed this; empty for never
@@ -116,7 +117,9 @@ final class SabotagedCluster implements AutoCloseable {
             new DrillCommand(shell, inner -> new Sabotaged(new CommandTree(inner), broken)));
     CompletableFuture<Integer> exit =
         CompletableFuture.supplyAsync(
-            () -> drill.execute("plan", file.toString(), endpoints(), "--report=" + home),
+            () ->
+                drill.execute(
+                    "plan", file.toString(), endpoints(), "--no-strict", "--report=" + home),
             task -> new Thread(task).start());
     boolean awaitsCue = !cue.isEmpty();
     while (!exit.isDone()) {

@@ -226,7 +226,10 @@ final class InProcessTest {
     assertThat(run("drill", "move-storm", "--seconds", "1", "--report", reports.toString()))
         .as(this::err)
         .isZero();
-    assertThat(out()).startsWith("move-storm: linearizable, ").contains("lost 0, duplicated 0");
+    assertThat(out())
+        .startsWith("move-storm: linearizable, ")
+        .contains("lost 0, duplicated 0")
+        .doesNotContain("faults 0");
     assertThat(reports.resolve("move-storm/history.jsonl")).isNotEmptyFile();
     assertThat(reports.resolve("move-storm/report.json"))
         .content()
