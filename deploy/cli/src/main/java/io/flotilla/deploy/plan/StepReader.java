@@ -2,6 +2,7 @@ package io.flotilla.deploy.plan;
 
 import io.flotilla.base.text.Printable;
 import io.flotilla.base.text.TextException;
+import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.Durations;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.deploy.config.Spelling;
@@ -189,11 +190,11 @@ record StepReader(String file, YamlDocument document, CommandReader shell) {
                 ? "change it with 'run', and then 'restart'"
                 : "the drill chooses it, or takes it from 'zones'");
       }
-      settings.put(
-          key,
+      Node value =
           section
-              .text(key)
-              .orElseThrow(() -> document.wrong(entry.getKeyNode(), "'%s' needs a value", key)));
+              .find(key)
+              .orElseThrow(() -> document.wrong(entry.getKeyNode(), "'%s' needs a value", key));
+      settings.put(key, ConfigReader.textOf(document, key, value));
     }
     return settings;
   }

@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Budget;
 import io.flotilla.sim.plan.Plan;
 import io.flotilla.sim.plan.Step;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plan is read and checked as a whole, without a cluster. */
 final class PlanFileTest {
@@ -126,6 +131,24 @@ final class PlanFileTest {
     assertThat(given.budget().hasLimits()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"[hold/, user/]", "[]", "['']", "['a, b', \"it's\", '[x]', ' y']"})
+  void listSettingMeansWhatItMeansInAServersFile(String list, @TempDir Path dir) throws Exception {
+    String setting = "feed: {previous-values: " + list + "}";
+    String node = "node: {id: 1, dir: " + dir.resolve("data") + "}\n";
+    Path file = Files.writeString(dir.resolve("node.yaml"), node + setting);
+    Object expected = ConfigReader.read(file, Map.of(), List.of()).previousPrefixes();
+
+    Plan plan = read("cluster: {settings: {" + setting + "}}\nsteps: [set: {" + setting + "}]");
+    Map<String, String> set = ((Action.Roll) plan.steps().get(0).action()).settings();
+
+    assertThat(plan.cluster().settings()).isEqualTo(set);
+    assertThat(ConfigReader.configOf("--set", set).previousPrefixes()).isEqualTo(expected);
+    // A user's command may write DRILL_VALUE into the file.
+    Files.writeString(file, node + "feed.previous-values: " + set.get("feed.previous-values"));
+    assertThat(ConfigReader.read(file, Map.of(), List.of()).previousPrefixes()).isEqualTo(expected);
+  }
+
   @Test
   void builtInPlansPassTheCheck() throws IOException {
     for (String name : BuiltInPlans.NAMES) {
@@ -186,6 +209,7 @@ final class PlanFileTest {
           kill: 1 | join: {group: 1, nodes: [1, 2, 3]}     | 7: group 1 exists already
           kill: 1 | set: {raft.electon: 1s-2s}             | 7: unknown key 'raft.electon'; did you mean
           kill: 1 | set: {raft.election: 1s}               | 7: 'raft.election' must be a range
+          kill: 1 | set: {feed.previous-values: a/}        | 7: 'feed.previous-values' must be a list
           kill: 1 | set: {node.id: 9}                      | 7: 'node.id' depends on each node
           kill: 1 | set: {raft.heartbeat: 1s, raft.election: 3s-6s} | 7: a node with this timing
           kill: 1 | {repeat: 1m, steps: [kill: 1]}         | 7: cannot kill node 1, because it is down

@@ -1,11 +1,13 @@
 package io.flotilla.deploy.config;
 
+import io.flotilla.base.text.TextException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.yaml.snakeyaml.nodes.Node;
 
 /**
  * Reads a server's configuration: variables override the file, and options override both.
@@ -97,6 +99,17 @@ public final class ConfigReader {
       lines.put(key, key.path() + ": " + value + "\n");
     }
     return lines;
+  }
+
+  /**
+   * Reads the value of a key that exists as in a server's file, and returns it as {@code --set}
+   * takes it. A list is also valid YAML then.
+   */
+  public static String textOf(YamlDocument document, String key, Node value) throws TextException {
+    Setting setting = YamlFile.setting(document, key, Keys.of(key).orElseThrow(), value);
+    return setting.isList()
+        ? setting.values().stream().map(ConfigReader::quoted).toList().toString()
+        : setting.text();
   }
 
   private static String quoted(String text) {

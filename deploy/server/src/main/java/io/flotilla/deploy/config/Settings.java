@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Settings by key, parsed by their types. */
 final class Settings {
+  /** One entry of a list. A comma within quotes does not end it. */
+  private static final Pattern ENTRY =
+      Pattern.compile("\\s*('(?:[^']|'')*+'|\"[^\"]*\"|[^,]*)\\s*(?:,|$)");
 
   private final String file;
   private final Map<Keys, Setting> settings;
@@ -83,11 +87,15 @@ final class Settings {
     if (setting.isList()) {
       return setting.values();
     }
-    String inner = setting.text().trim();
-    if (inner.startsWith("[") && inner.endsWith("]")) {
-      inner = inner.substring(1, inner.length() - 1).trim();
-    }
+    String inner = withoutBrackets(setting.text());
     return inner.isEmpty() ? List.of() : List.of(inner.split("\\s*,\\s*", -1));
+  }
+
+  private static String withoutBrackets(String list) {
+    String text = list.trim();
+    return text.startsWith("[") && text.endsWith("]")
+        ? text.substring(1, text.length() - 1).trim()
+        : text;
   }
 
   /**
@@ -103,10 +111,18 @@ final class Settings {
       throw wrong(
           key, "'%s' has only one bracket; put a text with a bracket in quotes", key.path());
     }
-    return list(key).stream()
+    return ENTRY
+        .matcher(withoutBrackets(whole))
+        .results()
+        .map(entry -> entry.group(1).strip())
         .filter(text -> !text.isEmpty())
-        .map(text -> text.replaceFirst("^([\"'])(.*)\\1$", "$2"))
+        .map(Settings::unquoted)
         .toList();
+  }
+
+  private static String unquoted(String text) {
+    String inner = text.replaceFirst("(?s)^([\"'])(.*)\\1$", "$2");
+    return text.startsWith("'") ? inner.replace("''", "'") : inner;
   }
 
   /** The address of the node at this place in its process. */

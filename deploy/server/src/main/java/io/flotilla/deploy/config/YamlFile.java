@@ -69,7 +69,7 @@ final class YamlFile {
       Node value = entry.getValueNode();
       if (key.isPresent()) {
         String where = file + ":" + YamlDocument.lineOf(entry.getKeyNode());
-        settings.put(key.get(), setting(where, key.get(), value));
+        settings.put(key.get(), setting(document, where, key.get(), value));
       } else if (value instanceof MappingNode inner) {
         section(path + ".", inner);
       } else if (!isNull(value)) {
@@ -97,7 +97,8 @@ final class YamlFile {
     return path;
   }
 
-  private Setting setting(String where, Keys key, Node value) throws TextException {
+  static Setting setting(YamlDocument document, String where, Keys key, Node value)
+      throws TextException {
     boolean isList = key.kind() == Keys.Kind.LIST;
     if (!isList && value instanceof ScalarNode scalar && !isNull(value)) {
       return Setting.raw(where, document.text(key.path(), scalar));
