@@ -194,7 +194,7 @@ public final class Baseline {
       return Optional.of("no operation was measured");
     }
     if (warnings(result).stream().anyMatch(Misses::isProblem)) {
-      return Optional.of("keys were deleted during the run");
+      return Optional.of("reads found no key");
     }
     boolean isUnsteady = result.path("warmup").asText().equals("unsteady");
     return isUnsteady ? Optional.of("the speed was not steady") : Optional.empty();

@@ -19,7 +19,7 @@ public final class EndlessLoad implements AutoCloseable {
   private final Tally tally = new Tally(0, 0, 0);
 
   private final Slots slots;
-  private Misses checked = new Misses(0, 0);
+  private Misses checked = Misses.NONE;
   private long arrived;
   private long counted;
   private volatile boolean isClosed;

@@ -1,10 +1,10 @@
 package io.flotilla.bench.load;
 
 import com.google.common.collect.Streams;
+import io.flotilla.bench.stats.Verdict;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What one benchmark has found.
@@ -24,21 +24,12 @@ public record Findings(
     return new Findings(trials, gate, search, compared, caveats);
   }
 
-  public Findings withCaveat(String caveat) {
-    return new Findings(
-        trials,
-        gate,
-        search,
-        changes,
-        Streams.concat(caveats.stream(), Stream.of(caveat)).toList());
-  }
-
   public List<LoadReport> reports() {
     return trials.stream().map(Trial::report).toList();
   }
 
   /** The gate, if the user has chosen its rate. Every trial must then pass it. */
-  public Optional<Gate> fixedGate() {
+  private Optional<Gate> fixedGate() {
     return search.isPresent() ? Optional.empty() : gate;
   }
 
@@ -90,19 +81,51 @@ public record Findings(
         .toList();
   }
 
+  /** All but the {@link #problem}. */
   public List<String> warnings() {
     return Streams.concat(
             caveats.stream(),
             trials.stream().flatMap(trial -> trial.warnings().stream()),
             fixedGate().stream().flatMap(fixed -> fixed.warnings(trials.get(0)).stream()),
             changes.stream().flatMap(change -> change.warnings().stream()))
+        .filter(warning -> !problem().equals(Optional.of(warning)))
         .distinct()
         .toList();
   }
 
-  /** Why the measurement is not valid; empty if no operation failed. */
+  /**
+   * Why the measurement is not valid; empty if all its work was done. The misses of each load count
+   * by themselves, or a fast load would hide those of a slow one.
+   */
   public Optional<String> problem() {
     return LoadReport.problem(
-        trials.stream().flatMap(trial -> trial.reportsWithWarmUp().stream()).toList());
+            trials.stream().flatMap(trial -> trial.reportsWithWarmUp().stream()).toList())
+        .or(() -> trials.stream().flatMap(trial -> trial.misses().problem().stream()).findFirst());
+  }
+
+  /**
+   * @param allowsErrors whether a {@link #problem} leaves it valid; no gate passes with one
+   */
+  public Conclusion conclusion(boolean allowsErrors) {
+    if (problem().isPresent() && !allowsErrors) {
+      return Conclusion.NOT_VALID;
+    }
+    if (search.isPresent()) {
+      if (search.get().trials().isEmpty()) {
+        return Conclusion.UNDECIDED;
+      }
+      return search.get().best().isPresent() ? Conclusion.PASSED : Conclusion.FAILED;
+    }
+    if (gate.isPresent()) {
+      return trials.stream().allMatch(gate.get()::passes) ? Conclusion.PASSED : Conclusion.FAILED;
+    }
+    if (changes.isEmpty()) {
+      return problem().isEmpty() ? Conclusion.MEASURED : Conclusion.MEASURED_WITH_ERRORS;
+    }
+    return switch (Verdict.ofAll(changes.stream().map(Baseline.Change::verdict).toList())) {
+      case NOT_SLOWER -> Conclusion.PASSED;
+      case CANNOT_TELL -> Conclusion.UNDECIDED;
+      case SLOWER -> Conclusion.FAILED;
+    };
   }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Decides whether an open loop has kept its rate within a p99, and without a failure. */
+/** Decides whether an open loop has kept its rate within a p99, and has done all its work. */
 public record Gate(Duration p99Max) {
   /** Fewer operations have no 99th percentile. */
   static final int OPERATIONS_MIN = 100;
@@ -47,6 +47,7 @@ public record Gate(Duration p99Max) {
     if (report.p99Micros() / 1e3 > limitMillis()) {
       flaws.add(p99(trial, "above"));
     }
+    trial.misses().shortfall().ifPresent(flaws::add);
     if (LoadReport.problem(trial.reportsWithWarmUp()).isPresent()) {
       flaws.add("operations failed");
     } else if (report.ops() == 0) {

@@ -30,16 +30,19 @@ public final class LoadPage {
   private LoadPage() {}
 
   /** Writes the page to {@code sink}, which the caller closes. */
-  public static void write(Origin origin, Findings findings, Writer sink) throws IOException {
+  public static void write(Origin origin, Findings findings, Conclusion conclusion, Writer sink)
+      throws IOException {
     LoadConfig load = findings.trials().get(0).load();
     String name = "bench " + load.workload().word();
-    Page page = new Page(name);
-    head(page, name, findings);
+    Page page = new Page(name + ": " + conclusion.words);
+    page.head(name, conclusion.tone, conclusion.words);
+    findings.problem().ifPresent(page::problem);
+    if (conclusion != Conclusion.NOT_VALID) {
+      findings.answers().forEach(answer -> page.paragraph(sentence(answer)));
+    }
     page.reason(origin.line());
     page.reason("The client ran on " + Host.machine() + ", in " + Host.jvm() + ".");
     page.reason(conditions(load, findings.search().isPresent()));
-    findings.answers().forEach(answer -> page.paragraph(sentence(answer)));
-    findings.problem().ifPresent(page::problem);
     findings.warnings().forEach(warning -> page.problem(sentence(warning)));
     page.tiles(tiles(findings));
     page.figure(curves(findings));
@@ -51,17 +54,6 @@ public final class LoadPage {
         String.format(Locale.ROOT, "%.3g s each, the first after %.3g s", load.seconds(), warmUp),
         origin.command());
     page.write(sink);
-  }
-
-  private static void head(Page page, String name, Findings findings) {
-    Optional<Gate> gate = findings.fixedGate();
-    if (gate.isEmpty()) {
-      page.head(name);
-    } else if (findings.trials().stream().allMatch(gate.get()::passes)) {
-      page.head(name, "good", "passed");
-    } else {
-      page.head(name, "bad", "failed");
-    }
   }
 
   private static void loads(Page page, Findings findings) {

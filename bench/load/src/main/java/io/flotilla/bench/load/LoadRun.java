@@ -3,7 +3,6 @@ package io.flotilla.bench.load;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +33,6 @@ public final class LoadRun implements Trials, AutoCloseable {
   private final ClientUse.Meter meter = new ClientUse.Meter();
   private long lastProgressNanos = System.nanoTime();
   private volatile boolean isCancelled;
-  private Optional<String> loss = Optional.empty();
 
   /** Prepares loads that share the keys and the history of {@code first}; see {@link #runOn}. */
   public LoadRun(List<Target> targets, LoadConfig first, Progress progress) throws IOException {
@@ -126,18 +124,12 @@ public final class LoadRun implements Trials, AutoCloseable {
     ProcessorTime after = ProcessorTime.now(config.servers());
     drain(slots::isIdle, endNanos, config);
     slots.abandon();
-    loss = loss.or(slots.misses()::problem);
     // The starts that fell due during the last pause of this thread are not the cluster's fault.
     boolean isBehind = pace.missed() > Math.ceil(config.rate() * PARK_NANOS_MAX / NANOS_A_SECOND);
     long missed = isBehind ? pace.missed() : 0;
     tally.missed(missed, config.rate());
     LoadReport report = tally.report(config, missed, after.since(before, tally.answers()));
-    return new Trial(config, report, tally.sliceRates(), client, WarmUp.FIXED);
-  }
-
-  /** Why a load did not meet its keys. Each counts by itself, or a fast one would hide the rest. */
-  public Optional<String> loss() {
-    return loss;
+    return new Trial(config, report, tally.sliceRates(), client, WarmUp.FIXED, slots.misses());
   }
 
   /** Completes the history. */

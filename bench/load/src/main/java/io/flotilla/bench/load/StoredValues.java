@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
@@ -73,15 +72,6 @@ public final class StoredValues {
             .exceptionally(unreadable -> 0)
             .join()
         > 0;
-  }
-
-  /** How many keys of the sample exist; empty if they cannot be read. It blocks. */
-  public static OptionalLong countSampled(Target target, LoadConfig load) {
-    try {
-      return OptionalLong.of(sample(target, load).stream().flatMap(Optional::stream).count());
-    } catch (CompletionException unreadable) {
-      return OptionalLong.empty();
-    }
   }
 
   private static Optional<String> checkSample(Target target, LoadConfig load, boolean checksSizes) {

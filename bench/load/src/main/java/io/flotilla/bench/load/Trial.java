@@ -11,7 +11,12 @@ import java.util.stream.Stream;
  * @param sliceRates the operations per second in equal parts of the measured time
  */
 public record Trial(
-    LoadConfig load, LoadReport report, List<Double> sliceRates, ClientUse client, WarmUp warmUp) {
+    LoadConfig load,
+    LoadReport report,
+    List<Double> sliceRates,
+    ClientUse client,
+    WarmUp warmUp,
+    Misses misses) {
   /** A stall is long in itself, and beside the usual latency of a slow link or a deep queue. */
   private static final long STALL_MICROS_MIN = 1_000_000;
 
@@ -28,6 +33,7 @@ public record Trial(
   /** Why the figures may not be those of the cluster. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
+    misses.problem().ifPresent(warnings::add);
     String name = "with " + load.concurrency() + " in flight, ";
     if (warmUp.end() == WarmUp.End.UNSTEADY) {
       warnings.add(name + "the warm-up ended before the speed was steady");

@@ -28,7 +28,8 @@ public record WarmUp(End end, List<LoadReport> steps) {
       throws InterruptedException {
     WarmUp warmUp = untilSteady(trials, load);
     Trial trial = trials.measure(load.whenWarm(load.rate()));
-    return new Trial(trial.load(), trial.report(), trial.sliceRates(), trial.client(), warmUp);
+    return new Trial(
+        trial.load(), trial.report(), trial.sliceRates(), trial.client(), warmUp, trial.misses());
   }
 
   private static WarmUp untilSteady(Trials trials, LoadConfig load) throws InterruptedException {

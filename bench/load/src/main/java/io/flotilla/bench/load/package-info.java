@@ -20,7 +20,7 @@
  * EndlessLoad                       a closed loop whose caller keeps the time, as JMH does
  * WarmUp, RateSearch, Trials        wait for a steady speed; find a rate; what they measure with
  * Gate                              whether an open loop has kept its rate and its p99
- * Findings, LoadPage                all results; the same as HTML
+ * Findings, Conclusion, LoadPage    all results; their verdict; both as HTML
  * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was
  * └ Baseline, ResultJson, Host      compares with saved results; their form; where they ran
  *   └ EarlierWork                   whether an earlier release did the same work

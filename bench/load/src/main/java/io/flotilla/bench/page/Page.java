@@ -36,11 +36,6 @@ public final class Page {
     add("</style>%n<main>%n");
   }
 
-  /** The headline. */
-  public void head(String name) {
-    add("<header><h1>%s</h1></header>%n", escaped(name));
-  }
-
   /** The headline with a verdict beside it; {@code tone} is good, bad or open. */
   public void head(String name, String tone, String verdict) {
     add("<header><h1>%s</h1>", escaped(name));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -73,10 +74,24 @@ final class GateTest {
     tally.failed(0, "refused");
     WarmUp warmUp =
         new WarmUp(WarmUp.End.STEADY, List.of(tally.report(LOAD, 0, new ProcessorTime(0, 0))));
-    Trial trial = new Trial(LOAD, healthy.report(), List.of(), healthy.client(), warmUp);
+    Trial trial =
+        new Trial(LOAD, healthy.report(), List.of(), healthy.client(), warmUp, Misses.NONE);
 
     assertThat(LAX.passes(trial)).isFalse();
     assertThat(LAX.answer(trial)).endsWith("operations failed");
+  }
+
+  @Test
+  void readsThatFoundNoKeyFailItEvenIfErrorsAreAllowed() {
+    Trial fast = new QueueModel(second -> 1_000).measure(LOAD);
+    Trial empty =
+        new Trial(LOAD, fast.report(), List.of(), fast.client(), WarmUp.FIXED, new Misses(2, 100));
+    Findings findings =
+        new Findings(List.of(empty), Optional.of(LAX), Optional.empty(), List.of(), List.of());
+
+    assertThat(LAX.answer(empty)).endsWith("2 % of the operations found no key");
+    assertThat(findings.conclusion(true)).isEqualTo(Conclusion.FAILED);
+    assertThat(findings.conclusion(false)).isEqualTo(Conclusion.NOT_VALID);
   }
 
   @Test
@@ -97,6 +112,7 @@ final class GateTest {
           Step.UPDATE, dueNanos, dueNanos, (long) (endOfDue.applyAsDouble(due) * SECOND));
     }
     LoadReport report = tally.report(load, 0, new ProcessorTime(0, 0));
-    return new Trial(load, report, tally.sliceRates(), new ClientUse(0, 0), WarmUp.FIXED);
+    return new Trial(
+        load, report, tally.sliceRates(), new ClientUse(0, 0), WarmUp.FIXED, Misses.NONE);
   }
 }

@@ -30,17 +30,34 @@ class LoadPageTest {
 
   @Test
   void theChartOfAComparisonHasRoomForTheBaseline() throws IOException {
-    Baseline.Means faster = new Baseline.Means(5, 8_000, 40, 700);
-    Baseline.Change change =
-        new Baseline.Change(
-            faster, new Ratio(0.1, 0.09, 0.11), Verdict.SLOWER, "slower", List.of());
-
-    assertThat(page(List.of(change), 8))
+    assertThat(page(changeThatIs(Verdict.SLOWER), 8))
         .contains(">baseline p50</b>", ">baseline p99</b>", ">8,000</text>", ">0.01</text>");
   }
 
-  /** Throughput and latency both grow with concurrency. */
+  @Test
+  void theHeadlineIsTheVerdictOfTheCommand() throws IOException {
+    assertThat(page(List.of(), 8)).contains("good\">measured</p></header>");
+    assertThat(page(changeThatIs(Verdict.NOT_SLOWER), 8)).contains("good\">passed</p></header>");
+    assertThat(page(changeThatIs(Verdict.SLOWER), 8)).contains("bad\">failed</p></header>");
+    assertThat(page(changeThatIs(Verdict.CANNOT_TELL), 8)).contains(">undecided</p></header>");
+    assertThat(page(changeThatIs(Verdict.NOT_SLOWER), new Misses(1, 1), 8))
+        .containsPattern("bad\">not valid</p></header>\\s*<p class=\"problem\">100 % of")
+        .containsOnlyOnce("found no key");
+  }
+
+  private static List<Baseline.Change> changeThatIs(Verdict verdict) {
+    Baseline.Means means = new Baseline.Means(5, 8_000, 40, 700);
+    return List.of(
+        new Baseline.Change(means, new Ratio(0.1, 0.09, 0.11), verdict, "so", List.of()));
+  }
+
   private static String page(List<Baseline.Change> changes, int... outstanding) throws IOException {
+    return page(changes, Misses.NONE, outstanding);
+  }
+
+  /** Throughput and latency both grow with concurrency. */
+  private static String page(List<Baseline.Change> changes, Misses misses, int... outstanding)
+      throws IOException {
     List<LoadReport> reports =
         IntStream.of(outstanding)
             .mapToObj(
@@ -71,12 +88,16 @@ class LoadPageTest {
                         each,
                         List.of(),
                         new ClientUse(0, 0),
-                        WarmUp.FIXED))
+                        WarmUp.FIXED,
+                        misses))
             .toList();
+    Findings findings =
+        new Findings(trials, Optional.empty(), Optional.empty(), changes, List.of());
     StringWriter text = new StringWriter();
     LoadPage.write(
         new Origin(Instant.EPOCH, "1.2.3", "abc", "flotilla bench --concurrency 1,64,256"),
-        new Findings(trials, Optional.empty(), Optional.empty(), changes, List.of()),
+        findings,
+        findings.conclusion(false),
         text);
     return text.toString();
   }

@@ -123,12 +123,17 @@ class LoadRunTest {
     LoadConfig puts = config(Workload.PUT, 0, Optional.empty());
     try (LoadRun run = new LoadRun(List.of(new MemoryTarget()), puts, Progress.NONE)) {
       LoadConfig gets = config(Workload.GET, 1, Optional.empty()).timed(0, SECONDS, 1);
-      while (run.measure(gets).report().ops() == 0) {
-        Thread.yield(); // A busy machine may give a run no time at all.
-      }
-      run.measure(puts);
+      Trial slow;
+      do { // A busy machine may give a run no time at all.
+        slow = run.measure(gets);
+      } while (slow.report().ops() == 0);
+      List<Trial> trials = List.of(slow, run.measure(puts));
 
-      assertThat(run.loss().orElseThrow()).startsWith("100 % of the operations found no key");
+      assertThat(
+              new Findings(trials, Optional.empty(), Optional.empty(), List.of(), List.of())
+                  .problem()
+                  .orElseThrow())
+          .startsWith("100 % of the operations found no key");
     }
   }
 

@@ -26,6 +26,7 @@ final class QueueModel implements Trials {
     }
     tally.missed(pace.missed(), load.rate());
     LoadReport report = tally.report(load, pace.missed(), new ProcessorTime(0, 0));
-    return new Trial(load, report, tally.sliceRates(), new ClientUse(0, 0), WarmUp.FIXED);
+    return new Trial(
+        load, report, tally.sliceRates(), new ClientUse(0, 0), WarmUp.FIXED, Misses.NONE);
   }
 }

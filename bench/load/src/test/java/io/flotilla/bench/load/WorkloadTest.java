@@ -157,8 +157,7 @@ final class WorkloadTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> baseline(released(), load).requireSameKeys(absent))
         .withMessageStartingWith("the work differs, because only in this run keys are absent");
-    assertUnfit(
-        emptied.toString(), load, "it is not comparable, because keys were deleted during the run");
+    assertUnfit(emptied.toString(), load, "it is not comparable, because reads found no key");
   }
 
   @Test

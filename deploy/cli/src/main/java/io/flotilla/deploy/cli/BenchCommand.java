@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.base.text.Reasons;
-import io.flotilla.bench.load.Baseline;
+import io.flotilla.bench.load.Conclusion;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Findings;
 import io.flotilla.bench.load.KeyNames;
@@ -12,12 +12,10 @@ import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.LoadPage;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Protocol;
-import io.flotilla.bench.load.RateSearch;
 import io.flotilla.bench.load.ResultJson;
 import io.flotilla.bench.load.StoredValues;
 import io.flotilla.bench.load.Target;
 import io.flotilla.bench.page.Origin;
-import io.flotilla.bench.stats.Verdict;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.EndpointsCommand;
 import io.flotilla.deploy.command.Exit;
@@ -34,9 +32,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,7 +50,7 @@ import picocli.CommandLine.Spec;
           + KeyNames.PREFIX
           + ".",
       "",
-      "The exit code is 1 if an operation failed, if --baseline finds a regression, or if"
+      "The exit code is 1 if an operation failed or reads found no key, if --baseline finds a regression, or if"
           + " --max-p99 is not met: at --rate, or else at any rate. It is 5 if the results are too noisy for --baseline, or"
           + " the trials of a search are too short."
     })
@@ -101,15 +97,12 @@ final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--allow-errors",
       description =
-          "Exit with 0 even if operations failed, as expected under faults or overload. --max-p99 still fails.")
+          "Exit with 0 even if operations failed or found no key, as expected under faults or overload. --max-p99 still fails.")
   private boolean allowsErrors;
 
   @Mixin private BaselineOptions baseline = new BaselineOptions();
 
   @Spec private CommandSpec spec = CommandSpec.create();
-
-  /** Why the load did not meet the keys that it describes. */
-  private Optional<String> loss = Optional.empty();
 
   BenchCommand(Shell shell) {
     super(shell);
@@ -149,16 +142,7 @@ final class BenchCommand extends EndpointsCommand {
         if (!skipsPreload) {
           run.preload(loads.get(0));
         }
-        // Reads of keys that were absent from the start prove nothing, but a smaller sample does.
-        boolean isPartial = caveats.contains(StoredValues.ABSENT);
-        Supplier<OptionalLong> sampled =
-            () -> StoredValues.countSampled(targets.get(0), loads.get(0));
-        long before = isPartial ? sampled.get().orElse(0) : 0;
-        Findings findings = options.measure(run, loads, caveats);
-        if (!isPartial || sampled.get().orElse(before) < before) {
-          loss = run.loss();
-        }
-        return loss.map(findings::withCaveat).orElse(findings);
+        return options.measure(run, loads, caveats);
       } finally {
         keys.finish();
       }
@@ -180,21 +164,22 @@ final class BenchCommand extends EndpointsCommand {
     List<ObjectNode> results =
         measured.trials().stream().map(trial -> format.of(trial, measured, origin)).toList();
     Findings findings = measured.with(baseline.compare(results));
+    Conclusion conclusion = findings.conclusion(allowsErrors);
     String lines = lines(findings, results);
     shell().out().print(json ? lines : findings.table());
     shell().out().flush();
     if (page.isPresent()) {
       try (Writer sink = Files.newBufferedWriter(page.get())) {
-        LoadPage.write(origin, findings, sink);
+        LoadPage.write(origin, findings, conclusion, sink);
       }
     }
-    requireValid(findings);
+    requireValid(findings, conclusion);
     findings.answers().forEach((json ? shell().err() : shell().out())::println);
     shell().out().flush();
     findings.warnings().forEach(shell()::warn);
     baseline.save(lines);
     keys.sayIfKept();
-    int exit = exitCode(findings);
+    int exit = conclusion.exitCode();
     if (exit == Exit.DONE && keys.failure().isPresent()) {
       throw keys.failure().get();
     }
@@ -213,23 +198,6 @@ final class BenchCommand extends EndpointsCommand {
     return lines.toString();
   }
 
-  private static int exitCode(Findings findings) {
-    if (findings.search().isPresent()) {
-      RateSearch search = findings.search().get();
-      if (search.trials().isEmpty()) {
-        return Exit.UNDECIDED;
-      }
-      return search.best().isPresent() ? Exit.DONE : Exit.NO;
-    }
-    if (findings.gate().isPresent()) {
-      return findings.trials().stream().allMatch(findings.gate().get()::passes)
-          ? Exit.DONE
-          : Exit.NO;
-    }
-    List<Verdict> verdicts = findings.changes().stream().map(Baseline.Change::verdict).toList();
-    return verdicts.isEmpty() ? Exit.DONE : Verdict.ofAll(verdicts).exitCode();
-  }
-
   private Origin origin() throws IOException {
     boolean isShown = json || page.isPresent() || baseline.saves() || baseline.compares();
     boolean asks = isShown && protocol() != Protocol.ETCD;
@@ -239,10 +207,10 @@ final class BenchCommand extends EndpointsCommand {
         asks ? Origins.cluster(config()) : "at " + String.join(",", config().endpoints()));
   }
 
-  private void requireValid(Findings findings) {
-    Optional<String> problem = findings.problem().or(() -> loss);
-    if (problem.isPresent() && !allowsErrors) {
-      throw CommandFailure.of(Exit.NO, "the measurement is not valid: %s", problem.get());
+  private void requireValid(Findings findings, Conclusion conclusion) {
+    if (conclusion == Conclusion.NOT_VALID) {
+      throw CommandFailure.of(
+          Exit.NO, "the measurement is not valid: %s", findings.problem().orElseThrow());
     }
     findings.problem().ifPresent(shell()::warn);
     if (findings.reports().stream().anyMatch(report -> report.ops() == 0)) {

@@ -103,8 +103,18 @@ final class BenchBaselineTest {
   }
 
   @Test
-  void absentKeysGiveAWarning() {
-    assertThat(bench("--no-preload --key-bytes=20").succeeded().err()).contains("keys are absent");
+  void readsOfAbsentKeysAreNoMeasurementAndPassNoGate() {
+    String absent = "--no-preload --key-bytes=20 --rate=20 ";
+    Path report = temp.resolve("absent.html");
+
+    CommandResult plain = bench(absent + "--report=" + report);
+    assertThat(plain.exit()).isOne();
+    assertThat(plain.err()).contains("not valid", "found no key", "leave out --no-preload");
+    assertThat(report).content().contains(">not valid<");
+
+    CommandResult gate = bench(absent + "--max-p99=1m --allow-errors --json");
+    assertThat(gate.exit()).isOne();
+    assertThat(gate.out()).contains("\"keeps_p99\":false");
     assertThat(bench("--no-preload").succeeded().err()).doesNotContain("keys are absent");
   }
 

@@ -2,7 +2,6 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,9 +48,9 @@ final class BenchKeysTest {
   void aLoadWithTransfersNamesKeysThatWereAbsentFromTheStart(@TempDir Path temp)
       throws IOException {
     try (SingleNode node = new SingleNode(temp)) {
-      assertThat(bench(node, "--mix=get=90,transfer=10 --no-preload").succeeded().err())
-          .contains("short balances", "keys are absent")
-          .doesNotContain("something has deleted");
+      assertThat(
+              bench(node, "--mix=get=90,transfer=10 --no-preload --allow-errors").succeeded().err())
+          .contains("short balances", "keys are absent");
     }
   }
 
@@ -67,23 +66,6 @@ final class BenchKeysTest {
 
       assertThat(load.join().err()).contains("not valid", "found no key");
       assertThat(load.join().exit()).isOne();
-    }
-  }
-
-  @Test
-  void keysThatWereAbsentFromTheStartHideNoLaterDeletion(@TempDir Path temp) throws IOException {
-    try (SingleNode node = new SingleNode(temp)) {
-      bench(node, "--workload=get").succeeded();
-      String gate =
-          "bench --mix=get=90,insert=10 --concurrency=8 --rate=50 --seconds=3 --warmup=0 --keys=11"
-              + " --max-p99=9s --no-preload";
-      var load = CompletableFuture.supplyAsync(() -> node.run(gate.split(" ")));
-      while (!load.isDone() && count(node) <= 10) {
-        Await.pause(20);
-      }
-      node.run("delete", "--prefix=_bench/").succeeded();
-
-      assertThat(load.join().err()).contains("not valid", "found no key");
     }
   }
 

@@ -1,0 +1,26 @@
+package io.flotilla.bench.load;
+
+/** The verdict of a benchmark, from which both its exit code and its report's headline follow. */
+public enum Conclusion {
+  /** Nothing was asked but the figures. */
+  MEASURED("measured", "good", 0),
+  MEASURED_WITH_ERRORS("measured with errors", "open", 0),
+  PASSED("passed", "good", 0),
+  UNDECIDED("undecided", "open", 5),
+  FAILED("failed", "bad", 1),
+  NOT_VALID("not valid", "bad", 1);
+
+  final String words;
+  final String tone;
+  private final int exitCode;
+
+  Conclusion(String words, String tone, int exitCode) {
+    this.words = words;
+    this.tone = tone;
+    this.exitCode = exitCode;
+  }
+
+  public int exitCode() {
+    return exitCode;
+  }
+}
