@@ -85,7 +85,12 @@ final class BenchCommand extends EndpointsCommand {
 
   @Option(
       names = "--consistent-reads",
-      description = "Run the transfers with consistent reads in their functions.")
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Run the functions of transfers with consistent reads. This is the default, and"
+              + " --no-consistent-reads turns them off.")
   private boolean hasConsistentReads;
 
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
@@ -271,8 +276,8 @@ final class BenchCommand extends EndpointsCommand {
     if (cleans && protocol() == Protocol.ETCD) {
       throw CommandFailure.usage("--clean does not work with --protocol etcd");
     }
-    if (hasConsistentReads && protocol() != Protocol.LIBRARY) {
-      throw CommandFailure.usage("--consistent-reads needs --protocol library");
+    if (!hasConsistentReads && protocol() != Protocol.LIBRARY) {
+      throw CommandFailure.usage("--no-consistent-reads needs --protocol library");
     }
     if (connections < 1 || loads.stream().anyMatch(load -> load.concurrency() < connections)) {
       throw CommandFailure.usage("--connections must be 1 to --concurrency");
