@@ -209,7 +209,8 @@ final class PlanRun {
     Optional<String> failure = failureOf(step).map(why -> step.place() + ": " + why);
     // A step that a signal has cut short has neither passed nor failed.
     if (failure.isEmpty() || !isCancelled || outlastsSignal(step)) {
-      record.over(new StepOutcome(failure, operator.shell().outputSince(outputStart)));
+      String output = operator.shell().outputSince(outputStart);
+      record.over(new StepOutcome(failure, output, step.action() instanceof Action.Wait));
     }
     return failure.isEmpty();
   }

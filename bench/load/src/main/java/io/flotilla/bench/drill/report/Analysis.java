@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * @param seconds the duration of the load, without the final reads
  * @param all the cost of the whole load
  * @param pause the longest one, in times from the start of the load
+ * @param pauseStep the number of the step that has caused it, or 0
  * @param reads acknowledged reads
  * @param moments the load in intervals of equal length
  * @param faults each fault with its cost
@@ -27,6 +28,7 @@ public record Analysis(
     double seconds,
     Cost all,
     Pause pause,
+    int pauseStep,
     long reads,
     List<Moment> moments,
     List<FaultCost> faults,
@@ -50,8 +52,8 @@ public record Analysis(
    * @param atSeconds when it began
    * @param seconds its duration, or 0 if it has none
    * @param cost of all operations pending between its start and the next fault's
-   * @param pauseMillis the longest part of a pause within that time
-   * @param failed the calls that failed, each counted only for the fault that its middle falls to
+   * @param pauseMillis the longest pause that it has caused, also if that outlasts it
+   * @param failed the calls that it has made fail
    * @param outcome empty if its end was not recorded
    */
   public record FaultCost(
@@ -84,11 +86,8 @@ public record Analysis(
     return String.format(Locale.ROOT, "at %.1f s", pause.fromNanos() / NANOS_A_SECOND);
   }
 
-  /** The step that its middle falls to. */
   private String stepOfPause() {
-    double middle = (pause.fromNanos() + pause.toNanos()) / NANOS_A_SECOND / 2;
-    long step = faults.stream().filter(fault -> fault.atSeconds() <= middle).count();
-    return step == 0 ? "" : "step " + step + ", ";
+    return pauseStep == 0 ? "" : "step " + pauseStep + ", ";
   }
 
   /**
@@ -133,13 +132,15 @@ public record Analysis(
       double seconds = Math.max(MOMENT_SECONDS_MIN, (end - start) / NANOS_A_SECOND);
       List<Pause> pauses = Pause.all(operations);
       Pause longest = Pause.longest(pauses.stream());
+      Blame blame = new Blame(faults.stream().map(FaultLine::call).toList(), outcomes);
       return new Analysis(
           seconds,
           Cost.of(operations, start, end),
           longest.between(longest.fromNanos() - start, longest.toNanos() - start),
+          blame.stepOf(longest.fromNanos(), longest.toNanos()),
           operations.stream().filter(each -> each.isRead() && each.isAcknowledged()).count(),
           moments(operations, start, seconds),
-          faults(operations, pauses, faults, outcomes, start, end),
+          faults(operations, pauses, faults, outcomes, blame, start, end),
           shards(longestWaits, pauses));
     }
   }
@@ -170,8 +171,18 @@ public record Analysis(
       List<Pause> pauses,
       List<FaultLine> faults,
       Map<Long, StepOutcome> outcomes,
+      Blame blame,
       long start,
       long end) {
+    double[] pauseMillis = new double[faults.size() + 1];
+    for (Pause pause : pauses) {
+      int step = blame.stepOf(pause.fromNanos(), pause.toNanos());
+      pauseMillis[step] = Math.max(pauseMillis[step], pause.millis());
+    }
+    long[] failed = new long[faults.size() + 1];
+    operations.stream()
+        .filter(each -> !each.isAcknowledged())
+        .forEach(each -> failed[blame.stepOf(each.call(), each.last())]++);
     List<FaultCost> costs = new ArrayList<>();
     for (int i = 0; i < faults.size(); i++) {
       FaultLine fault = faults.get(i);
@@ -179,26 +190,14 @@ public record Analysis(
       long to = i + 1 < faults.size() ? faults.get(i + 1).call() : Math.max(from, end);
       List<OperationTiming> open =
           operations.stream().filter(each -> each.due() < to && each.returned() >= from).toList();
-      // Calls that are under way at the end of the load belong to the last fault.
-      long until = i + 1 < faults.size() ? to : Long.MAX_VALUE;
-      Pause pause =
-          Pause.longest(
-              pauses.stream()
-                  .filter(each -> each.fromNanos() < to && each.toNanos() >= from)
-                  .map(each -> each.within(from, until)));
-      long failed =
-          open.stream()
-              .filter(
-                  each -> !each.isAcknowledged() && from <= each.middle() && each.middle() < until)
-              .count();
       costs.add(
           new FaultCost(
               fault.what(),
               (from - start) / NANOS_A_SECOND,
               (fault.returned().orElse(from) - from) / NANOS_A_SECOND,
               Cost.of(open, from, to),
-              pause.millis(),
-              failed,
+              pauseMillis[i + 1],
+              failed[i + 1],
               Optional.ofNullable(outcomes.get(from))));
     }
     return costs;

@@ -52,10 +52,6 @@ public record OperationTiming(
     return returned - due;
   }
 
-  long middle() {
-    return call + (last() - call) / 2;
-  }
-
   /** When it ended, as far as is known. */
   long last() {
     return returned == OPEN ? call : returned;

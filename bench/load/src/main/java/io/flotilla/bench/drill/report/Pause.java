@@ -50,11 +50,6 @@ public record Pause(Request.Kind kind, int shard, long fromNanos, long toNanos) 
     return new Pause(kind, shard, from, to);
   }
 
-  /** The part of it between these times. */
-  Pause within(long from, long to) {
-    return between(Math.max(from, fromNanos), Math.min(to, toNanos));
-  }
-
   public double millis() {
     return (toNanos - fromNanos) / Cost.NANOS_A_MILLI;
   }

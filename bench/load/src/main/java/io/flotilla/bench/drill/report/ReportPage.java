@@ -55,9 +55,9 @@ public final class ReportPage {
     Analysis seen = report.seen();
     String tone = report.held() ? "good" : report.isUndecided() ? "open" : "bad";
     page.head(report.drill(), tone, report.verdict());
-    page.reason(report.origin().line());
     report.failures().forEach(this::failure);
     report.doubts().forEach(page::paragraph);
+    page.reason(report.origin().line());
     if (report.judgement().kind() != Judgement.Kind.VIOLATION) {
       page.reason("History: " + report.judgement().text());
     }
@@ -268,7 +268,9 @@ public final class ReportPage {
     for (int i = 0; i < steps.size(); i++) {
       rows.add(row(i + 1, report.seen().faults().get(i), steps.get(i).result()));
     }
-    page.section("Steps", "each step is measured until the next one begins");
+    page.section(
+        "Steps",
+        "pauses and failures count for the step that began them, the rest until the next step");
     page.table(
         List.of(
             "",

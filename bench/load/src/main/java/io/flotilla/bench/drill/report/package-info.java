@@ -4,6 +4,7 @@
  * <pre>
  * DrillReport, TestCase             the result; one of its steps or checks
  * ├ Analysis, OperationTiming       what the clients saw; one of their calls
+ * ├ Blame                           which step has caused a pause or a failure
  * ├ Cost, Pause, Budgets            counts and latencies; the wait for a shard; their limits
  * ├ Trend                           whether a resource of the servers keeps growing
  * └ WriteAudit                      lost and duplicated writes

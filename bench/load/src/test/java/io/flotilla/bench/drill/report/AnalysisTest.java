@@ -27,6 +27,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.w3c.dom.Element;
 
 /** One second of writes every 10 ms, with a gap of 300 ms after a fault. */
@@ -180,10 +182,22 @@ final class AnalysisTest {
 
   @Test
   void stepBeforeAnOutageIsNotChargedForIt() {
-    history.add(new FaultLine("freeze", 415 * MILLI, OptionalLong.of(900 * MILLI)));
+    history.add(new FaultLine("freeze", 407 * MILLI, OptionalLong.of(900 * MILLI)));
     List<Analysis.FaultCost> steps = seen(end).faults();
-    assertThat(steps).extracting(Analysis.FaultCost::pauseMillis).containsExactly(10.0, 290.0);
+    assertThat(steps).extracting(Analysis.FaultCost::pauseMillis).containsExactly(0.0, 300.0);
     assertThat(steps).extracting(Analysis.FaultCost::failed).containsExactly(0L, 1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"406, true", "404, true", "420, false"})
+  void pauseCountsWholeForTheStepThatBeganIt(long next, boolean isWait) throws IOException {
+    history.add(new FaultLine("next", next * MILLI, OptionalLong.of(900 * MILLI)));
+    outcomes.put(next * MILLI, new StepOutcome(Optional.empty(), "", isWait));
+    budget = budget(299, 1);
+
+    assertThat(seen(end).faults().get(0).pauseMillis()).isEqualTo(300);
+    assertThat(seen(end).faults().get(1).pauseMillis()).isLessThan(300);
+    assertThat(page()).contains("the pause (step 1, ").doesNotContain("step 2, ");
   }
 
   private String page() throws IOException {
