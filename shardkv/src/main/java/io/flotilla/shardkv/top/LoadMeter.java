@@ -94,6 +94,14 @@ public final class LoadMeter {
     Arrays.fill(shards, idle);
   }
 
+  /**
+   * Whether a call only asks for the cluster's role, as the admin page and load balancers do all
+   * the time. On an idle cluster, these would show as a hot shard on a fully loaded node.
+   */
+  public static boolean isProbe(Operation request) {
+    return request.hasRole() || request.hasReservation();
+  }
+
   /** Counts a call that this node has executed and not refused. */
   public void served(Operation request, Outcome outcome) {
     long serving = CallCosts.ofServing(request, outcome);
@@ -123,7 +131,9 @@ public final class LoadMeter {
 
   /** Counts a call that this node passes on to another. */
   public void forwarded(Operation request) {
-    local.added += CallCosts.ofReceiving(request);
+    if (!isProbe(request)) {
+      local.added += CallCosts.ofReceiving(request);
+    }
   }
 
   /**

@@ -22,6 +22,8 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ReservationRequest;
+import io.flotilla.v1.RoleRequest;
 import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -308,6 +310,18 @@ class OperationsTest {
     assertThat(slow.get(0).traceId()).isEqualTo("4bf92f35");
     assertThat(slow.get(0).result()).isEqualTo("WRONG_OWNER");
     assertThat(slow.get(0).stages()).isEqualTo(new SlowOperation.Stages(200_000_000, 0, 0, 0));
+  }
+
+  @Test
+  void questionsForTheRoleAreNoLoad() {
+    map(1, 1);
+    execute(operation().setRole(RoleRequest.getDefaultInstance()));
+    execute(operation().setReservation(ReservationRequest.getDefaultInstance()));
+    execute(get());
+    group.grantReads();
+
+    assertThat(outcomes).hasSize(3).noneMatch(Outcome::hasRefusal);
+    assertThat(operations.nodeState().traffic().operations(shard)).isOne();
   }
 
   @Test

@@ -68,7 +68,7 @@ public final class OperationStats {
 
   void finished(PendingOperation operation, Outcome outcome) {
     finished.add(operation);
-    if (outcome.hasRefusal() || operation.isForwarded()) {
+    if (outcome.hasRefusal() || operation.isForwarded() || LoadMeter.isProbe(operation.request())) {
       return;
     }
     load.served(operation.request(), outcome);
@@ -102,7 +102,7 @@ public final class OperationStats {
       long nanos = now - operation.arrivedNanos();
       if (operation.isRefused()) {
         refused(operation.refusal());
-      } else {
+      } else if (!LoadMeter.isProbe(operation.request())) {
         histogramOf(operation.request()).accept((double) nanos / SECOND_NANOS);
       }
       if (nanos > slowNanos) {
