@@ -9,7 +9,6 @@ import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
-import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
@@ -158,11 +157,7 @@ public final class Checkup implements JsonText {
     json.writeStartObject();
     json.writeStringField("status", status().label());
     json.writeStringField("summary", line());
-    Table.of(problems)
-        .column("urgency", problem -> problem.urgency().label())
-        .column("text", Problem::text)
-        .column("remedy", Problem::remedy)
-        .writeField(json, "problems");
+    Problem.table(problems).writeField(json, "problems");
     JsonText.array(json, "nodes_lagging", health.nodesLagging());
     JsonText.array(json, "nodes_unstable", health.nodesUnstable());
     SiteStatus.table(sites).writeField(json, "sites");

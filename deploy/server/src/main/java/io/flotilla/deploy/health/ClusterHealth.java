@@ -10,6 +10,7 @@ import io.flotilla.raft.fitness.GroupHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -172,6 +173,8 @@ public final class ClusterHealth implements JsonText {
     json.writeStringField("status", status().label());
     JsonText.array(json, "problems", problems());
     JsonText.array(json, "warnings", diagnosis.warnings());
+    Problem.table(remedies().stream().sorted(Comparator.comparing(Problem::urgency)).toList())
+        .writeField(json, "remedies");
     JsonText.array(json, "nodes_down", down.keySet());
     JsonText.array(json, "nodes_lagging", nodesLagging());
     JsonText.array(json, "nodes_unstable", unstable);

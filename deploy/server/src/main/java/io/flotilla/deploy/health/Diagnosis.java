@@ -42,6 +42,8 @@ final class Diagnosis {
       "an election takes seconds; if it lasts: " + SEE_EVENTS;
   private static final String MAKE_UNIQUE =
       "give that node its own node.id and addresses, and an empty data directory";
+  private static final String ASK_ELSEWHERE =
+      "read this node's node.log, and ask the other nodes with: flotilla ctl health";
   private static final String RENEW =
       "issue new files with flotilla certs, and copy them over the old ones";
 
@@ -77,6 +79,11 @@ final class Diagnosis {
     health.lagging().forEach(this::addLag);
     nodes.values().forEach(this::addProblems);
     addGroupProblems();
+    if (nodes.isEmpty()) {
+      // Nothing is known about the cluster then, so no recovery may be advised.
+      remedies.clear();
+      remedies.add(new Problem(Urgency.CRITICAL, problems.get(0), ASK_ELSEWHERE));
+    }
   }
 
   List<String> problems() {

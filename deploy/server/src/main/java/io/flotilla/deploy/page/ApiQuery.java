@@ -1,6 +1,7 @@
 package io.flotilla.deploy.page;
 
 import io.flotilla.base.call.Caller;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.health.MonitorClient;
@@ -48,12 +49,13 @@ enum ApiQuery {
           case MOVES -> admin.moves(false).thenApply(moves -> ClusterTables.moves(moves)::write);
           case MAP -> admin.query(-1).thenApply(map -> json -> MapJson.write(json, map));
           case PLACEMENT -> admin.placement().thenApply(PlacementText::json);
-          case TOP ->
-              admin
-                  .query(-1)
-                  .thenCompose(map -> TopReport.ask(caller, map, TOP_TIME, MonitorClient.TIMEOUT))
-                  .thenApply(report -> TopTables.rankedTogether(report, TOP_TIME));
+          case TOP -> admin.query(-1).thenCompose(map -> top(caller, map));
         };
     return answer.thenApply(JsonText::bytes);
+  }
+
+  private static CompletableFuture<JsonText> top(Caller caller, ShardMap map) {
+    return TopReport.ask(caller, map, TOP_TIME, MonitorClient.TIMEOUT)
+        .thenApply(report -> TopTables.rankedTogether(report, TOP_TIME, map.shardCount()));
   }
 }

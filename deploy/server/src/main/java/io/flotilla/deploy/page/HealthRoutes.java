@@ -13,6 +13,7 @@ import io.flotilla.deploy.view.JsonText;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -84,7 +85,10 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
           .thenApplyAsync(
               all ->
                   new NodeResources(
-                      all.byNode().values(), new ClusterHealth(all), System.currentTimeMillis()),
+                      Optional.ofNullable(all.byAddress().get(endpoint)),
+                      all.byNode().values(),
+                      new ClusterHealth(all),
+                      System.currentTimeMillis()),
               threads)
           .thenAccept(resources -> send(exchange, true, resources));
     } else {

@@ -8,19 +8,32 @@ import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.raft.fitness.NodeFault;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
  * The body of {@code /api/resources}: the age of the copies, and each node's release, replicas,
  * lag, restarts, latency and space. A field that no node has reported is left out. Pure.
+ *
+ * @param own the report of the node that answers
  */
-record NodeResources(Collection<NodeHealth> nodes, ClusterHealth health, long nowMillis)
+record NodeResources(
+    Optional<NodeHealth> own, Collection<NodeHealth> nodes, ClusterHealth health, long nowMillis)
     implements JsonText {
   @Override
   public void write(JsonGenerator json) throws IOException {
     json.writeStartObject();
+    if (own.isPresent()) {
+      json.writeNumberField("node", own.get().getNode());
+    }
     writeAge(json, "backup_age_seconds", NodeHealth::getBackupMs);
     writeAge(json, "archive_age_seconds", NodeHealth::getArchiveMs);
+    // Only leaders measure lag.
+    boolean isLagKnown =
+        nodes.stream()
+            .filter(NodeHealth::hasFitness)
+            .flatMap(node -> node.getReplicasList().stream())
+            .anyMatch(ReplicaStatus::getLeader);
     json.writeArrayFieldStart("nodes");
     for (NodeHealth node : nodes) {
       json.writeStartObject();
@@ -30,7 +43,7 @@ record NodeResources(Collection<NodeHealth> nodes, ClusterHealth health, long no
       json.writeBooleanField("lagging", health.nodesLagging().contains(node.getNode()));
       json.writeBooleanField("unstable", health.nodesUnstable().contains(node.getNode()));
       json.writeBooleanField("unfit", !NodeFault.of(node.getFitness()).isEmpty());
-      if (nodes.stream().anyMatch(NodeHealth::hasFitness)) {
+      if (isLagKnown) {
         json.writeNumberField("lag_seconds", health.lag(node.getNode()).toSeconds());
       }
       if (node.hasFitness()) {

@@ -2,6 +2,7 @@ package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.shardkv.top.Measure;
@@ -12,23 +13,30 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
  * The hottest keys and tags, as text or JSON.
  *
  * @param limit how many of the greatest by each measure are shown
+ * @param shardCount that of the cluster, if each row is to name its shard
  */
-public record TopTables(TopReport report, Duration time, Measure order, int limit)
+public record TopTables(
+    TopReport report, Duration time, Measure order, int limit, OptionalInt shardCount)
     implements JsonText {
   /** The usual limit. */
   public static final int LIMIT = 10;
+
+  public TopTables(TopReport report, Duration time, Measure order, int limit) {
+    this(report, time, order, limit, OptionalInt.empty());
+  }
 
   /**
    * For a display that merges both tables. Keys and tags compete for the same rows, because a quiet
    * key below the last tag would suggest that no busier tag is left out.
    */
-  public static TopTables rankedTogether(TopReport report, Duration time) {
+  public static TopTables rankedTogether(TopReport report, Duration time, int shardCount) {
     List<Heat> both = Stream.concat(report.tags().stream(), report.keys().stream()).toList();
     List<Heat> hottest = Measure.CALLS.hottest(both, LIMIT);
     TopReport shown =
@@ -38,7 +46,7 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
             report.total(),
             report.isEstimate(),
             report.troubles());
-    return new TopTables(shown, time, Measure.CALLS, LIMIT);
+    return new TopTables(shown, time, Measure.CALLS, LIMIT, OptionalInt.of(shardCount));
   }
 
   /** Prints the tables that have rows, and a line of totals. */
@@ -85,19 +93,28 @@ public record TopTables(TopReport report, Duration time, Measure order, int limi
   }
 
   private Table table(String kind, List<Heat> all) {
-    Table table = new Table("percent", "reads", "writes", "bytes", "conflicts", kind);
     List<Heat> hottest = order.hottest(all, limit);
-    for (Heat heat : hottest) {
-      ByteString start = TopReport.startOf(heat);
-      table.row(
-          Math.round(1e3 * order.of(heat) / Math.max(1, order.of(report.total()))) / 10.0,
-          heat.getReads(),
-          heat.getWrites(),
-          heat.getBytes(),
-          heat.getConflicts(),
-          KeyText.of(start) + (start.size() < heat.getName().size() ? "..." : ""));
-    }
+    long total = Math.max(1, order.of(report.total()));
+    Table.ByColumn<Heat> table =
+        Table.of(hottest)
+            .column("percent", heat -> Math.round(1e3 * order.of(heat) / total) / 10.0)
+            .column("reads", Heat::getReads)
+            .column("writes", Heat::getWrites)
+            .column("bytes", Heat::getBytes)
+            .column("conflicts", Heat::getConflicts)
+            .column(kind, heat -> KeyText.of(TopReport.startOf(heat)) + (isCut(heat) ? "..." : ""));
+    shardCount.ifPresent(count -> table.column("shard", heat -> shardOf(heat, count)));
     table.explainTags(hottest.stream().map(TopReport::startOf).toList());
     return table;
+  }
+
+  private static boolean isCut(Heat heat) {
+    return TopReport.startOf(heat).size() < heat.getName().size();
+  }
+
+  /** It is -1 for a long key, unless the start that is kept of it has its tag. */
+  private static int shardOf(Heat heat, int count) {
+    ByteString start = TopReport.startOf(heat);
+    return isCut(heat) && !KeySlot.hasTag(start) ? -1 : KeySlot.shard(start, count);
   }
 }

@@ -5,7 +5,14 @@ const EVERY_MS = 1000;
 const EVENTS_EVERY_MS = 3000;
 const PLACEMENT_EVERY_MS = 3000;
 const EVENTS_MAX = 1000;
-const POINTS_MAX = 300;
+const CHART_MS_MIN = 30_000;
+const CHART_MS_MAX = 300_000;
+
+/** A frozen node accepts connections and never answers. A working one gives up on others sooner. */
+const TIMEOUT_MS = 10_000;
+
+/** An answer that is overdue for so long makes the last one old. A node waits 2 s for each silent peer. */
+const OVERDUE_MS = 6000;
 
 /** The number of polls that a rate is averaged over. */
 const LOOKS = 4;
@@ -21,6 +28,17 @@ function element(tag, text = '', classes = '') {
   made.textContent = text;
   made.className = classes;
   return made;
+}
+
+/** New elements would clear a selection, so a part that has one waits, and says that it does. */
+function fill(id, children) {
+  const part = at(id);
+  const isSame = part.children.length === children.length && children.every((child, i) => child.isEqualNode(part.children[i]));
+  const isHeld = !isSame && (part.matches(':active') || !getSelection().isCollapsed && getSelection().containsNode(part, true));
+  part.classList.toggle('held', isHeld);
+  if (!isSame && !isHeld) {
+    part.replaceChildren(...children);
+  }
 }
 
 /** Neighbouring numbers get colours that are far apart. */
@@ -41,7 +59,7 @@ function duration(seconds) {
 }
 
 function tiles(id, list) {
-  at(id).replaceChildren(...list.map(([name, value, isBad]) => {
+  fill(id, list.map(([name, value, isBad]) => {
     const tile = document.createElement('div');
     tile.append(element('dt', name), element('dd', value, isBad ? 'warn' : ''));
     return tile;
@@ -57,23 +75,23 @@ function bar(value, max) {
   return cell;
 }
 
-function table(id, names, rows) {
+function table(id, names, rows, classOf = () => '') {
   const head = document.createElement('thead');
   const body = document.createElement('tbody');
   head.append(document.createElement('tr'));
   head.firstChild.append(...names.map(name => element('th', name)));
-  body.append(...rows.map(cells => {
-    const row = document.createElement('tr');
+  body.append(...rows.map((cells, i) => {
+    const row = element('tr', '', classOf(i));
     row.append(...cells.map(cell => cell instanceof Node ? cell : element('td', cell)));
     return row;
   }));
-  at(id).replaceChildren(head, body);
-  return body;
+  fill(id, [head, body]);
 }
 
 async function ask(what) {
   // A relative URL would inherit a login from the address bar, which fetch refuses.
-  const response = await fetch(new URL(`api/${what}`, location.origin + location.pathname));
+  const response = await fetch(new URL(`api/${what}`, location.origin + location.pathname),
+      {signal: AbortSignal.timeout(TIMEOUT_MS)});
   // The health report also comes with status 503.
   if (response.headers.get('Content-Type') !== 'application/json') {
     throw new Error((await response.text()).trim());
@@ -87,14 +105,22 @@ let isServing = false;
 let lastSeen;
 let lastResources;
 let lastRole;
+let ownName = `the node at ${location.host}`;
 let loadPercents = new Map();
 
-function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
+function showHealth({status, remedies, nodes_down}) {
+  fill('problems', remedies.map(({urgency, text, remedy}) => {
+    const item = element('li', '', urgency);
+    item.append(element('b', text), element('span', remedy));
+    return item;
+  }));
+  nodesDown = nodes_down;
+  showVerdict(status);
+}
+
+function showVerdict(status) {
   at('health').textContent = status === 'ok' ? 'serving' : status;
   at('health').className = `pill ${{ok: 'good', degraded: 'open'}[status] ?? 'bad'}`;
-  at('problems').replaceChildren(...problems.map(line => element('li', line)),
-      ...warnings.map(line => element('li', line, 'notice')));
-  nodesDown = nodes_down;
   isServing = status === 'ok' || status === 'degraded';
   showNodes();
   showRole();
@@ -149,18 +175,16 @@ function showSites({status: {sites = []}}) {
   at('sites').className = `pill ${sites.some(isBad) ? 'bad' : 'open'}`;
 }
 
-let shownEvents = '';
-
-/** An unchanged table is left alone, so that its text can be selected. */
 function showEvents(all) {
   const events = all.slice(-EVENTS_MAX).reverse();
-  if (shownEvents === JSON.stringify(events)) {
-    return;
-  }
-  shownEvents = JSON.stringify(events);
-  const body = table('events', ['time (UTC)', 'kind', 'event', 'seen by'], events.map(event =>
-    [event.time.replace('T', ' ').slice(0, -1), event.kind, event.text, event.seen_by.join(', ')]));
-  events.forEach((event, i) => body.rows[i].classList.toggle('warn', event.level === 'WARN'));
+  table('events', ['time (UTC)', 'kind', 'event', 'seen by'],
+      events.map(event => [event.time.replace('T', ' ').slice(0, -1), event.kind, event.text, event.seen_by.join(', ')]),
+      i => events[i].level === 'WARN' ? 'warn' : '');
+}
+
+/** Only a group's leader reports its size and its requests. */
+function measured(groups, field, format) {
+  return groups.every(group => group.leader || !group.shards) ? format(sum(groups, group => group[field])) : 'unknown';
 }
 
 function showTiles({status, map}) {
@@ -168,8 +192,8 @@ function showTiles({status, map}) {
     'groups': count.format(status.groups.length),
     'shards': count.format(map.shards.length),
     'moves under way': count.format(status.live_moves),
-    'ops/min': short.format(sum(status.groups, group => group.ops_min)),
-    'keys and values': bytes(sum(status.groups, group => group.bytes)),
+    'ops/min': measured(status.groups, 'ops_min', short.format),
+    'keys and values': measured(status.groups, 'bytes', bytes),
   }));
 }
 
@@ -255,11 +279,11 @@ function showNodes() {
     const {zone} = listed ?? {};
     const drain = drainOf(listed);
     const report = answering.find(({node}) => node === id);
-    const silence = () => [verdict(drain || 'unreachable', drain !== 'drained'), ...names.slice(2).map(() => '')];
+    const silence = () => [verdict(drain || (answering.length ? 'unreachable' : 'unknown'), drain !== 'drained'), ...names.slice(2).map(() => '')];
     return [`node ${id}${zone ? ` in ${zone}` : ''}`, ...report ? nodeCells(report, drain) : silence()];
   }));
   tiles('vitals', [
-    ['reachable nodes', `${answering.length} of ${answering.length + nodesDown.length}`, nodesDown.length > 0],
+    ['reachable nodes', answering.length ? `${answering.length} of ${answering.length + nodesDown.length}` : 'unknown', nodesDown.length > 0],
     ['read p50', ...latency(answering, 'read_buckets', 0.5)],
     ['read p99', ...latency(answering, 'read_buckets', 0.99)],
     ['write p50', ...latency(answering, 'write_buckets', 0.5)],
@@ -270,59 +294,93 @@ function showNodes() {
 function showResources(resources) {
   const {backup_age_seconds: backup, archive_age_seconds: archive, nodes} = resources;
   lastResources = resources;
-  document.body.classList.remove('silent');
+  if (resources.node) {
+    ownName = `node ${resources.node}`;
+  }
   remember(nodes, performance.now());
   showNodes();
   const lacksBackup = nodes.length > 0 && (backup === undefined || backup > BACKUP_SECONDS_MAX);
   at('backup').hidden = !lacksBackup;
   at('backup-age').textContent = backup === undefined ? 'No backup of this cluster is known.' : `The last backup is ${duration(backup)} old.`;
   const [least] = nodes.map(node => node.headroom_bytes).filter(n => n !== undefined).sort((a, b) => a - b);
+  const none = nodes.length > 0 ? 'none reported' : 'unknown';
   tiles('resources', [
-    ['last backup', backup === undefined ? 'none reported' : `${duration(backup)} ago`, lacksBackup],
-    ['archive', archive === undefined ? 'none reported' : `${duration(archive)} behind`],
+    ['last backup', backup === undefined ? none : `${duration(backup)} ago`, lacksBackup],
+    ['archive', archive === undefined ? none : `${duration(archive)} behind`],
     ['least free for data', room(least), least < 0],
     ['releases', [...new Set(nodes.map(releaseOf))].sort().join(', ') || 'unknown'],
   ]);
+}
+
+/** The shard of a hot key, its group, and the node that leads it. */
+function placeOf(shard) {
+  const gid = lastSeen?.map.shards[shard]?.owner;
+  const leader = lastSeen?.status.groups.find(group => group.gid === gid)?.leader;
+  return [shard < 0 ? 'unknown' : shard, gid || 'unknown', leader ? `node ${leader}` : 'unknown'];
+}
+
+/** One click selects the name, and nothing else. */
+function nameCell(name, tuple) {
+  const cell = element('td');
+  cell.append(element('code', name), tuple ? ` (${tuple})` : '');
+  return cell;
 }
 
 function showHot({seconds, estimated, keys, tags, problems}) {
   const rate = n => short.format(n / seconds);
   const both = [...tags.map(heat => [heat, 'tag']), ...keys.map(heat => [heat, 'key'])];
   const row = ([heat, kind]) =>
-    [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts), kind,
-      heat.tuple_tag ? `${heat[kind]} (${heat.tuple_tag})` : heat[kind]];
-  table('hot', ['of all requests', 'reads', 'writes', 'bytes', 'conflicts', '', both.length ? '' : 'no requests'],
+    [`${heat.percent.toFixed(1)} %`, rate(heat.reads), rate(heat.writes), bytes(heat.bytes / seconds), rate(heat.conflicts),
+      ...placeOf(heat.shard), kind, nameCell(heat[kind], heat.tuple_tag)];
+  const none = problems.length ? 'unknown' : 'no requests';
+  table('hot', ['of all requests', 'reads', 'writes', 'bytes', 'conflicts', 'shard', 'group', 'leader', '', both.length ? '' : none],
       both.sort(([a], [b]) => b.percent - a.percent).map(row));
   at('sampled').textContent = `${estimated ? 'estimates ' : ''}per second; sampled only while this page is visible`;
   at('unsampled').textContent = problems.length ? `Requests may be missing: ${problems.join('; ')}` : '';
 }
 
-const commits = {looks: [], points: []};
+/** The last few polls without a break, and the times between two polls with their rates. */
+const commits = {since: Date.now(), looks: [], spans: []};
 
 /**
  * Averages over a few polls, because the node may repeat a cached response. Ignores groups that
- * did not respond, joined or left.
+ * joined or left. A group of which no replica responds makes the rate unknown.
  */
-function showCommits({status}) {
-  const now = {ms: performance.now(), of: new Map(status.groups.map(group => [group.gid, group.commit_index]))};
+function recordCommits({status: {groups}}) {
+  const now = {ms: Date.now(), of: new Map(groups.map(group => [group.gid, group.commit_index]))};
+  const isKnown = groups.every(group => group.term || !group.shards);
+  if (!isKnown || now.ms - commits.looks.at(-1)?.ms > OVERDUE_MS) {
+    commits.looks = [];
+  }
   const then = commits.looks[0];
   if (then) {
-    const grown = sum([...now.of], ([gid, index]) => index && then.of.get(gid) ? Math.max(0, index - then.of.get(gid)) : 0);
-    commits.points.push(grown / (now.ms - then.ms) * 1000);
-    commits.points.splice(0, commits.points.length - POINTS_MAX);
+    const grown = sum([...now.of], ([gid, index]) => then.of.get(gid) ? Math.max(0, index - then.of.get(gid)) : 0);
+    commits.spans.push({from: commits.looks.at(-1).ms, to: now.ms, rate: grown / (now.ms - then.ms) * 1000});
   }
-  commits.looks.push(now);
-  commits.looks.splice(0, commits.looks.length - LOOKS);
-  const top = Math.max(10, ...commits.points);
-  const step = 1000 / Math.max(30, commits.points.length - 1);
-  const line = commits.points.map((value, i) => `${(i * step).toFixed(1)},${(136 - value / top * 130).toFixed(1)}`);
-  if (line.length > 1) {
-    const end = ((line.length - 1) * step).toFixed(1);
-    document.querySelector('#commits .line').setAttribute('d', `M${line.join('L')}`);
-    document.querySelector('#commits .area').setAttribute('d', `M0,136L${line.join('L')}L${end},136Z`);
-    at('commits-range').textContent =
-        `now ${count.format(Math.round(commits.points.at(-1)))}, at most ${count.format(Math.round(top))}`;
+  if (isKnown) {
+    commits.looks = [...commits.looks, now].slice(-LOOKS);
   }
+}
+
+/** Time goes on without answers, so that an outage takes its room in the chart. */
+function showCommits() {
+  const now = Date.now();
+  const start = Math.max(commits.since, now - CHART_MS_MAX);
+  const width = Math.max(CHART_MS_MIN, now - start);
+  const spans = commits.spans = commits.spans.filter(span => span.to > start);
+  const most = Math.max(0, ...spans.map(span => span.rate));
+  const x = ms => (Math.max(0, ms - start) / width * 1000).toFixed(1);
+  const y = rate => (136 - rate / Math.max(10, most) * 130).toFixed(1);
+  const isCurrent = spans.length > 0 && commits.looks.length > 1 && !isOld('cluster');
+  const gaps = [...spans, ...isCurrent ? [] : [{from: now}]]
+      .map((span, i) => [spans[i - 1]?.to ?? start, span.from]).filter(([from, to]) => from < to);
+  const steps = spans.map(({from, to, rate}, i) => `${spans[i - 1]?.to === from ? 'L' : 'M'}${x(from)},${y(rate)}H${x(to)}`);
+  at('commits-line').setAttribute('d', steps.join(''));
+  at('commits-area').setAttribute('d', spans.map(({from, to, rate}) => `M${x(from)},136V${y(rate)}H${x(to)}V136Z`).join(''));
+  at('commits-unknown').setAttribute('d', gaps.map(([from, to]) => `M${x(from)},0H${x(to)}V140H${x(from)}Z`).join(''));
+  fill('commits-times', [0, 0.5, 1].map(share => element('span', new Date(start + share * width).toISOString().slice(11, 19))));
+  at('commits-range').textContent = `now ${isCurrent ? count.format(Math.round(spans.at(-1).rate)) : 'unknown'}`
+      + (spans.length ? `, at most ${count.format(Math.round(most))}` : '');
 }
 
 function showShards({status, map}) {
@@ -342,7 +400,7 @@ function showShards({status, map}) {
         + (hot.has(shard) ? `, ${count.format(hot.get(shard))} requests in the last minute` : '');
     return cell;
   }));
-  at('legend').replaceChildren(...status.groups.map(({gid, shards}) => {
+  fill('legend', status.groups.map(({gid, shards}) => {
     const entry = ofGroup(element('span'), gid);
     entry.append(element('i', '', 'swatch'), `group ${gid}: ${count.format(shards)}`);
     return entry;
@@ -361,16 +419,15 @@ function showReplicas({status, nodes}) {
         leader === node || groups.includes(gid) ? ofGroup(element('td', mark(leader)), gid) : ''),
     ];
   });
-  const body = table('replicas', ['', 'controller', ...status.groups.map(group => group.gid)], rows);
-  nodes.forEach((node, i) => body.rows[i].classList.toggle('gone', isGone(node)));
+  table('replicas', ['', 'controller', ...status.groups.map(group => group.gid)], rows, i => isGone(nodes[i]) ? 'gone' : '');
 }
 
 function showGroups({status}) {
   table('groups', ['group', 'leader', 'term', 'committed', 'applied', 'shards', 'ops/min', 'size', 'nodes'],
       status.groups.map(group => [
-        group.gid, group.leader ? `node ${group.leader}` : 'none', group.term,
-        count.format(group.commit_index), count.format(group.applied_index), group.shards,
-        count.format(group.ops_min), bytes(group.bytes), group.nodes.join(', '),
+        group.gid, group.leader ? `node ${group.leader}` : 'none',
+        ...[group.term, group.commit_index, group.applied_index].map(n => group.term ? count.format(n) : 'unknown'), group.shards,
+        measured([group], 'ops_min', count.format), measured([group], 'bytes', bytes), group.nodes.join(', '),
       ]));
 }
 
@@ -403,29 +460,60 @@ function showPlacement(placement) {
 }
 
 async function look() {
-  const [status, nodes, moves, map] = await Promise.all(['status', 'nodes', 'moves', 'map'].map(ask));
+  // A browser opens six connections to a host. Requests that wait for a lost controller must leave some for the health.
+  const [status, nodes] = await Promise.all(['status', 'nodes'].map(ask));
+  const [moves, map] = await Promise.all(['moves', 'map'].map(ask));
   lastSeen = {status, nodes, moves, map};
-  document.title = `${status.cluster} · Flotilla`;
   at('cluster').textContent = status.cluster;
-  document.body.classList.remove('stale');
-  [showRole, showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(lastSeen));
+  [showRole, showTiles, recordCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(lastSeen));
 }
 
-async function repeat(everyMs, refresh, onFailure) {
-  if (!document.hidden) {
-    await refresh().catch(onFailure);
+/** What the page polls, by the name that its parts have in data-from: when it last answered, and its failure since then. */
+const sources = {};
+
+function isOld(name) {
+  const {everyMs, heardMs, failure} = sources[name];
+  return failure !== undefined || Date.now() - heardMs > everyMs + OVERDUE_MS;
+}
+
+function showAges() {
+  const age = name => duration((Date.now() - sources[name].heardMs) / 1000);
+  // Silence does not tell whether the node or the controller has failed. Only the node's words do.
+  const refusal = name => sources[name].failure?.name === 'Error' ? ` The reply of ${ownName}: ${sources[name].failure.message}.` : '';
+  document.querySelectorAll('[data-from]').forEach(part => part.toggleAttribute('data-old', isOld(part.dataset.from)));
+  document.title = [lastSeen?.status.cluster, ownName, 'Flotilla'].filter(Boolean).join(' · ');
+  at('own').textContent = `as seen by ${ownName}`;
+  at('silent').hidden = !isOld('health');
+  at('silent-age').textContent = `This page has had no answer from ${ownName} for ${age('health')}.${refusal('health')}`;
+  at('stale').hidden = isOld('health') || !refusal('cluster');
+  at('stale').textContent = `The dimmed parts are ${age('cluster')} old.${refusal('cluster')}`;
+  if (isOld('placement')) {
+    loadPercents.clear();
   }
-  setTimeout(repeat, everyMs, everyMs, refresh, onFailure);
+  if (isOld('health')) {
+    showVerdict('unknown');
+  }
+  showCommits();
 }
 
-function showFailure(failure) {
-  showHealth({status: 'unknown', problems: [failure instanceof TypeError ? 'this node does not respond' : failure.message]});
+function follow(name, everyMs, refresh) {
+  const source = sources[name] = {everyMs, heardMs: Date.now()};
+  const repeat = async () => {
+    if (!document.hidden) {
+      await refresh().then(() => Object.assign(source, {heardMs: Date.now(), failure: undefined}), failure => source.failure = failure);
+      showAges();
+    }
+    setTimeout(repeat, everyMs);
+  };
+  repeat();
 }
 
 // Health, events and resources do not need the controller, so they do not wait for it.
-repeat(EVERY_MS, () => ask('health').then(showHealth), showFailure);
-repeat(EVENTS_EVERY_MS, () => ask('events').then(showEvents), showFailure);
-repeat(EVERY_MS, () => ask('resources').then(showResources), () => document.body.classList.add('silent'));
-repeat(EVERY_MS, () => ask('top').then(showHot), failure => at('unsampled').textContent = `No new sample: ${failure.message}`);
-repeat(PLACEMENT_EVERY_MS, () => ask('placement').then(showPlacement), () => loadPercents.clear());
-repeat(EVERY_MS, look, () => document.body.classList.add('stale'));
+follow('health', EVERY_MS, () => ask('health').then(showHealth));
+follow('resources', EVERY_MS, () => ask('resources').then(showResources));
+follow('events', EVENTS_EVERY_MS, () => ask('events').then(showEvents));
+follow('top', EVERY_MS, () => ask('top').then(showHot));
+follow('placement', PLACEMENT_EVERY_MS, () => ask('placement').then(showPlacement));
+follow('cluster', EVERY_MS, look);
+// Data grows old also while no request ends.
+setInterval(showAges, EVERY_MS);

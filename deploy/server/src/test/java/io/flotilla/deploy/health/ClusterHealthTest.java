@@ -9,9 +9,11 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.deploy.health.ClusterHealth.Status;
 import io.flotilla.deploy.health.Problem.Urgency;
+import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -324,6 +326,13 @@ final class ClusterHealthTest {
   void aNodeThatGetsNoReportNamesItsOwnFault() {
     assertThat(new ClusterHealth(new NodeReports(Map.of()), "expired").problems())
         .startsWith("this node is not ready: expired");
+  }
+
+  @Test
+  void aNodeThatGetsNoReportAdvisesNoRecovery() {
+    assertThat(new String(JsonText.bytes(judge()), StandardCharsets.UTF_8))
+        .contains("\"text\":\"no node gave a report\"", "ask the other nodes")
+        .doesNotContain("ctl recover");
   }
 
   /** The report of the leader, node 1. */

@@ -22,6 +22,8 @@ final class PageScriptTest {
         children = [];
         classList = {add() {}, remove() {}, toggle() {}};
         style = {setProperty() {}};
+        isEqualNode() { return false; }
+        matches() { return false; }
         append(...more) { this.children.push(...more); }
         replaceChildren(...all) { this.children = all; }
         get firstChild() { return this.children[0]; }
@@ -35,6 +37,9 @@ final class PageScriptTest {
         getElementById: id => byId[id] ??= new Node(),
       };
       const setTimeout = () => {};
+      const setInterval = () => {};
+      const getSelection = () => ({isCollapsed: true});
+      const location = {};
       """;
 
   /** The controller's last answer is stale: it calls node 2 reachable, and node 3 the leader. */
@@ -44,7 +49,7 @@ final class PageScriptTest {
         status: {controller_leader: 1, groups: [{gid: 1, leader: 3}]},
         nodes: [1, 2, 3].map(node => ({node, zone: '', controller: true, groups: [1], reachable: node < 3})),
       };
-      showHealth({status: 'unavailable', problems: [], nodes_down: [2]});
+      showHealth({status: 'unavailable', remedies: [], nodes_down: [2]});
       byId.replicas.children[1].rows.forEach(row => console.log(row.children.map(cell => cell.textContent).join('|')));
       """;
 
@@ -93,7 +98,7 @@ final class PageScriptTest {
         node: 1, ready: true, lagging: true, lag_seconds: 42, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
         read_buckets: buckets(reads), write_buckets: buckets(writes)}]});
       const print = row => console.log(row.children.map(cell => cell.textContent).join('|').replace('\\u2264', '<='));
-      showHealth({status: 'degraded', problems: [], nodes_down: [2]});
+      showHealth({status: 'degraded', remedies: [], nodes_down: [2]});
       poll({19: 1000}, {7: 5});
       poll({19: 1000, 6: 98, 9: 2}, {7: 5});
       byId.nodes.children[1].rows.forEach(print);
@@ -144,9 +149,30 @@ final class PageScriptTest {
     String looks =
         """
       showHot({problems: [], keys: [{percent: 30, key: 'a'}, {percent: 2, key: 'c'}], tags: [{percent: 24, tag: '{b}'}]});
-      byId.hot.children[1].rows.forEach(row => console.log(row.children.at(-1).textContent));
+      byId.hot.children[1].rows.forEach(row => console.log(row.children.at(-1).firstChild.textContent));
       """;
     assertThat(linesOf(looks, dir)).containsExactly("a", "{b}", "c");
+  }
+
+  @Test
+  void whatNobodyHasReportedIsUnknownAndNotZero(@TempDir Path dir) throws Exception {
+    String looks =
+        """
+      const groups = [
+        {gid: 1, leader: 1, term: 2, commit_index: 9, applied_index: 9, shards: 1, ops_min: 5, bytes: 7, nodes: [1]},
+        {gid: 2, leader: 0, term: 0, commit_index: 0, applied_index: 0, shards: 1, ops_min: 0, bytes: 0, nodes: [2]}];
+      showTiles({status: {groups}, map: {shards: []}});
+      showGroups({status: {groups}});
+      showResources({nodes: []});
+      [byId.tiles.children[4], ...byId.groups.children[1].rows, byId.vitals.firstChild, byId.resources.firstChild].forEach(print);
+      """;
+    assertThat(linesOf(looks, dir))
+        .containsExactly(
+            "keys and values|unknown",
+            "1|node 1|2|9|9|1|5|7 B|1",
+            "2|none|unknown|unknown|unknown|1|unknown|unknown|2",
+            "reachable nodes|unknown",
+            "last backup|unknown");
   }
 
   @Test
@@ -154,7 +180,7 @@ final class PageScriptTest {
     String looks =
         """
       const poll = status => {
-        showHealth({status, problems: []});
+        showHealth({status, remedies: [], nodes_down: []});
         console.log(byId.role.hidden ? '' : byId.role.textContent);
       };
       poll('unavailable');

@@ -3,6 +3,7 @@ package io.flotilla.deploy.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.Heat;
 import io.flotilla.shardkv.top.Measure;
 import io.flotilla.shardkv.top.TopReport;
@@ -25,10 +26,23 @@ final class TopTablesTest {
     List<Heat> keys = IntStream.range(0, 50).mapToObj(i -> read("{t0}" + i, 1)).toList();
     TopReport all = new TopReport(keys, tags, read("", 100 * busy), false, List.of());
 
-    TopReport shown = TopTables.rankedTogether(all, Duration.ofSeconds(2)).report();
+    TopReport shown = TopTables.rankedTogether(all, Duration.ofSeconds(2), 16).report();
 
     assertThat(shown.tags()).hasSize(tagsShown);
     assertThat(shown.keys()).hasSize(keysShown);
+  }
+
+  @Test
+  void thePageGetsTheShardOfAKeyUnlessTooLittleOfItIsKept() {
+    String rest = "x".repeat(300);
+    List<Heat> keys = List.of(read("a", 3), read("{a}" + rest, 2), read(rest, 1));
+    TopReport all = new TopReport(keys, List.of(), read("", 6), false, List.of());
+    String shard = "\"shard\":" + KeySlot.shard(ByteString.copyFromUtf8("a"), 16);
+
+    byte[] json = JsonText.bytes(TopTables.rankedTogether(all, Duration.ofSeconds(2), 16));
+
+    assertThat(new String(json, StandardCharsets.UTF_8))
+        .containsSubsequence(shard, shard, "\"shard\":-1");
   }
 
   @Test
