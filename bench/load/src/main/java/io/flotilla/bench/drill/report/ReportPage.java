@@ -165,7 +165,7 @@ public final class ReportPage {
             Axis.powers(1, highest(ReportPage::latency)),
             ReportPage::latency));
     if (!report.seen().faults().isEmpty()) {
-      page.legend("steps with their longest pause, numbered as in the table below");
+      page.legend("steps with the longest pause that each began, numbered as in the table below");
     }
   }
 
@@ -242,7 +242,7 @@ public final class ReportPage {
           fault.atSeconds(),
           fault.atSeconds() + fault.seconds(),
           number
-              + (fault.seconds() >= end * LABELLED_SHARE_MIN
+              + (fault.seconds() >= end * LABELLED_SHARE_MIN && fault.pauseMillis() > 0
                   ? ": " + millis(fault.pauseMillis())
                   : ""),
           String.format(
@@ -278,7 +278,7 @@ public final class ReportPage {
             "lasted",
             "what",
             "outcome",
-            "pause",
+            "pause begun",
             "ops",
             "failed",
             "p99",
