@@ -30,6 +30,7 @@ import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.top.LoadMeter;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.List;
@@ -196,7 +197,8 @@ public final class Operations {
     } else {
       if (request.hasDeleteRange()) {
         nodeState.traffic().countStep(request.getShard());
-      } else if (!request.hasScan()) { // A scan loads all shards of a group equally.
+      } else if (!request.hasScan() && !LoadMeter.isProbe(request)) {
+        // A scan loads all shards of a group equally.
         nodeState.traffic().count(request.getShard());
       }
       if (!Intake.isRead(request)) {
