@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}
  * @param cluster the id of the expected cluster, or empty; see {@link #withCluster}
  * @param onSuccessor what the client does when another cluster takes over from its own
- * @param nesting what happens to calls on a store inside the function of a transaction
+ * @param nesting what a store's atomically does inside the function of another transaction
  * @param zone where the client runs, or empty; see {@link #withZone}
  * @param consistentReads whether a transaction's function sees only one state; see {@link
  *     #withConsistentReads}
@@ -155,7 +155,7 @@ public record ClientConfig(
         endpoints, deadline, maxPending, tls, cluster, changed, nesting, zone, consistentReads);
   }
 
-  /** A copy that treats calls inside the function of a transaction differently. */
+  /** A copy that treats an atomically inside the function of a transaction differently. */
   public ClientConfig withNesting(Nesting changed) {
     return new ClientConfig(
         endpoints, deadline, maxPending, tls, cluster, onSuccessor, changed, zone, consistentReads);
