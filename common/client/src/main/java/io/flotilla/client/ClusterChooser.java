@@ -87,7 +87,7 @@ final class ClusterChooser implements MapWatch.Guide {
     this.core = core;
     this.calls = calls;
     this.scope = new Scope(core.seams.loop());
-    this.discovery = new ClusterDiscovery(core.seams, scope, core.watch::offer, this::decide);
+    this.discovery = new ClusterDiscovery(core.seams, scope, this::heard, this::decide);
     this.alarm = new Alarm(scope, this::look);
     this.options = CallOptions.of(config);
     this.isNamed = !config.cluster().isEmpty();
@@ -100,14 +100,24 @@ final class ClusterChooser implements MapWatch.Guide {
   /** Begins to look, once the names among the endpoints have their addresses. */
   void start() {
     isStarted = true;
-    if (discovery.endpoints().size() > 1 || first.hasSurveys()) {
+    if (!isSettled() && (discovery.endpoints().size() > 1 || first.hasSurveys())) {
       discovery.identify();
+      scope.schedule(ClusterDiscovery.QUERY_NANOS, this::startWatch);
     } else {
       startWatch();
     }
   }
 
-  /** With several endpoints it waits for the first reply, which may bring the map. */
+  /** The map comes from the first endpoint that answers, so that a silent one costs no time. */
+  private void heard(String address, String cluster) {
+    if (isBound() && !cluster.equals(home.cluster)) {
+      core.watch.avoid(address, cluster);
+    } else if (isStarted && !isWatching) {
+      core.watch.prefer(address);
+      startWatch();
+    }
+  }
+
   private void startWatch() {
     if (!isWatching) {
       isWatching = true;
@@ -248,7 +258,7 @@ final class ClusterChooser implements MapWatch.Guide {
       state = new Waiting(scope.nanoTime());
       pauseFor(lineage.getSuccessor());
       // What the readers have seen is older than this refusal.
-      discovery.dismissReaders();
+      discovery.renewReaders();
       alarm.ringWithin(0);
     }
   }
@@ -283,7 +293,7 @@ final class ClusterChooser implements MapWatch.Guide {
     if (!scope.isClosed() && !core.watch.cluster().isEmpty()) {
       choose();
     }
-    if (isStarted) {
+    if (isStarted && discovery.unheard().isEmpty()) {
       startWatch();
     }
     first.endSurveys(false);
@@ -339,7 +349,10 @@ final class ClusterChooser implements MapWatch.Guide {
     if (isPaused() || first.mayBeAtStandby() || hasOthers) {
       clusters.forEach(
           cluster ->
-              discovery.send(cluster, cluster.equals(core.watch.cluster()) ? nodes() : List.of()));
+              discovery.send(
+                  cluster,
+                  cluster.equals(core.watch.cluster()) ? nodes() : List.of(),
+                  core.watch.mapOf(cluster)));
     } else {
       discovery.dismissReaders();
     }

@@ -3,10 +3,11 @@ package io.flotilla.client;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Scope;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.request.PublicApi.Controller;
-import io.flotilla.v1.QueryRequest;
-import io.flotilla.v1.QueryResponse;
+import io.flotilla.client.request.PublicApi.Kv;
+import io.flotilla.v1.OpenSessionRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,9 +21,14 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** Finds out which cluster answers at each endpoint, and what its role is. Owned by the loop. */
+/**
+ * Finds out which cluster answers at each endpoint, and what its role is. Owned by the loop.
+ *
+ * <p>A map can have hundreds of kB, and a client as many endpoints as there are nodes. So no answer
+ * to these questions holds a map, and a {@link RoleReader} gets the one that the client has.
+ */
 final class ClusterDiscovery {
-  private static final long QUERY_NANOS = 1_000_000_000L;
+  static final long QUERY_NANOS = 1_000_000_000L;
 
   /** An endpoint that fails later than this may only be slow, as all are for a starting JVM. */
   private static final long PROMPT_NANOS = QUERY_NANOS / 2;
@@ -30,11 +36,14 @@ final class ClusterDiscovery {
   /** A login that was refused is not tried again sooner. */
   private static final long DENIED_NANOS = 1_000_000_000L;
 
+  /** A node that has not named its cluster after this time is asked in a second way. */
+  private static final long SECOND_WAY_NANOS = 50_000_000;
+
   private static final String UNKNOWN = "";
 
   private final ClientSeams seams;
   private final Scope scope;
-  private final BiConsumer<String, QueryResponse> onMap;
+  private final BiConsumer<String, String> onFound;
   private final Runnable onNews;
 
   /** The configured endpoints and those of successors, with the cluster that last answered. */
@@ -46,11 +55,14 @@ final class ClusterDiscovery {
   private final Set<String> unheard = new TreeSet<>();
   private final Map<String, RoleReader> readers = new TreeMap<>();
 
+  /**
+   * @param onFound gets an address and the cluster that has answered there
+   */
   ClusterDiscovery(
-      ClientSeams seams, Scope scope, BiConsumer<String, QueryResponse> onMap, Runnable onNews) {
+      ClientSeams seams, Scope scope, BiConsumer<String, String> onFound, Runnable onNews) {
     this.seams = seams;
     this.scope = scope;
-    this.onMap = onMap;
+    this.onFound = onFound;
     this.onNews = onNews;
     scope.onClose(this::dismissReaders);
   }
@@ -148,20 +160,7 @@ final class ClusterDiscovery {
       // A new client stays with the first node that answers, which must not be the same for all.
       Collections.rotate(due, seams.random().nextInt(due.size()));
     }
-    due.forEach(this::ask);
-  }
-
-  private void ask(String address) {
-    QueryRequest query = QueryRequest.newBuilder().setVersion(-1).setCached(true).build();
-    long askedNanos = scope.nanoTime();
-    Caller.on(scope, seams.rpc())
-        .ask(
-            address,
-            Controller.QUERY,
-            query,
-            QUERY_NANOS,
-            response -> answered(address, response),
-            failure -> failed(address, failure, askedNanos));
+    due.forEach(address -> new Question(address).ask());
   }
 
   private void failed(String address, RpcFailure failure, long askedNanos) {
@@ -200,25 +199,32 @@ final class ClusterDiscovery {
         .orElse("");
   }
 
-  private void answered(String address, QueryResponse response) {
+  private void answered(String address, String cluster) {
     scope.schedule(0, () -> asking.remove(address));
-    found(address, response.getCluster());
-    onMap.accept(address, response);
+    found(address, cluster);
+    onFound.accept(address, cluster);
     onNews.run();
   }
 
   /** Gives {@code cluster} a reader, unless it has one that may still succeed. */
-  void send(String cluster, Collection<String> nodes) {
+  void send(String cluster, Collection<String> nodes, Optional<ShardMap> known) {
     List<String> addresses = Stream.concat(endpointsOf(cluster).stream(), nodes.stream()).toList();
     Optional<RoleReader> former = reader(cluster);
     boolean isNeeded =
         former.map(old -> old.isSilent() && !old.addresses.containsAll(addresses)).orElse(true);
     if (isNeeded && !addresses.isEmpty()) {
       former.ifPresent(RoleReader::close);
-      RoleReader reader = new RoleReader(seams, cluster, addresses);
+      Optional<ShardMap> map = known.or(() -> former.flatMap(RoleReader::map));
+      RoleReader reader = new RoleReader(seams, cluster, addresses, map);
       readers.put(cluster, reader);
       reader.look(onNews);
     }
+  }
+
+  /** Forgets the roles, also those that are on their way. */
+  void renewReaders() {
+    readers().forEach(RoleReader::close);
+    readers.replaceAll((cluster, old) -> new RoleReader(seams, cluster, old.addresses, old.map()));
   }
 
   void readRoles() {
@@ -228,5 +234,50 @@ final class ClusterDiscovery {
   void dismissReaders() {
     readers().forEach(RoleReader::close);
     readers.clear();
+  }
+
+  /**
+   * Asks one endpoint for its cluster. A node of release 0.9.0 holds {@link MapWatch#WHICH_CLUSTER}
+   * for most of its timeout, but also names its cluster when it opens a session.
+   */
+  private final class Question {
+    private final String address;
+    private final Caller caller = Caller.on(scope, seams.rpc());
+    private boolean isOver;
+
+    Question(String address) {
+      this.address = address;
+    }
+
+    void ask() {
+      long askedNanos = scope.nanoTime();
+      caller.ask(
+          address,
+          Controller.WATCH_AFTER,
+          MapWatch.WHICH_CLUSTER,
+          QUERY_NANOS,
+          response -> end(() -> answered(address, response.getCluster())),
+          failure -> end(() -> failed(address, failure, askedNanos)));
+      scope.schedule(SECOND_WAY_NANOS, this::openSession);
+    }
+
+    private void openSession() {
+      if (!isOver && clusterAt(address).isEmpty()) {
+        caller.ask(
+            address,
+            Kv.OPEN_SESSION,
+            OpenSessionRequest.getDefaultInstance(),
+            QUERY_NANOS - SECOND_WAY_NANOS,
+            session -> end(() -> answered(address, session.getCluster())),
+            failure -> {});
+      }
+    }
+
+    private void end(Runnable outcome) {
+      if (!isOver) {
+        isOver = true;
+        outcome.run();
+      }
+    }
   }
 }

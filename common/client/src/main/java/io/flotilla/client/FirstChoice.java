@@ -87,12 +87,20 @@ final class FirstChoice {
   }
 
   void endSurveys(boolean isLate) {
-    boolean isInVain = core.watch.cluster().isEmpty() && (isLate || discovery.unheard().isEmpty());
+    boolean isInVain =
+        core.watch.cluster().isEmpty()
+            && (isLate || (discovery.unheard().isEmpty() && !awaitsMap()));
     if (chooser.isSettled() || isClash || isInVain) {
       List<CompletableFuture<EndpointClusters>> due = List.copyOf(surveys);
       surveys.clear();
       due.forEach(survey -> survey.complete(clusters()));
     }
+  }
+
+  /** Whether a cluster has answered, and its map is still to come. */
+  private boolean awaitsMap() {
+    return core.watch.cluster().isEmpty()
+        && discovery.clusters().stream().anyMatch(id -> !chooser.isBound() || id.equals(home()));
   }
 
   EndpointClusters clusters() {
@@ -101,7 +109,7 @@ final class FirstChoice {
 
   /** Why the client uses none of the clusters that it has found. */
   Optional<RpcFailure> objection() {
-    if (chooser.isSettled() || discovery.clusters().isEmpty()) {
+    if (chooser.isSettled() || discovery.clusters().isEmpty() || awaitsMap()) {
       return Optional.empty();
     }
     if (isClash) {

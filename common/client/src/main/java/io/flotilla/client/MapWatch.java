@@ -6,6 +6,9 @@ import io.flotilla.base.call.Backoff;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.Endpoints;
 import io.flotilla.base.call.Method;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.TimeoutExtendingRpc;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.request.PublicApi.Controller;
@@ -15,6 +18,7 @@ import io.flotilla.v1.WatchRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,6 +57,10 @@ public final class MapWatch {
   /** The longest of these pauses. */
   @Internal public static final long REST_NANOS_MAX = REST_NANOS / 2 + REST_NANOS;
 
+  /** A poll whose answer names the node's cluster, and never holds a map. */
+  static final WatchRequest WHICH_CLUSTER =
+      WatchRequest.newBuilder().setAfterVersion(Long.MAX_VALUE).setAtOnce(true).build();
+
   /** Chooses the cluster of a client. */
   interface Guide {
     /** Whether the watch takes an answer of {@code cluster} from {@code address}. */
@@ -72,6 +80,10 @@ public final class MapWatch {
   private final Backoff backoff;
   private final boolean isBound;
   private final Alarm rest;
+
+  /** The addresses at which another cluster has answered last, with its id. */
+  private final Map<String, String> strangers = new TreeMap<>();
+
   private Consumer<ShardMap> onMap = map -> {};
   private Runnable onClusterChanged = () -> {};
   private Runnable onUndone = () -> {};
@@ -131,16 +143,20 @@ public final class MapWatch {
   /** Takes a map of the cluster that the guide has chosen. */
   void goOnFrom(String chosen, ShardMap map) {
     cluster = chosen;
+    strangers.values().removeIf(chosen::equals);
     adopt(KnownMap.of(map));
     wake();
   }
 
-  /** Takes the answer to somebody else's query, if there is no map yet. */
-  void offer(String address, QueryResponse response) {
-    if (cluster.isEmpty()) {
-      endpoints.prefer(address);
-      take(address, response);
-    }
+  /** Sends the next request to {@code address}. */
+  void prefer(String address) {
+    endpoints.prefer(address);
+  }
+
+  /** Asks {@code address} for no map, as long as another cluster answers there. */
+  void avoid(String address, String answering) {
+    strangers.put(address, answering);
+    endpoints.leave(address);
   }
 
   /** Follows every change of the map while {@code condition} holds, from the next {@link #wake}. */
@@ -169,9 +185,9 @@ public final class MapWatch {
     rest.cancel();
   }
 
-  /** Requests the latest map now, in addition to the long poll. */
+  /** Requests the latest map now, in addition to the long poll. The first map is on its way. */
   public void refresh() {
-    if (!isQuerying && !isClosed) {
+    if (!isQuerying && !isClosed && newest.isPresent()) {
       isQuerying = true;
       ask(Controller.QUERY, latest(), QUERY_NANOS, this::queried);
       wake();
@@ -274,7 +290,7 @@ public final class MapWatch {
   private void polled(String address, Optional<QueryResponse> answer, boolean hadMap) {
     if (answer.isPresent()) {
       boolean hasNews = take(address, answer.get());
-      if (!answer.get().getCluster().equals(cluster)) {
+      if (newest.isEmpty() || !answer.get().getCluster().equals(cluster)) {
         pollElsewhere(address);
         return;
       }
@@ -311,9 +327,10 @@ public final class MapWatch {
       Optional<ShardMap> map =
           response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
       if (!guide.admits(address, response.getCluster()) || !isOfOurCluster(response.getCluster())) {
-        endpoints.leave(address);
+        avoid(address, response.getCluster());
         return false;
       }
+      strangers.remove(address);
       map.filter(whole -> isNewer(whole.version())).map(KnownMap::of).ifPresent(this::adopt);
       if (response.hasChanges() && isNewer(response.getChanges().getVersion())) {
         newest
@@ -344,7 +361,10 @@ public final class MapWatch {
         Controller.QUERY,
         QueryRequest.newBuilder().setVersion(-1).build(),
         POLL_NANOS,
-        (address, answer) -> answer.ifPresent(whole -> settleDoubt(known, address, whole)));
+        (address, answer) ->
+            answer
+                .filter(QueryResponse::hasMap)
+                .ifPresent(whole -> settleDoubt(known, address, whole)));
   }
 
   private void settleDoubt(KnownMap known, String address, QueryResponse whole) {
@@ -392,19 +412,25 @@ public final class MapWatch {
       long timeoutNanos,
       BiConsumer<String, Optional<QueryResponse>> then) {
     String address = endpoints.current();
-    Caller.on(seams.loop(), seams.rpc())
-        .ask(
-            address,
-            method,
-            request,
-            timeoutNanos,
-            response -> {
-              endpoints.answered();
-              then.accept(address, Optional.of(response));
-            },
-            failure -> {
-              endpoints.failed(failure);
-              then.accept(address, Optional.empty());
-            });
+    Consumer<QueryResponse> answered =
+        response -> {
+          endpoints.answered();
+          then.accept(address, Optional.of(response));
+        };
+    Consumer<RpcFailure> failed =
+        failure -> {
+          endpoints.failed(failure);
+          then.accept(address, Optional.empty());
+        };
+    // On a thin link, a client's first map may need longer than any timeout.
+    boolean isFirst = newest.isEmpty() && !isBound;
+    Rpc rpc = isFirst ? new TimeoutExtendingRpc(seams.loop(), seams.rpc()) : seams.rpc();
+    if (strangers.containsKey(address)) {
+      // Another cluster would answer each request with its whole map.
+      Caller.on(seams.loop(), seams.rpc())
+          .ask(address, Controller.WATCH_AFTER, WHICH_CLUSTER, QUERY_NANOS, answered, failed);
+    } else {
+      Caller.on(seams.loop(), rpc).ask(address, method, request, timeoutNanos, answered, failed);
+    }
   }
 }

@@ -30,7 +30,10 @@ final class RoleReader {
   private boolean isAsking;
   private int reports;
 
-  RoleReader(ClientSeams seams, String cluster, List<String> addresses) {
+  /**
+   * @param known a map of the cluster, which may be old; without one, the reader fetches its own
+   */
+  RoleReader(ClientSeams seams, String cluster, List<String> addresses, Optional<ShardMap> known) {
     ClientConfig config =
         ClientConfig.of(addresses.stream().map(EndpointNames::endpointOf).toList())
             .withDeadline(DEADLINE)
@@ -40,6 +43,9 @@ final class RoleReader {
     this.addresses = addresses;
     this.core = new ClientCore(seams, config, addresses);
     this.options = CallOptions.of(config);
+    // The core starts in a later task of this loop.
+    core.parts().whereabouts =
+        known.map(map -> new Whereabouts(new ClusterLineage(cluster), map, addresses));
   }
 
   /** Reads the role, unless a read is under way. */
@@ -98,7 +104,7 @@ final class RoleReader {
   }
 
   Optional<ShardMap> map() {
-    return core.watch.mapOf(cluster);
+    return core.parts().whereabouts.map(Whereabouts::map);
   }
 
   boolean hasReported() {

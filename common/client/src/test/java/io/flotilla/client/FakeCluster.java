@@ -330,7 +330,8 @@ public final class FakeCluster {
 
   private void watch(ByteString request, RpcReply reply) {
     try {
-      if (map.version() > WatchRequest.parseFrom(request).getAfterVersion()) {
+      WatchRequest poll = WatchRequest.parseFrom(request);
+      if (poll.getAtOnce() || map.version() > poll.getAfterVersion()) {
         reply.answer(mapAnswer());
       } else {
         watchers.add(reply);

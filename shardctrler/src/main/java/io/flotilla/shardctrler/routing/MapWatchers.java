@@ -36,6 +36,8 @@ public final class MapWatchers {
       reply.fail(Failures.invalid("after_version must be below 2^63"));
     } else if (feed.version() > after) {
       reply.answer(feed.since(request.getKnownCluster(), after));
+    } else if (request.getAtOnce()) {
+      reply.answer(feed.nothingNew());
     } else if (waiting.size() >= WAITING_MAX) {
       reply.fail(Failures.busy("too many watchers"));
     } else {

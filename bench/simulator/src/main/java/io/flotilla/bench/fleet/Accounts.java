@@ -56,6 +56,7 @@ final class Accounts {
             RpcReply.of(
                 response -> {
                   ends.forEach(end -> of(end).callBytes += response.size());
+                  of(caller).fetchedBytes += response.size();
                   reply.answer(response);
                 },
                 reply::fail));

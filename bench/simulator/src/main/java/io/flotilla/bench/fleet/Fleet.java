@@ -173,7 +173,7 @@ final class Fleet {
   }
 
   /** Its endpoints are the nodes without a controller replica. */
-  private FleetClient client(String name) {
+  FleetClient client(String name) {
     List<String> endpoints =
         IntStream.rangeClosed(FleetNode.CONTROLLERS + 1, nodes.size())
             .mapToObj(FleetNode::addressOf)

@@ -7,6 +7,9 @@ final class Usage {
   /** Of requests and responses, without headers. */
   long callBytes;
 
+  /** Of the responses to its own calls. */
+  long fetchedBytes;
+
   /** Raft frames sent. */
   long frames;
 

@@ -46,6 +46,23 @@ final class FleetCostTest {
   }
 
   @Test
+  void aClientOfTwelveEndpointsStartsWithOneMap() {
+    fleet.accounts.reset();
+    FleetClient client = fleet.client("new");
+    fleet.await(client.library().put("k", "v"));
+    fleet.simulation.runFor(10 * Fleet.SECOND);
+    assertThat(fleet.accounts.of(client.name()).callBytes).isBetween(mapBytes, mapBytes * 5 / 4);
+  }
+
+  @Test
+  void aRestartOfAllNodesCostsEachOfThemThreeMaps() {
+    play(FleetEvent.FULL_RESTART);
+
+    // A node's data role, its own client and its relay each follow the map.
+    assertThat(fleet.accounts.of(fleet.plainNode().name()).fetchedBytes).isLessThan(4 * mapBytes);
+  }
+
+  @Test
   void cutsSucceedWhileEveryGroupIsWrittenTo() {
     FleetReport.Cuts cuts = new CutTrial(fleet).take(3);
     assertThat(cuts.attempts()).isEqualTo(3).isEqualTo(cuts.successes());

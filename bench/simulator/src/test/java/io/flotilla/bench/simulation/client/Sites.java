@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -15,6 +16,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.PublicApi;
+import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
@@ -24,6 +26,7 @@ import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Purpose;
+import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.ReservedRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +59,12 @@ final class Sites {
   /** Whether the nodes lack the call for the role, as those of release 0.4.0 do. */
   boolean lacksRoleCall;
 
+  /** The cluster of each whole map that the clients have received. */
+  final List<String> maps = new ArrayList<>();
+
+  /** Whether the nodes hold every poll, as those of release 0.9.0 do. */
+  boolean holdsPolls;
+
   private boolean dropsAnswers;
   private long floor;
 
@@ -73,7 +82,11 @@ final class Sites {
   }
 
   SimCluster standby(String site, int shards) {
-    SimCluster cluster = born(site, shards);
+    return standby(site, shards, 1);
+  }
+
+  SimCluster standby(String site, int shards, int nodes) {
+    SimCluster cluster = born(site, shards, nodes);
     await(writer(cluster).reserve(Purpose.STANDBY, 0));
     return cluster;
   }
@@ -193,7 +206,42 @@ final class Sites {
       if (method.endsWith("/OpenSession")) {
         issuers.add(node);
       }
-      rpc.ask(node, method, request, timeoutNanos, reply);
+      boolean isPoll = method.equals(Controller.WATCH_AFTER.name());
+      boolean isForMap = isPoll || method.equals(Controller.QUERY.name());
+      rpc.ask(
+          node,
+          method,
+          isPoll && holdsPolls ? held(request) : request,
+          timeoutNanos,
+          isForMap ? countingMaps(reply) : reply);
+    }
+
+    private static ByteString held(ByteString poll) {
+      return Controller.WATCH_AFTER.requestIn(poll).orElseThrow().toBuilder()
+          .clearAtOnce()
+          .build()
+          .toByteString();
+    }
+
+    private RpcReply countingMaps(RpcReply reply) {
+      return RpcReply.of(
+          bytes -> {
+            try {
+              QueryResponse response = QueryResponse.parseFrom(bytes);
+              if (response.hasMap()) {
+                maps.add(response.getCluster());
+              }
+            } catch (InvalidProtocolBufferException malformed) {
+              throw new AssertionError(malformed);
+            }
+            reply.answer(bytes);
+          },
+          reply::fail);
+    }
+
+    @Override
+    public boolean isCarrying(String address) {
+      return rpc.isCarrying(redirects.getOrDefault(address, address));
     }
 
     @Override
