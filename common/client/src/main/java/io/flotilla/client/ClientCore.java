@@ -150,7 +150,6 @@ final class ClientCore {
             config.nesting(),
             parts);
     this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
-    watch.onClusterChanged(this::forgetCluster);
     watch.onUndone(router::forget);
     watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
@@ -231,19 +230,13 @@ final class ClientCore {
     calls.forgetCluster(reason);
     runs.startAnew();
     coordination.loseLeases(new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, reason));
-    watchers.failAll(new FlotillaException(FlotillaException.Code.TOO_OLD, reason));
-    watchers.forgetCluster();
+    watchers.forgetCluster(new FlotillaException(FlotillaException.Code.TOO_OLD, reason));
   }
 
   /** Tells the log and the listeners of a change of the cluster. On the loop. */
   void announce(String from, String to, boolean isSuccessor) {
-    String target =
-        isSuccessor
-            ? " to its successor " + to
-            : " to the unrelated cluster " + to + "; ClientConfig.withCluster prevents that";
-    log(
-        isSuccessor ? Level.INFO : Level.WARNING,
-        "the client has gone from the cluster " + from + target);
+    String target = isSuccessor ? " to its successor " + to : ", a standby, to the primary " + to;
+    log(Level.INFO, "the client has gone from the cluster " + from + target);
     parts.listeners.forEach(
         listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
   }
@@ -273,15 +266,6 @@ final class ClientCore {
     coordination.close();
     refuse();
     seams.loop().execute(this::shutDown);
-  }
-
-  private void forgetCluster() {
-    String reason = "a different cluster took over the endpoints";
-    clustersLeft.incrementAndGet();
-    calls.forgetCluster(reason);
-    callerIds.renew();
-    watchers.forgetCluster();
-    runs.interrupt(new FlotillaException(FlotillaException.Code.UNAVAILABLE, reason));
   }
 
   void deny(FlotillaException denial) {

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Decides which cluster a client uses, and takes it to the successor. Owned by the loop.
  *
- * <p>A new client chooses as soon as its {@link FirstChoice} allows. A running client leaves its
- * cluster for an unrelated one only if that has taken its place, as after it was created anew.
+ * <p>A new client chooses as soon as its {@link FirstChoice} allows. A running client never leaves
+ * its cluster for an unrelated one. If the cluster was lost and set up again at its addresses, the
+ * client would otherwise read a balance of 1000 as missing, and write 1.
  *
  * <p>A client whose endpoints are all of one cluster then asks nothing, until a refusal names a
  * successor. Its calls wait, while a {@link ClusterDiscovery} looks for the cluster that takes
@@ -45,16 +47,15 @@ final class ClusterChooser implements MapWatch.Guide {
   private final boolean isNamed;
   private final boolean follows;
   private final CallOptions options;
-  private final Replacement replacement = new Replacement();
 
   private ClusterLineage home;
   private CompletableFuture<?> lastProbe = CompletableFuture.completedFuture(true);
-  private State state = new Choosing(Optional.empty());
+  private State state = new Choosing();
   private boolean isStarted;
   private boolean isWatching;
 
   /**
-   * What the calls do. A client begins to choose anew whenever another cluster replaces its nodes.
+   * What the calls do.
    *
    * <pre>
    *          all sites heard         a refusal        a successor is ready
@@ -67,17 +68,13 @@ final class ClusterChooser implements MapWatch.Guide {
    */
   private sealed interface State {}
 
-  /**
-   * The rest of the client gets no map yet.
-   *
-   * @param former the cluster that the calls went to last
-   */
-  private record Choosing(Optional<ClusterLineage> former) implements State {}
+  /** The rest of the client gets no map yet. */
+  private record Choosing() implements State {}
 
   /** The calls go to the home cluster. */
   private record Serving() implements State {}
 
-  /** The calls are paused, because the home cluster has a successor that takes no writes yet. */
+  /** The calls are paused, because the home cluster is superseded or displaced. */
   private record Waiting(long sinceNanos) implements State {}
 
   /** The calls are paused, while the home cluster answers the open writes. */
@@ -145,7 +142,7 @@ final class ClusterChooser implements MapWatch.Guide {
     home = last.home();
     discovery.add(last.endpoints());
     last.endpoints().forEach(address -> discovery.found(address, home.cluster));
-    settle(last.map(), Optional.empty());
+    settle(last.map());
     alarm.ringWithin(0);
   }
 
@@ -156,11 +153,6 @@ final class ClusterChooser implements MapWatch.Guide {
 
   private boolean isPaused() {
     return state instanceof Waiting || state instanceof Draining;
-  }
-
-  /** The cluster that the calls went to last. */
-  private Optional<ClusterLineage> used() {
-    return state instanceof Choosing choosing ? choosing.former() : Optional.of(home);
   }
 
   /** Why the client uses none of the clusters that it has found. */
@@ -187,8 +179,19 @@ final class ClusterChooser implements MapWatch.Guide {
     }
     return discovery
         .clusterAt(address)
+        .or(() -> Optional.ofNullable(core.watch.strangers().get(address)))
         .filter(cluster -> !cluster.equals(home.cluster))
-        .flatMap(cluster -> unsent(address + " belongs to the cluster " + cluster));
+        .flatMap(cluster -> unsent(notUsed(cluster, address)));
+  }
+
+  private String notUsed(String stranger, String address) {
+    return "the cluster "
+        + stranger
+        + " answers at "
+        + address
+        + ", but this client keeps to the cluster "
+        + home.cluster
+        + "; if that is gone for good, restart the client";
   }
 
   /** The same for a request that has no use before the choice. */
@@ -208,22 +211,18 @@ final class ClusterChooser implements MapWatch.Guide {
   public boolean admits(String address, String cluster) {
     discovery.found(address, cluster);
     if (cluster.equals(core.watch.cluster())) {
-      replacement.homeAnswered(discovery.clusters());
       return true;
+    }
+    // SAFETY clients-keep-their-cluster: any cluster may answer at an address
+    if (!core.watch.cluster().isEmpty()) {
+      alarm.ringWithin(WAITING_LOOK_NANOS);
+      return false;
     }
     if (isBound() && !cluster.equals(home.cluster)) {
       return false;
     }
-    if (!replacement.hasAllNodes(address, nodes())) {
-      alarm.ringWithin(WAITING_LOOK_NANOS);
-      return false;
-    }
-    // This is the first answer, or another cluster has replaced the nodes. The choice begins anew.
-    state = new Choosing(used());
     first.begin();
-    discovery.dismissReaders();
-    // SAFETY named-clients-keep-their-cluster: any cluster may answer at an address
-    if (!isNamed && !(follows && home.isRelated(cluster, Lineage.getDefaultInstance()))) {
+    if (!isNamed) {
       home = new ClusterLineage(cluster);
     }
     return true;
@@ -300,7 +299,7 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private void choose() {
-    calls.addToCauses(follows ? discovery.rejection(nodes()) : "");
+    calls.addToCauses((follows ? discovery.rejection(nodes()) : "") + strangerInTheWay());
     sendReaders();
     discovery
         .readers()
@@ -310,10 +309,9 @@ final class ClusterChooser implements MapWatch.Guide {
     if (first.findClash(mayChoose)) {
       core.deny(first.clusters().refusal());
     } else if (mayChoose) {
-      successor().or(this::stranger).ifPresentOrElse(this::leaveFor, this::stay);
+      successor().or(this::primaryBeside).ifPresentOrElse(this::leaveFor, this::stay);
     }
     if (isSettled()) {
-      replacement.homeIsAt(discovery.endpointsOf(home.cluster));
       core.useEndpoints(usableEndpoints());
       first.warnOfOthers();
     }
@@ -322,6 +320,16 @@ final class ClusterChooser implements MapWatch.Guide {
     } else if (!isBound() && (!(state instanceof Serving) || !discovery.hasOnly(home.cluster))) {
       alarm.ringWithin(USUAL_LOOK_NANOS);
     }
+  }
+
+  /** Names another cluster at an address that the calls need, as a message's end; or empty. */
+  private String strangerInTheWay() {
+    boolean hasEndpoint = !discovery.endpointsOf(home.cluster).isEmpty();
+    return core.watch.strangers().entrySet().stream()
+        .filter(each -> isSettled() && (!hasEndpoint || nodes().contains(each.getKey())))
+        .map(each -> Printable.of("; " + notUsed(each.getValue(), each.getKey())))
+        .findFirst()
+        .orElse("");
   }
 
   /** A silent endpoint stays in use if it is likely to be of the home cluster. */
@@ -380,30 +388,29 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   /**
-   * A client that names no cluster takes an unrelated one, if its own is only a copy or is gone.
+   * The first cluster to answer may be a standby, or broken. A client that names no cluster then
+   * takes the other one at its endpoints. It has read nothing yet, or has been refused as a
+   * follower at a standby.
    */
-  private Optional<RoleReader> stranger() {
-    boolean isGone =
-        isHomeSilent() && (!isSettled() || discovery.endpointsOf(home.cluster).isEmpty());
-    boolean isAtCopy =
-        (follows || !isSettled()) && homeRole().filter(ClusterLineage::isCopy).isPresent();
-    if (isNamed || !(isGone || isAtCopy)) {
+  private Optional<RoleReader> primaryBeside() {
+    boolean isOfNoUse = isSettled() ? follows && isAtCopy() : isHomeSilent() || isAtCopy();
+    if (isNamed || !isOfNoUse) {
       return Optional.empty();
     }
     List<RoleReader> others =
-        discovery
-            .readers()
+        unrelated()
             .filter(
-                reader ->
-                    reader.role().isPresent() && !home.isRelated(reader.cluster, lineageOf(reader)))
-            .filter(reader -> !reader.isCopy() || discovery.hasOnly(reader.cluster))
-            .filter(
-                reader ->
-                    isAtCopy
-                        || !isSettled()
-                        || replacement.hasMostAddresses(reader.cluster, discovery, nodes()))
+                reader -> !reader.isCopy() || (!isSettled() && discovery.hasOnly(reader.cluster)))
             .toList();
     return RoleReader.areRelated(others) ? others.stream().findFirst() : Optional.empty();
+  }
+
+  private Stream<RoleReader> unrelated() {
+    return discovery
+        .readers()
+        .filter(
+            reader ->
+                reader.role().isPresent() && !home.isRelated(reader.cluster, lineageOf(reader)));
   }
 
   private void stay() {
@@ -411,13 +418,33 @@ final class ClusterChooser implements MapWatch.Guide {
       core.watch
           .mapOf(home.cluster)
           .or(() -> discovery.reader(home.cluster).flatMap(RoleReader::map))
-          .ifPresent(map -> settle(map, used()));
-    } else if (homeRole().filter(role -> !ClusterLineage.isSuperseded(role)).isPresent()) {
+          .ifPresent(this::settle);
+    } else if (isHomeSilent()) {
+      unrelated()
+          .filter(reader -> !reader.isCopy() && discovery.hasOnly(reader.cluster))
+          .findFirst()
+          .ifPresent(this::failCallsBecauseOf);
+    }
+    if (homeRole().filter(role -> !follows || !ClusterLineage.isSuperseded(role)).isPresent()
+        && isPaused()) {
       state = new Serving();
       calls.unpause();
     } else if (state instanceof Draining) {
       state = new Waiting(scope.nanoTime());
     }
+  }
+
+  /**
+   * An unrelated cluster has all endpoints. A service such as a mirror outlasts any outage, and
+   * would look well while it does nothing, so this failure is not a transient one.
+   */
+  private void failCallsBecauseOf(RoleReader stranger) {
+    String reason = Printable.of(notUsed(stranger.cluster, "all endpoints"));
+    if (state instanceof Serving) {
+      state = new Waiting(scope.nanoTime());
+    }
+    calls.pause(reason);
+    core.deny(new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, reason));
   }
 
   private void leaveFor(RoleReader next) {
@@ -428,31 +455,21 @@ final class ClusterChooser implements MapWatch.Guide {
       state = new Draining(sinceNanos);
       return;
     }
-    Optional<ClusterLineage> left = used();
-    home = new ClusterLineage(next.cluster);
-    home.learn(lineageOf(next));
     if (isSettled()) {
       core.leaveCluster();
+      core.announce(
+          home.cluster, next.cluster, home.isSucceededBy(next.cluster, next.role().orElseThrow()));
     }
-    settle(next.map().orElseThrow(), left);
+    home = new ClusterLineage(next.cluster);
+    home.learn(lineageOf(next));
+    settle(next.map().orElseThrow());
   }
 
-  private void settle(ShardMap map, Optional<ClusterLineage> left) {
+  private void settle(ShardMap map) {
     state = new Serving();
     first.forgetRole();
-    replacement.reset();
     core.useEndpoints(usableEndpoints());
     core.startAt(discovery.endpointsOf(home.cluster));
-    left.filter(former -> !former.cluster.equals(home.cluster))
-        .ifPresent(
-            former ->
-                core.announce(
-                    former.cluster,
-                    home.cluster,
-                    homeRole()
-                        .filter(role -> former.isSucceededBy(home.cluster, role))
-                        .isPresent()));
-
     core.watch.goOnFrom(home.cluster, map);
     calls.unpause();
   }
@@ -469,6 +486,10 @@ final class ClusterChooser implements MapWatch.Guide {
 
   private Optional<ReservationResponse> homeRole() {
     return discovery.reader(home.cluster).flatMap(RoleReader::role);
+  }
+
+  private boolean isAtCopy() {
+    return homeRole().filter(ClusterLineage::isCopy).isPresent();
   }
 
   private boolean isHomeSilent() {

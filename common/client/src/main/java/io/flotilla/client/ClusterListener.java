@@ -8,7 +8,7 @@ public interface ClusterListener {
    *
    * @param from the id of the cluster that the client has left
    * @param to the id of the cluster that it uses now
-   * @param isSuccessor false for an unrelated cluster, which may have other data
+   * @param isSuccessor false if the client had found only a standby, and has gone to a primary
    */
   void changed(String from, String to, boolean isSuccessor);
 }

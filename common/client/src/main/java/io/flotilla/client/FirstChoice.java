@@ -62,7 +62,7 @@ final class FirstChoice {
     this.follows = follows;
   }
 
-  /** The first answer has come, or another cluster has replaced the nodes. */
+  /** The first map has come. */
   void begin() {
     sinceNanos = scope.nanoTime();
   }

@@ -15,6 +15,7 @@ import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,13 +82,11 @@ public final class MapWatch {
   private final boolean isBound;
   private final Alarm rest;
 
-  /** The addresses at which another cluster has answered last, with its id. */
   private final Map<String, String> strangers = new TreeMap<>();
 
   private Consumer<ShardMap> onMap = map -> {};
-  private Runnable onClusterChanged = () -> {};
   private Runnable onUndone = () -> {};
-  private Guide guide = (address, answering) -> true;
+  private Guide guide = (address, answering) -> answering.equals(cluster());
   private String cluster;
   private BooleanSupplier isFollowing = () -> false;
   private Optional<KnownMap> newest = Optional.empty();
@@ -121,11 +120,6 @@ public final class MapWatch {
     onMap = listener;
   }
 
-  /** Sets the listener that runs when a different cluster responds, before its first map. */
-  void onClusterChanged(Runnable listener) {
-    onClusterChanged = listener;
-  }
-
   /** Sets the listener that runs before a map that is not newer, because all disks went back. */
   void onUndone(Runnable listener) {
     onUndone = listener;
@@ -157,6 +151,11 @@ public final class MapWatch {
   void avoid(String address, String answering) {
     strangers.put(address, answering);
     endpoints.leave(address);
+  }
+
+  /** The addresses at which another cluster has answered last, with its id. */
+  Map<String, String> strangers() {
+    return Collections.unmodifiableMap(strangers);
   }
 
   /** Follows every change of the map while {@code condition} holds, from the next {@link #wake}. */
@@ -326,10 +325,11 @@ public final class MapWatch {
     try {
       Optional<ShardMap> map =
           response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
-      if (!guide.admits(address, response.getCluster()) || !isOfOurCluster(response.getCluster())) {
+      if (!guide.admits(address, response.getCluster())) {
         avoid(address, response.getCluster());
         return false;
       }
+      cluster = response.getCluster();
       strangers.remove(address);
       map.filter(whole -> isNewer(whole.version())).map(KnownMap::of).ifPresent(this::adopt);
       if (response.hasChanges() && isNewer(response.getChanges().getVersion())) {
@@ -388,22 +388,6 @@ public final class MapWatch {
     needsWholeMap = false;
     endpoints.learn(known.map());
     onMap.accept(known.map());
-  }
-
-  /** A client goes on with any cluster that its guide admits; a node never does. */
-  private boolean isOfOurCluster(String answering) {
-    if (answering.equals(cluster)) {
-      return true;
-    }
-    if (isBound) {
-      return false;
-    }
-    if (!cluster.isEmpty()) {
-      newest = Optional.empty();
-      onClusterChanged.run();
-    }
-    cluster = answering;
-    return true;
   }
 
   private <Q extends MessageLite> void ask(

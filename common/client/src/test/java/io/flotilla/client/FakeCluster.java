@@ -74,7 +74,6 @@ public final class FakeCluster {
 
   Script script = this::serve;
   ShardMap map;
-  String name = "first";
   long sessionSpanNanos = 1_800 * SECOND;
   int sessions;
   int executions;
@@ -174,19 +173,6 @@ public final class FakeCluster {
     List<RpcReply> now = List.copyOf(watchers);
     watchers.clear();
     now.forEach(reply -> reply.answer(mapAnswer()));
-  }
-
-  /** Replaces this cluster with one that has a lower map version, at the same addresses. */
-  void succeed() {
-    name = "second";
-    map = newMap(1);
-    rows.clear();
-    recorded.clear();
-    sessions += 1_000_000;
-    List<RpcReply> now = List.copyOf(watchers);
-    watchers.clear();
-    now.forEach(reply -> reply.answer(mapAnswer()));
-    streams.values().forEach(RpcStream::close);
   }
 
   /** Breaks the streams that {@code node} has accepted last. */
@@ -344,7 +330,7 @@ public final class FakeCluster {
   private ByteString mapAnswer() {
     return QueryResponse.newBuilder()
         .setMap(ShardMaps.encode(map))
-        .setCluster(name)
+        .setCluster("fake")
         .build()
         .toByteString();
   }

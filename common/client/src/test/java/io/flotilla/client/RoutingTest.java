@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.v1.Operation;
 import io.flotilla.v1.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -229,61 +228,6 @@ final class RoutingTest {
     cluster.publish();
     cluster.simulation.runFor(SECOND / 10);
     assertThat(calls).allMatch(CompletableFuture::isDone);
-  }
-
-  @Test
-  void newClusterIsFollowedDespiteItsLowerMapVersion() {
-    put();
-    for (int i = 0; i < 5; i++) {
-      cluster.publish();
-    }
-    cluster.simulation.runFor(SECOND);
-    cluster.script = (node, operation) -> Optional.empty();
-    CompletableFuture<Void> late = client.append(KEY, VALUE);
-    cluster.simulation.runFor(SECOND / 10);
-    cluster.owners[SHARD] = other;
-    cluster.epochs[SHARD] = 1;
-    cluster.script = cluster::serve;
-    cluster.succeed();
-    cluster.simulation.runFor(SECOND);
-    assertThat(codeOf(late)).isEqualTo(Code.UNKNOWN_OUTCOME);
-    cluster.received.clear();
-    put();
-    assertThat(cluster.received).hasSize(1);
-    assertThat(lastNode()).isEqualTo(nodeOf(other, 0));
-    assertThat(cluster.received.get(0).operation().getOp().getSession()).isGreaterThan(1_000_000);
-  }
-
-  @Test // A cluster with another number of shards refuses the arguments of every call.
-  void idleClientFetchesTheMapAfterARefusedArgument() {
-    put();
-    cluster.simulation.runFor(6 * SECOND);
-    // This answers its last poll.
-    cluster.publish();
-    cluster.simulation.runFor(SECOND);
-    cluster.move(SHARD, other);
-    cluster.publish();
-    cluster.simulation.runFor(SECOND);
-    cluster.script =
-        (node, operation) -> Optional.of(FakeCluster.refusal(Refusal.Code.INVALID_ARGUMENT));
-    assertThat(codeOf(cluster.await(client.get(KEY)))).isEqualTo(Code.INVALID_ARGUMENT);
-    assertThat(lastNode()).as("the client had not polled").isEqualTo(nodeOf(owner, 0));
-
-    cluster.simulation.runFor(SECOND);
-    cluster.await(client.get(KEY));
-    assertThat(lastNode()).isEqualTo(nodeOf(other, 0));
-  }
-
-  @Test // without an id, a retry would take effect twice
-  void queuedCallGetsANewOperationIdWhenTheClusterChanges() {
-    put();
-    cluster.simulation.runFor(SECOND);
-    ByteString elsewhere = ByteString.copyFromUtf8("other");
-    assertThat(cluster.owners[KeySlot.shard(elsewhere, FakeCluster.SHARDS)]).isNotEqualTo(owner);
-    CompletableFuture<Void> call = client.append(elsewhere, VALUE);
-    cluster.succeed();
-    assertThat(cluster.await(call)).isCompleted();
-    assertThat(cluster.operations()).allMatch(Operation::hasOp);
   }
 
   @Test

@@ -87,8 +87,6 @@ final class Refusals {
       call.completion.answered(Outcome.newBuilder().setRefusal(refusal).build());
       return;
     }
-    // A cluster with another number of shards may have taken over the endpoints.
-    watch.wake();
     // This depends only on the operation, or is recorded under its id, so retries get it too.
     if (refusal.hasLineage() && calls.follows(call, refusal.getLineage())) {
       return;

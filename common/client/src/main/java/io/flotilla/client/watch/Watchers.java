@@ -48,11 +48,9 @@ public final class Watchers {
   }
 
   /** Fails all watches, because their positions mean nothing in another cluster. On the loop. */
-  public void forgetCluster() {
+  public void forgetCluster(FlotillaException failure) {
+    failAll(failure);
     routes.forget();
-    failAll(
-        new FlotillaException(
-            FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
   }
 
   /** Fails all present and future watches. On the loop. */

@@ -136,22 +136,7 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
     String cluster = await(client.admin().status()).getCluster();
     series.storage().list();
     BackupJob job = new BackupJob(client, new ShellSeams(shell()), timeout());
-    try {
-      new ArchiveJob(job, series, cluster, interval, this).run();
-    } catch (FlotillaException failure) {
-      // The client follows to a new cluster at the same addresses, which refuses the feed's token.
-      String now =
-          failure.code() == Code.INVALID_ARGUMENT
-              ? await(client.admin().status()).getCluster()
-              : cluster;
-      if (now.equals(cluster)) {
-        throw failure;
-      }
-      throw CommandFailure.usage(
-          "%s: belongs to cluster %s, which cluster %s has replaced at the endpoints; use another"
-              + " directory for that one",
-          series, cluster, now);
-    }
+    new ArchiveJob(job, series, cluster, interval, this).run();
   }
 
   /** A drill stops the command by interrupting its thread. */

@@ -33,7 +33,7 @@ public abstract class DataCommand extends ClientCommand {
                 .say(
                     "flotilla: went from the cluster %s to %s %s",
                     Printable.of(from),
-                    isSuccessor ? "its successor" : "the unrelated cluster",
+                    isSuccessor ? "its successor" : "the primary",
                     Printable.of(to)));
     return client;
   }

@@ -31,7 +31,7 @@ final class ReplacedClusterTest {
           CommandResult result = archiver.get(2, TimeUnit.MINUTES);
 
           assertThat(result.err())
-              .contains("has replaced at the endpoints")
+              .contains("answers at all endpoints", "restart")
               .doesNotContain("token");
           assertThat(result.exit()).isEqualTo(2);
           assertThat(fresh.endpoint()).isEqualTo(old.endpoint());

@@ -7,9 +7,12 @@ import static io.flotilla.bench.simulation.client.Sites.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimHost;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Lineage;
 import java.util.List;
@@ -91,7 +94,7 @@ final class ClusterChoiceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyAnUnnamedClientUsesAClusterThatHasReplacedItsOwn(boolean usesAlias) {
+  void noClientUsesAClusterThatHasReplacedItsOwn(boolean usesAlias) {
     SimCluster other = sites.born("other", 4);
     sites.redirects.put(ALIAS, address(a));
     ClientConfig config = usesAlias ? ClientConfig.of(List.of(ALIAS)) : at(a);
@@ -99,6 +102,7 @@ final class ClusterChoiceTest {
     FlotillaClient named = sites.client(a, config.withCluster(a.id()));
     sites.await(named.put("k", "a"));
     sites.await(unnamed.get("k"));
+    Watch watch = sites.await(sites.client(a, config).watch(WatchSpec.key("k")));
     // Idle clients do not poll for maps, so only their next call meets the new cluster.
     simulation.runFor(15 * SECOND);
     sites.redirects.put(ALIAS, address(other));
@@ -106,9 +110,28 @@ final class ClusterChoiceTest {
     machine(a).crash(false);
     simulation.runFor(SECOND);
 
-    sites.failure(named.put("k", "lost"));
-    assertThat(sites.await(unnamed.get("k"))).isEmpty();
-    assertThat(sites.changes).containsExactly("a-sim ? other-sim");
+    for (var call : List.of(named.put("k", "lost"), unnamed.get("k"), unnamed.put("k", "lost"))) {
+      assertThat(sites.failure(call)).hasMessageContainingAll("other-sim", "a-sim", "restart");
+    }
+    assertThat(sites.failure(watch.next())).hasMessageContaining("restart");
+    assertThat(sites.await(other.operator().get("k"))).isEmpty();
+    assertThat(sites.changes).isEmpty();
+  }
+
+  @Test
+  void aRestartOfTheLoopKeepsTheClusterThatAnotherHasReplaced() {
+    SimHost host = new SimHost(a, "application");
+    FlotillaClient client = FlotillaClient.on(sites.redirected(host), at(a));
+    sites.await(client.put("k", "1"));
+    SimCluster other = sites.born("other", 4);
+    sites.redirects.put(address(a), address(other));
+    machine(a).crash(false);
+    host.exhaustHeap(0, 1);
+    sites.until(() -> !host.reported().isEmpty());
+    simulation.runFor(SECOND);
+
+    assertThat(sites.failure(client.increment("k", 1))).hasMessageContaining("restart the client");
+    assertThat(sites.await(other.operator().get("k"))).isEmpty();
   }
 
   @Test
@@ -130,7 +153,7 @@ final class ClusterChoiceTest {
     sites.redirects.put(address(b), address(a));
     machine(b).crash(false);
 
-    assertThat(sites.failure(client.get("k"))).hasMessageContaining("not to the cluster b-sim");
+    assertThat(sites.failure(client.get("k"))).hasMessageContaining("keeps to the cluster b-sim");
   }
 
   /** Each starts at a random endpoint. */

@@ -10,7 +10,10 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.cluster.SimHost;
 import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientHost;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
@@ -109,6 +112,44 @@ final class Sites {
     client.onClusterChange(
         (from, to, isSuccessor) -> changes.add(from + (isSuccessor ? " > " : " ? ") + to));
     return client;
+  }
+
+  /** A host whose clients have the network of the other clients. */
+  ClientHost redirected(SimHost host) {
+    return new ClientHost() {
+      @Override
+      public Transport open(Consumer<Throwable> onError) {
+        Transport plain = host.open(onError);
+        ClientSeams seams = plain.seams();
+        return new Transport(
+            new ClientSeams(seams.loop(), new Network(seams.rpc()), seams.random()), plain.close());
+      }
+
+      @Override
+      public void repeat(long tickNanos, BooleanSupplier step) {
+        host.repeat(tickNanos, step);
+      }
+
+      @Override
+      public void wake() {
+        host.wake();
+      }
+
+      @Override
+      public void execute(Runnable task) {
+        host.execute(task);
+      }
+
+      @Override
+      public void await(CompletableFuture<?> event, long nanos) {
+        host.await(event, nanos);
+      }
+
+      @Override
+      public void report(Throwable error) {
+        host.report(error);
+      }
+    };
   }
 
   SimNode newestMachine() {

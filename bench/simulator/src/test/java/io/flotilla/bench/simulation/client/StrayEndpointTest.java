@@ -6,6 +6,7 @@ import static io.flotilla.bench.simulation.client.Sites.address;
 import static io.flotilla.bench.simulation.client.Sites.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientConfig.OnSuccessor;
@@ -16,6 +17,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,18 +144,31 @@ final class StrayEndpointTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
-  void aClientFollowsAClusterThatWasCreatedAnewAtMostOfItsAddresses(int replaced) {
-    FlotillaClient client = sites.client(prod, config);
-    assertUses(prod, client);
+  void aClientKeepsItsClusterAlthoughANewOneHasItsAddresses(int replaced) {
+    List<FlotillaClient> clients =
+        Stream.of(OnSuccessor.values()).map(mode -> sites.client(prod, config.with(mode))).toList();
+    clients.forEach(client -> assertUses(prod, client));
     for (int id = 1; id <= 3; id++) {
       node(id).crash(false);
       if (id <= replaced) {
         sites.redirects.put(prod.addresses().get(id - 1), address(staging));
       }
     }
-    assertThat(sites.await(client.get("k"))).isEmpty();
-    assertUses(staging, client);
-    assertThat(sites.changes).containsExactly("prod-sim ? staging-sim");
+
+    for (FlotillaClient client : clients) {
+      FlotillaException read = sites.failure(client.get("k"));
+      assertThat(read).hasMessageContainingAll("staging-sim answers at", "prod-sim", "restart");
+      assertThat(read.code()).isEqualTo(replaced == 3 ? Code.INVALID_ARGUMENT : Code.UNAVAILABLE);
+      assertThat(sites.failure(client.put("k", "lost"))).hasMessageContaining("restart");
+      sites.failure(client.admin().status());
+    }
+    assertThat(sites.await(staging.operator().get("k"))).isEmpty();
+
+    sites.redirects.clear();
+    prod.nodes().forEach(ClusterNode::restart);
+    simulation.runFor(10 * SECOND);
+    clients.forEach(client -> assertUses(prod, client));
+    assertThat(sites.changes).isEmpty();
   }
 
   @Test
