@@ -50,7 +50,7 @@ public record ClientConfig(
 
   /** What a client does at a cluster that has a successor. */
   public enum OnSuccessor {
-    /** It goes to the successor. This is the default. */
+    /** It goes to the successor, and reads no standby. This is the default. */
     FOLLOW,
     /** It stays, and reads data that may be old. Its writes fail with RESERVED. */
     READ_COPY,
@@ -144,7 +144,7 @@ public record ClientConfig(
         endpoints, deadline, maxPending, tls, id, onSuccessor, nesting, zone, consistentReads);
   }
 
-  /** A copy for a client that stays at its cluster, and reads it even after a switch-over. */
+  /** A copy for a client that stays at its cluster, and reads it even if it is no primary. */
   public ClientConfig withoutFollowing() {
     return with(OnSuccessor.READ_COPY);
   }

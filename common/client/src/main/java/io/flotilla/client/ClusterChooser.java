@@ -7,6 +7,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.call.Calls;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.ReservationResponse;
 import java.util.Comparator;
@@ -414,6 +415,9 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private void stay() {
+    if (first.isAtStandby()) {
+      return;
+    }
     if (!isSettled()) {
       core.watch
           .mapOf(home.cluster)
@@ -467,7 +471,6 @@ final class ClusterChooser implements MapWatch.Guide {
 
   private void settle(ShardMap map) {
     state = new Serving();
-    first.forgetRole();
     core.useEndpoints(usableEndpoints());
     core.startAt(discovery.endpointsOf(home.cluster));
     core.watch.goOnFrom(home.cluster, map);
@@ -489,7 +492,7 @@ final class ClusterChooser implements MapWatch.Guide {
   }
 
   private boolean isAtCopy() {
-    return homeRole().filter(ClusterLineage::isCopy).isPresent();
+    return homeRole().filter(ClusterRole::isCopy).isPresent();
   }
 
   private boolean isHomeSilent() {

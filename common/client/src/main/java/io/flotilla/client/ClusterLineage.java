@@ -53,11 +53,6 @@ final class ClusterLineage {
     return ClusterRole.of(role) == ClusterRole.PRIMARY;
   }
 
-  /** Whether it serves reads that may be old. A standby with a successor refuses them. */
-  static boolean isCopy(ReservationResponse role) {
-    return ClusterRole.of(role) == ClusterRole.STANDBY && !isSuperseded(role);
-  }
-
   static boolean isSuperseded(ReservationResponse role) {
     return !isPrimary(role) && !role.getLineage().getSuccessor().isEmpty();
   }

@@ -3,7 +3,6 @@ package io.flotilla.client;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.text.Printable;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +44,6 @@ final class FirstChoice {
   private long sinceNanos;
 
   private boolean isClash;
-  private boolean hasCheckedRole;
 
   FirstChoice(
       ClusterChooser chooser,
@@ -67,11 +65,6 @@ final class FirstChoice {
     sinceNanos = scope.nanoTime();
   }
 
-  /** The client has gone to a cluster, which may be a standby. */
-  void forgetRole() {
-    hasCheckedRole = false;
-  }
-
   /** See {@link ClusterChooser#survey}. */
   void survey(CompletableFuture<EndpointClusters> survey, boolean isStarted) {
     surveys.add(survey);
@@ -90,7 +83,7 @@ final class FirstChoice {
     boolean isInVain =
         core.watch.cluster().isEmpty()
             && (isLate || (discovery.unheard().isEmpty() && !awaitsMap()));
-    if (chooser.isSettled() || isClash || isInVain) {
+    if (chooser.isSettled() || isClash || isAtStandby() || isInVain) {
       List<CompletableFuture<EndpointClusters>> due = List.copyOf(surveys);
       surveys.clear();
       due.forEach(survey -> survey.complete(clusters()));
@@ -115,6 +108,15 @@ final class FirstChoice {
     if (isClash) {
       String reason = FlotillaException.reasonOf(clusters().refusal());
       return Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, Printable.of(reason)));
+    }
+    if (isAtStandby()) {
+      return ClusterChooser.unsent(
+          "no primary responds at "
+              + String.join(",", elsewhere())
+              + ", and the cluster "
+              + home()
+              + " is a standby, whose data may be old; --no-follow or"
+              + " ClientConfig.withoutFollowing reads it");
     }
     String found = "the endpoints belong to " + String.join(" and ", discovery.clusters());
     if (!discovery.clusters().contains(home())) {
@@ -146,14 +148,14 @@ final class FirstChoice {
       return discovery.readers().allMatch(RoleReader::hasReported);
     }
     if (discovery.readers().count() <= 1) {
-      return hasWaited(SITE_WAIT_NANOS) || discovery.readers().allMatch(RoleReader::hasReported);
+      return discovery.readers().allMatch(RoleReader::hasReported);
     }
     return discovery.readers().allMatch(RoleReader::hasHadItsTime)
         && !(follows && discovery.readers().allMatch(RoleReader::isSilent));
   }
 
   private boolean hasWaited(long nanos) {
-    return chooser.isSettled() || scope.nanoTime() - sinceNanos >= nanos;
+    return scope.nanoTime() - sinceNanos >= nanos;
   }
 
   /** Notes and returns whether the client must refuse to choose. */
@@ -175,20 +177,12 @@ final class FirstChoice {
             .toList());
   }
 
-  /** Warns of a standby in place of the primary, and of unrelated clusters. */
+  /** Warns of unrelated clusters. */
   void warnOfOthers() {
     Optional<RoleReader> own = discovery.reader(home()).filter(RoleReader::hasReported);
     if (isNamed || own.isEmpty()) {
       return;
     }
-    if (!hasCheckedRole && follows && own.get().isCopy() && !discovery.hasOnly(home())) {
-      ClientCore.log(
-          Level.WARNING,
-          "no primary responds at the endpoints, so the client reads the standby "
-              + home()
-              + ", whose data may be old; ClientConfig.withCluster prevents that");
-    }
-    hasCheckedRole = true;
     for (RoleReader other : discovery.readers().filter(RoleReader::hasHadItsTime).toList()) {
       List<String> addresses = discovery.endpointsOf(other.cluster);
       if (!addresses.isEmpty() && !other.isRelatedTo(own.get()) && reported.add(other.cluster)) {
@@ -204,15 +198,28 @@ final class FirstChoice {
     }
   }
 
-  /** Whether an endpoint that may be the primary's is silent, and the home's role is not known. */
+  /** Whether an endpoint that may be the primary's is silent, so that the home's role matters. */
   boolean mayBeAtStandby() {
-    return follows
-        && !isNamed
-        && !hasCheckedRole
-        && discovery.unknown().stream()
-            .filter(address -> !chooser.nodes().contains(address))
-            .anyMatch(
-                address -> !discovery.unheard().contains(address) || hasWaited(NODE_WAIT_NANOS));
+    return elsewhere().stream()
+        .anyMatch(address -> !discovery.unheard().contains(address) || hasWaited(NODE_WAIT_NANOS));
+  }
+
+  /** Whether the client has found only a standby, and waits for a primary at other endpoints. */
+  boolean isAtStandby() {
+    // SAFETY new-clients-wait-for-a-primary: views and watches would show old data without a word
+    return discovery.reader(home()).filter(RoleReader::isCopy).isPresent()
+        && !elsewhere().isEmpty();
+  }
+
+  /** The endpoints at which a new client that follows may still find the primary. */
+  private List<String> elsewhere() {
+    if (!follows || isNamed || chooser.isSettled()) {
+      return List.of();
+    }
+    List<String> others = new ArrayList<>(discovery.endpoints());
+    others.removeAll(discovery.endpointsOf(home()));
+    others.removeAll(Set.copyOf(chooser.nodes()));
+    return others;
   }
 
   private String home() {

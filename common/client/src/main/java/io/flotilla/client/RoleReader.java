@@ -3,6 +3,7 @@ package io.flotilla.client;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -129,7 +130,7 @@ final class RoleReader {
   }
 
   boolean isCopy() {
-    return role().filter(ClusterLineage::isCopy).isPresent();
+    return role().filter(ClusterRole::isCopy).isPresent();
   }
 
   private List<String> family() {

@@ -47,7 +47,8 @@ final class StandbyDrill {
   static void play(DrillContext context) throws IOException {
     String endpoint = context.site().toolbox().newCluster();
     ClientConfig config = ClientConfig.of(context.site().endpoints());
-    try (FlotillaClient standby = FlotillaClient.connect(endpoint);
+    try (FlotillaClient standby =
+            FlotillaClient.connect(ClientConfig.of(List.of(endpoint)).withoutFollowing());
         FlotillaClient primary = FlotillaClient.connect(config)) {
       StandbyDrill drill = new StandbyDrill(context, endpoint, standby);
       try {

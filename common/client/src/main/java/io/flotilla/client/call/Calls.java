@@ -99,7 +99,7 @@ public final class Calls {
 
   /** For the client's own last calls, between {@link #refuse} and {@link #close}. */
   public void submitEvenIfClosing(PendingCall call) {
-    failover.markIfReadOfCopy(call);
+    failover.mark(call);
     pending.add(call);
     dispatch(call);
     sweep.ringBy(call.dueNanos());

@@ -1,6 +1,7 @@
 package io.flotilla.client.call;
 
 import io.flotilla.v1.Lineage;
+import io.flotilla.v1.Operation;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,11 +27,22 @@ final class Failover {
     readsCopies = areAccepted;
   }
 
-  /** Lets a read return the old data of a cluster that has a successor, if the user accepts it. */
-  void markIfReadOfCopy(PendingCall call) {
+  /** Tells the nodes which old data the user accepts: that of any copy, a standby's, or none. */
+  void mark(PendingCall call) {
     if (readsCopies && !call.isMutation) {
       call.request.setOfCopy(true);
+    } else if (onSuccessor.isPresent() && readsKeys(call.request)) {
+      call.request.setNeedsPrimary(true);
     }
+  }
+
+  /** The look of no key that precedes a view passes, because a view names its moment. */
+  private static boolean readsKeys(Operation.Builder request) {
+    return switch (request.getRequestCase()) {
+      case GET, SCAN, PREPARE, DECIDE -> true;
+      case LOOK -> request.getLook().hasPart();
+      default -> false;
+    };
   }
 
   void onSuccessor(Consumer<Lineage> listener) {

@@ -50,6 +50,11 @@ public enum ClusterRole {
     return of(shard.getPurpose());
   }
 
+  /** Whether it is a standby that serves reads, which may be old. One with a successor refuses. */
+  public static boolean isCopy(ReservationResponse role) {
+    return of(role) == STANDBY && role.getLineage().getSuccessor().isEmpty();
+  }
+
   /**
    * The role with any change that is under way. A change is first recorded in the memo, which only
    * admins can read, and then carried out in the shards.

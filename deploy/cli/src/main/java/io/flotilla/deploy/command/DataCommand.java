@@ -10,8 +10,7 @@ import picocli.CommandLine.Option;
 public abstract class DataCommand extends ClientCommand {
   @Option(
       names = "--no-follow",
-      description =
-          "Do not follow a failover; keep reading from a cluster that is no longer the primary.")
+      description = "Do not follow a failover, and read from a standby or a demoted cluster too.")
   private boolean stays;
 
   @Option(names = "--zone", paramLabel = "ZONE", description = ZONE_HELP)

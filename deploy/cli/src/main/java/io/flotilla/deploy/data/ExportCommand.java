@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.KeyText;
@@ -8,9 +9,11 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.Range;
+import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.collections.BrokenCollections;
 import io.flotilla.copies.collections.PageWalk;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Destination;
@@ -29,6 +32,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -52,6 +56,7 @@ import picocli.CommandLine.Option;
       "A broken Redis collection is skipped, and makes the exit code 1."
     })
 public final class ExportCommand extends DataCommand {
+  private static final Duration ROLE_WAIT = Duration.ofSeconds(3);
   private static final int PAGE_ROWS = 1_000;
 
   @Option(
@@ -83,6 +88,28 @@ public final class ExportCommand extends DataCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    if (!isAtStandby(client)) {
+      return export(client);
+    }
+    try (FlotillaClient staying = FlotillaClient.connect(config())) {
+      return export(staying);
+    }
+  }
+
+  /**
+   * A client that follows uses a standby only if all endpoints lead there, which is how one keeps
+   * an export's load from the primary. Any failure shows again in the export.
+   */
+  private boolean isAtStandby(FlotillaClient client) {
+    return Await.end(
+        client
+            .withDeadline(Comparators.min(timeout(), ROLE_WAIT))
+            .reservations()
+            .role()
+            .handle((role, failure) -> failure == null && ClusterRole.isCopy(role)));
+  }
+
+  private int export(FlotillaClient client) throws IOException {
     Progress progress = new Progress(shell(), "records");
     long records;
     if (file.equals("-")) {

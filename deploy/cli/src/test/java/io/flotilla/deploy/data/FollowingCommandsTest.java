@@ -70,7 +70,33 @@ final class FollowingCommandsTest {
     }
   }
 
+  @Test
+  void aStandbyIsReadOnlyOnRequestOrAtAMoment() throws Exception {
+    try (RealCluster east = start("east");
+        RealCluster west = start("west")) {
+      mirror(east, west);
+
+      CommandResult unasked = run(west, "", "get a --timeout 5s");
+      assertThat(unasked.exit()).isEqualTo(3);
+      assertThat(unasked.err()).contains("is a standby", "--no-follow");
+      for (String command :
+          List.of(
+              "get a --no-follow",
+              "count --consistent",
+              "export --prefix a",
+              "export --no-consistent")) {
+        assertThat(run(west, "", command).succeeded().out()).as(command).contains("1");
+      }
+      run(west, "", "ctl backup " + temp.resolve("backup")).succeeded();
+    }
+  }
+
   private static void switchOver(RealCluster from, RealCluster to) throws Exception {
+    run(to, "", "ctl switch-over" + mirror(from, to)).succeeded();
+  }
+
+  /** Makes {@code to} a standby with the key "a", and returns the options that name the primary. */
+  private static String mirror(RealCluster from, RealCluster to) throws Exception {
     TlsFiles admin = from.adminFiles();
     String pair =
         String.format(
@@ -91,7 +117,7 @@ final class FollowingCommandsTest {
       thread.shutdownNow();
     }
     assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-    run(to, "", "ctl switch-over" + pair).succeeded();
+    return pair;
   }
 
   private RealCluster start(String name) throws IOException {

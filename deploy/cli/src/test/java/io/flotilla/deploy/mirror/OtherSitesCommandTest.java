@@ -207,11 +207,11 @@ final class OtherSitesCommandTest {
       note(east, standby(west));
       try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(east.endpoints()))) {
         write(client, 0, 24);
-        until(() -> run(west, "get key23").exit() == 0);
+        until(() -> run(west, "get key23 --no-follow").exit() == 0);
         east.kill(3);
         write(client, 24, 100);
       }
-      until(() -> run(west, "count").out().strip().equals("100"));
+      until(() -> run(west, "count --no-follow").out().strip().equals("100"));
       stopMirror();
       east.kill(1);
       east.kill(2);

@@ -9,11 +9,22 @@ import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.TransactionOutcome;
 import java.util.List;
 import java.util.Optional;
 
-/** Refuses the calls of a cluster that has a successor, and names that one. On the group's loop. */
+/**
+ * Refuses the calls of a cluster whose data may be old. One that has a successor names it. A
+ * standby refuses only the callers that need the primary. On the group's loop.
+ */
 public final class SuccessorRefusals {
+  private static final String STANDBY =
+      "this cluster is a standby, whose data may be old; use the primary, or read the standby with"
+          + " --no-follow or ClientConfig.withoutFollowing";
+
+  private static final Outcome AT_STANDBY = Refusals.unavailable(STANDBY);
+  private static final Outcome AT_STANDBY_RESERVED = Refusals.reserved(STANDBY);
+
   private SuccessorRefusals() {}
 
   /** The refusal of a read that was just evaluated; empty if it may be answered. */
@@ -26,8 +37,17 @@ public final class SuccessorRefusals {
         ? read.getScan().getShardsList().stream()
             .filter(shard -> hasRows(machine, shard))
             .findFirst()
-            .flatMap(shard -> refusal(machine, shard))
-        : refusal(machine, read.getShard());
+            .flatMap(shard -> refusal(machine, shard, atStandby(read)))
+        : refusal(machine, read.getShard(), atStandby(read));
+  }
+
+  /** A read may outlast the standby's promotion. A transaction that locks fails as a write does. */
+  private static Optional<Outcome> atStandby(Operation call) {
+    if (!call.getNeedsPrimary()) {
+      return Optional.empty();
+    }
+    boolean isWrite = call.hasPrepare() || call.hasDecide();
+    return Optional.of(isWrite ? AT_STANDBY_RESERVED : AT_STANDBY);
   }
 
   /** Whether this replica knows that the cluster has a successor. */
@@ -35,8 +55,14 @@ public final class SuccessorRefusals {
     return refusal(machine, shard).filter(refused -> refused.getRefusal().hasLineage()).isPresent();
   }
 
-  /** Adds the successor to the refusal of a write, whose recorded answer has no room for it. */
+  /** The answer to a write. A recorded refusal has no room for the successor, so this adds it. */
   public static Outcome named(KvMachine machine, Operation write, Outcome outcome) {
+    // A standby takes a branch that writes nothing, and the choice of that branch is a read.
+    if (outcome.getDecide().getOutcome() != TransactionOutcome.ABORTED && write.getNeedsPrimary()) {
+      return refusal(machine, write.getShard(), atStandby(write))
+          .filter(AT_STANDBY_RESERVED::equals)
+          .orElse(outcome);
+    }
     if (!outcome.getRefusal().getReserved()) {
       return outcome;
     }
@@ -58,6 +84,11 @@ public final class SuccessorRefusals {
   }
 
   private static Optional<Outcome> refusal(KvMachine machine, int shard) {
+    return refusal(machine, shard, Optional.empty());
+  }
+
+  private static Optional<Outcome> refusal(
+      KvMachine machine, int shard, Optional<Outcome> atStandby) {
     if (!hasRows(machine, shard)) {
       return Optional.empty();
     }
@@ -66,9 +97,11 @@ public final class SuccessorRefusals {
     }
     try {
       Reservation reservation = machine.reservation(shard);
-      return reservation.isSuperseded()
-          ? Optional.of(Refusals.superseded(ReservedCodec.message(reservation.lineage())))
-          : Optional.empty();
+      if (reservation.isSuperseded()) {
+        return Optional.of(Refusals.superseded(ReservedCodec.message(reservation.lineage())));
+      }
+      // SAFETY standbys-are-not-read-unasked: the primary may have acknowledged a newer value
+      return reservation.use() == Reservation.Use.STANDBY ? atStandby : Optional.empty();
     } catch (StoreDamage damage) {
       return Optional.of(Refusals.notLeader(0));
     }

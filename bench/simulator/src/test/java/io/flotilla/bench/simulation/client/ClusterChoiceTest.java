@@ -6,11 +6,16 @@ import static io.flotilla.bench.simulation.client.Sites.at;
 import static io.flotilla.bench.simulation.client.Sites.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.cluster.SimHost;
 import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientConfig.OnSuccessor;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.sim.Simulation;
@@ -72,13 +77,70 @@ final class ClusterChoiceTest {
   }
 
   @Test
-  void aClientThatFoundOnlyTheStandbyGoesToThePrimary() {
+  void aNewClientWaitsForThePrimaryAndDoesNotReadTheStandby() {
+    sites.await(a.operator().put("k", "1"));
+    sites.copy(a, b);
+    sites.await(a.operator().put("k", "2"));
     machine(a).crash(false);
     FlotillaClient client = sites.client(a, at(a, b));
-    assertThat(sites.failure(client.put("k", "1")).code()).isEqualTo(Code.RESERVED);
+    for (var call :
+        List.of(
+            client.get("k"),
+            client.put("k", "3"),
+            client.view(),
+            client.watch(WatchSpec.key("k")))) {
+      FlotillaException failure = sites.failure(call);
+      assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
+      assertThat(failure).hasMessageContainingAll("b-sim is a standby", "withoutFollowing");
+    }
+    assertThat(sites.await(sites.client(a, at(a, b).withoutFollowing()).get("k"))).contains("1");
+
     a.nodes().get(0).restart();
-    sites.until(() -> !sites.changes.isEmpty());
-    assertThat(sites.await(client.increment("k", 1))).isEqualTo(1);
+    assertThat(sites.await(client.get("k"))).contains("2");
+    assertThat(sites.changes).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAClientThatStaysReadsAStandbyBeforeItsPromotion(boolean listsPrimary) {
+    sites.await(a.operator().put("k", "1"));
+    Lineage lineage = sites.copy(a, b);
+    machine(a).crash(false);
+    ClientConfig config = listsPrimary ? at(a, b) : at(b);
+    FlotillaClient client = sites.client(a, config);
+    ByteString key = ByteString.copyFromUtf8("k");
+    for (var call :
+        List.of(
+            client.get("k"),
+            client.scan(Range.all()),
+            client.count(Range.all()),
+            client.transact(Transaction.always().read(key)),
+            client.transact(
+                Transaction.when(Transaction.absent(key)).then(Transaction.put(key, key))),
+            client.putIfVersion(key, key, 0),
+            client.atomically(tx -> tx.get("k")))) {
+      assertThat(sites.failure(call)).hasMessageContaining("standby");
+    }
+    for (OnSuccessor mode : List.of(OnSuccessor.READ_COPY, OnSuccessor.FAIL)) {
+      assertThat(sites.await(sites.client(a, config.with(mode)).get("k"))).contains("1");
+    }
+
+    var waiting = client.get("k");
+    sites.promote(b, lineage);
+    assertThat(sites.await(waiting)).contains("1");
+  }
+
+  @Test
+  void aClientThatLearnsTheRoleOfTheStandbyTooLateStillGoesToThePrimary() {
+    sites.await(a.operator().put("k", "a"));
+    machine(a).crash(false);
+    FlotillaClient client = sites.client(a, at(a, b));
+    sites.dropAnswersFor(3 * SECOND);
+    assertThat(sites.failure(client.get("k"))).hasMessageContaining("is a standby");
+    a.nodes().get(0).restart();
+
+    assertThat(sites.await(client.get("k"))).contains("a");
+    assertThat(sites.changes).containsExactly("b-sim ? a-sim");
   }
 
   @Test

@@ -158,10 +158,15 @@ final class Sites {
 
   /** Lets a call that was just made take effect, and drops its answer. */
   <T> CompletableFuture<T> unanswered(CompletableFuture<T> call) {
-    dropsAnswers = true;
-    simulation.runFor(50 * MILLI);
-    dropsAnswers = false;
+    dropAnswersFor(50 * MILLI);
     return call;
+  }
+
+  /** Runs for this time, in which no answer to a call on keys or for a role arrives. */
+  void dropAnswersFor(long nanos) {
+    dropsAnswers = true;
+    simulation.runFor(nanos);
+    dropsAnswers = false;
   }
 
   void switchOver(SimCluster from, SimCluster to) {

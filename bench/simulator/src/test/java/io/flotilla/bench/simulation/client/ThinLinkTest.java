@@ -123,7 +123,7 @@ final class ThinLinkTest {
     await(writer.write(rows));
 
     assertCrossedOnce(link, rate);
-    assertThat(read(near::scan, Range.all())).isEqualTo(rows);
+    assertThat(read(cluster.operator()::scan, Range.all())).isEqualTo(rows);
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.scene.MovingCollections;
 import io.flotilla.bench.simulation.workload.redis.PagedRows;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.Transaction;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.collections.LiveCollections;
@@ -90,8 +91,10 @@ final class MirroredCollectionsTest extends TwoSites {
 
     for (SimCluster site : List.of(east, west)) {
       SimProcess check = new SimProcess(simulation, "check-" + site.id());
+      ClientConfig config =
+          ClientConfig.of(site.addresses()).withDeadline(Duration.ofMinutes(1)).withoutFollowing();
       LiveCollections collections =
-          new LiveCollections(site.client(check.name(), Duration.ofMinutes(1)), check);
+          new LiveCollections(site.client(check.name(), config, rpc -> rpc), check);
       check.start(
           () -> {
             for (int round = 0; round < 20; round++) {

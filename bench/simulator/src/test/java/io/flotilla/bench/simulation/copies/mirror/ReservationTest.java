@@ -87,14 +87,16 @@ final class ReservationTest {
     scene.nodes(1, 6).forEach(node -> node.crash(false));
     IntStream.rangeClosed(1, 6).forEach(scene::restart);
 
+    ClientConfig staying = ClientConfig.of(scene.cluster().addresses()).withoutFollowing();
+    FlotillaClient tool = scene.cluster().client("tool", staying, rpc -> rpc);
     assertRefused(client.put(C, bytes("x")), "is a standby");
     assertRefused(client.increment(B, 1), "is a standby");
     assertRefused(client.grantLease(A, Duration.ofSeconds(9)), "is a standby");
     assertRefused(client.transact(appendTo("x", A, C)), "is a standby");
-    assertRefused(client.transact(appendTo("x", A, B)), "is a standby");
-    assertThat(world.text(A)).isEqualTo("copied");
+    assertRefused(tool.transact(appendTo("x", A, B)), "is a standby");
+    assertThat(scene.await(tool.get(A))).contains(bytes("copied"));
     assertThat(scene.await(writer.note(3))).contains(bytes("staged"));
-    assertThat(scene.await(client.count(Range.all()))).isEqualTo(2);
+    assertThat(scene.await(tool.count(Range.all()))).isEqualTo(2);
 
     scene.await(writer.release(0));
     world.run(appendTo("!", A, B));
