@@ -155,6 +155,7 @@ final class Connections {
   /** The alternative to the deprecated factory is a registry shared with the application. */
   @SuppressWarnings("deprecation")
   private ManagedChannel connect(NameLookup lookup, boolean isEncrypted) {
+    FrameLog.close();
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(NameLookup.TARGET).nameResolverFactory(lookup);
     loop.ifPresent(given -> given.carry(builder, isEncrypted));
