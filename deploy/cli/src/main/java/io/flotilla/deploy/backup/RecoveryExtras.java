@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.PrivateFile;
 import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedLog;
@@ -124,7 +125,7 @@ final class RecoveryExtras {
   private OutputStream create(String name, int gid, int node) throws IOException {
     Files.createDirectories(directory);
     return new BufferedOutputStream(
-        Files.newOutputStream(
+        PrivateFile.overwrite(
             directory.resolve(name + "-group" + gid + "-node" + node + ".jsonl")));
   }
 }

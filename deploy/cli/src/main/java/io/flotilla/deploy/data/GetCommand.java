@@ -11,12 +11,13 @@ import io.flotilla.deploy.command.DataCommand;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FileFailures;
+import io.flotilla.deploy.command.PrivateFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.v1.GetResponse;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -69,8 +70,8 @@ public final class GetCommand extends DataCommand {
     }
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
     if (target.isPresent()) {
-      try {
-        Files.write(target.get(), result.toByteArray());
+      try (OutputStream out = PrivateFile.overwrite(target.get())) {
+        result.writeTo(out);
       } catch (IOException failure) {
         throw FileFailures.named(target.get(), failure);
       }

@@ -11,6 +11,7 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +102,27 @@ final class CallsTest {
     node.run("get", "f", "--file", copy.toString()).succeeded();
     assertThat(node.run("get", "absent", "--file", copy.toString()).exit()).isOne();
     assertThat(copy).hasBinaryContent(bytes);
+  }
+
+  @Test
+  void otherUsersCannotReadWhatCommandsSave() throws IOException {
+    Path old = Files.writeString(temp.resolve("old"), "a longer, older text");
+    Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rw-r--r--"));
+    Path fresh = temp.resolve("fresh");
+    Path bundle = temp.resolve("bundle.zip");
+    run("put private secret").succeeded();
+    node.run("get", "private", "--file", old.toString()).succeeded();
+    node.run("get", "private", "--file", fresh.toString()).succeeded();
+    node.run("ctl", "bundle", bundle.toString()).succeeded();
+
+    assertThat(old).hasContent("secret");
+    assertThat(modeOf(old)).isEqualTo("rw-r-----");
+    assertThat(modeOf(fresh)).endsWith("---");
+    assertThat(modeOf(bundle)).endsWith("---");
+  }
+
+  private static String modeOf(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
   }
 
   @Test

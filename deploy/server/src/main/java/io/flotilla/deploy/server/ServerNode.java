@@ -368,7 +368,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void openPorts() throws IOException {
-    security.start(loop, registry, isNew);
+    security.start(loop, registry);
     wire.open(tls, security.guard("peer"));
     SystemMetrics.gauge(
         registry,

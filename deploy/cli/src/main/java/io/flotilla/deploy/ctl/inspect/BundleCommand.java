@@ -7,6 +7,7 @@ import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FileFailures;
+import io.flotilla.deploy.command.PrivateFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import java.io.BufferedOutputStream;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -78,7 +78,7 @@ public final class BundleCommand extends ClientCommand {
 
   private static OutputStream create(Path file) {
     try {
-      return Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+      return PrivateFile.create(file);
     } catch (IOException refused) {
       throw CommandFailure.usage("%s", Reasons.of(refused));
     }

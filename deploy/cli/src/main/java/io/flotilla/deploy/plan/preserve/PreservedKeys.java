@@ -13,15 +13,19 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.PrivateFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -149,7 +153,9 @@ final class PreservedKeys implements Closeable {
     PeekingIterator<Fingerprint> now = Iterators.peekingIterator(rows(view));
     DataInputStream in =
         new DataInputStream(new BufferedInputStream(Channels.newInputStream(before.position(0))));
-    try (Writer listed = Files.newBufferedWriter(list)) {
+    try (Writer listed =
+        new BufferedWriter(
+            new OutputStreamWriter(PrivateFile.overwrite(list), StandardCharsets.UTF_8))) {
       Differences differences = new Differences(listed);
       long expired = 0;
       long unexplained = 0;

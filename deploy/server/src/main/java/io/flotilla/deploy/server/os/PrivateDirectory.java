@@ -4,36 +4,38 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps other users of the host out of a data directory, which holds the password hashes. */
+/** Keeps other users of the host out of a data directory. */
 public final class PrivateDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
-  private static final Set<PosixFilePermission> OTHERS =
-      PosixFilePermissions.fromString("------rwx");
+
+  /** The view "posix" knows only nine bits, and would clear the one that passes the group on. */
+  private static final String MODE = "unix:mode";
+
+  private static final int OTHERS = 0b111;
+  private static final int STICKY = 1 << 9;
 
   private PrivateDirectory() {}
 
-  /** Closes a new directory. An older one only gets a warning: other programs may read its logs. */
-  public static Optional<String> protect(Path dir, boolean isNew) {
+  /**
+   * Takes the rights of other users away. It returns a warning if they can still get in: a volume
+   * may belong to somebody else, and a sticky directory such as /tmp is there for all.
+   */
+  public static Optional<String> protect(Path dir) {
     try {
-      Set<PosixFilePermission> granted = new HashSet<>(Files.getPosixFilePermissions(dir));
-      if (isNew && granted.removeAll(OTHERS)) {
-        Files.setPosixFilePermissions(dir, granted);
+      int mode = (int) Files.getAttribute(dir, MODE);
+      if ((mode & OTHERS) != 0 && (mode & STICKY) == 0) {
+        Files.setAttribute(dir, MODE, mode & ~OTHERS);
       }
     } catch (IOException | UnsupportedOperationException refused) {
       LOG.debug("cannot set the permissions of {}", dir, refused);
     }
     return isOpen(dir)
         ? Optional.of(
-            "every user of the host can read the data and password hashes in "
-                + dir
-                + "; run chmod o-rwx on it")
+            "every user of the host can read the data in " + dir + "; run chmod o-rwx on it")
         : Optional.empty();
   }
 

@@ -49,10 +49,8 @@ public final class SecurityWatch implements AutoCloseable {
   }
 
   /** Call it once the data directory is locked. */
-  public void start(EventLoop loop, PrometheusRegistry registry, boolean isNewNode) {
-    if (tls.isEnabled()) {
-      PrivateDirectory.protect(config.dir(), isNewNode).ifPresent(this::warn);
-    }
+  public void start(EventLoop loop, PrometheusRegistry registry) {
+    PrivateDirectory.protect(config.dir()).ifPresent(this::warn);
     int node = config.node();
     audit.record(
         () -> AuditEntry.ofNode(node, "start", ConfigReference.effective(config).toString()));

@@ -32,22 +32,26 @@ final class PrivateDirectoryTest {
   }
 
   @Test
-  void newDirectoryIsClosedToOthersButNotToItsGroup() throws IOException {
-    assertThat(PrivateDirectory.protect(dir, true)).isEmpty();
-    assertThat(permissions()).isEqualTo("rwxr-x---");
+  void itIsClosedToOthersButNotToItsGroup() throws IOException {
+    Files.setAttribute(dir, "unix:mode", 0b010_111_111_101);
+
+    assertThat(PrivateDirectory.protect(dir)).isEmpty();
+    assertThat((int) Files.getAttribute(dir, "unix:mode") & 0xFFF).isEqualTo(0b010_111_111_000);
   }
 
   @Test
-  void olderDirectoryStaysOpenWithAWarning() throws IOException {
-    assertThat(PrivateDirectory.protect(dir, false).orElseThrow())
-        .contains(dir.toString(), "chmod o-rwx");
-    assertThat(permissions()).isEqualTo("rwxr-xr-x");
-  }
+  void aDirectoryForAllStaysOpenWithAWarningUnlessItsParentIsClosed() throws IOException {
+    Files.setAttribute(dir, "unix:mode", 0b001_111_111_111);
+    assertThat(PrivateDirectory.protect(dir).orElseThrow()).contains(dir.toString(), "chmod o-rwx");
+    assertThat(permissions()).isEqualTo("rwxrwxrwx");
 
-  @Test
-  void closedParentNeedsNoWarning() throws IOException {
     permit(parent, "rwxr-x---");
-    assertThat(PrivateDirectory.protect(dir, false)).isEmpty();
+    assertThat(PrivateDirectory.protect(dir)).isEmpty();
+  }
+
+  @Test
+  void aModeThatCannotBeChangedIsNoFailure() {
+    assertThat(PrivateDirectory.protect(dir.resolve("missing"))).isEmpty();
   }
 
   private String permissions() throws IOException {
