@@ -10,7 +10,6 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.request.Utf8;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -124,15 +123,13 @@ public record ClientConfig(
   /**
    * A copy for a client that uses only this cluster, and its successors if it follows them.
    *
-   * @param id the whole id, as {@code flotilla ctl status} prints it. An empty one pins nothing,
-   *     and logs a warning, because it mostly comes from a variable that is not set
+   * @param id the whole id, as {@code flotilla ctl status} prints it
+   * @throws FlotillaException with INVALID_ARGUMENT if it is empty, as from a variable that is not
+   *     set
    */
   public ClientConfig withCluster(String id) {
     if (id.isBlank()) {
-      ClientCore.log(
-          Level.WARNING,
-          "ClientConfig.withCluster was given an empty id, so the client is not pinned and may use"
-              + " any cluster at its endpoints; give the id, or leave the call out");
+      throw invalid("the id of the cluster is empty; give the id, or leave withCluster out");
     }
     return withClusterIfAny(id);
   }

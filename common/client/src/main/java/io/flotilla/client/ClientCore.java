@@ -246,7 +246,7 @@ final class ClientCore {
     parts.warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
   }
 
-  static void log(Level level, String message) {
+  private static void log(Level level, String message) {
     System.getLogger(FlotillaClient.class.getName()).log(level, Printable.of(message));
   }
 

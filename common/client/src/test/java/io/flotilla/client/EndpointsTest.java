@@ -1,10 +1,9 @@
 package io.flotilla.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,17 +17,9 @@ final class EndpointsTest {
   }
 
   @Test
-  void anEmptyIdIsNoSilentPin() {
-    List<String> warnings = new ArrayList<>();
-    Logger log = Logger.getLogger(FlotillaClient.class.getName());
-    log.setFilter(record -> !warnings.add(record.getMessage()));
-    try {
-      ClientConfig config = ClientConfig.of(List.of("a:1"));
-      assertThat(config.withCluster("c1").cluster()).isEqualTo("c1");
-      assertThat(config.withCluster(" ").cluster()).isEmpty();
-    } finally {
-      log.setFilter(null);
-    }
-    assertThat(warnings).filteredOn(text -> text.contains("an empty id")).hasSize(1);
+  void anEmptyIdIsRefused() {
+    ClientConfig config = ClientConfig.of(List.of("a:1"));
+    assertThat(config.withCluster("c1").cluster()).isEqualTo("c1");
+    assertThatThrownBy(() -> config.withCluster(" ")).hasMessageContaining("is empty");
   }
 }

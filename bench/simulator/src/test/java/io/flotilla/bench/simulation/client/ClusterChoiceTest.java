@@ -221,7 +221,7 @@ final class ClusterChoiceTest {
   /** Each starts at a random endpoint. */
   private void assertNewClientsRead(String value) {
     for (int client = 0; client < 8; client++) {
-      ClientConfig config = at(a, b).withCluster(client % 2 == 0 ? "" : a.id());
+      ClientConfig config = client % 2 == 0 ? at(a, b) : at(a, b).withCluster(a.id());
       assertThat(sites.await(sites.client(a, config).get("k"))).contains(value);
     }
   }
