@@ -189,7 +189,7 @@ public final class Reaper {
     sleepsUntil = 0;
     if (hasWork()) {
       clock
-          .now()
+          .nowForAllTtls()
           .ifPresentOrElse(pass.isEmpty() ? this::plan : this::propose, () -> stepIn(REST_MILLIS));
     } else {
       pass.clear();

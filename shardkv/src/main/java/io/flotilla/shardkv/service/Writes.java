@@ -222,7 +222,8 @@ final class Writes {
       Outcome outcome =
           answered.unmet().isPresent()
               ? TransactionAnswers.failed(answered.unmet().get())
-              : Answers.of(operation.request(), answered.answer());
+              : ExpiryGate.withLeaseTtl(
+                  group, operation.request(), Answers.of(operation.request(), answered.answer()));
       if (outcome.hasDecide()) {
         meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
       }
