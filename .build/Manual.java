@@ -34,6 +34,7 @@ final class Manual {
           Map.entry("deploy/k8s", "deploy/k8s"),
           Map.entry("deploy/monitoring", "deploy/monitoring"),
           Map.entry("docs", "docs"),
+          Map.entry("CHANGELOG.md", "CHANGELOG.md"),
           Map.entry("LICENSE", "LICENSE"),
           Map.entry("SECURITY.md", "SECURITY.md"),
           Map.entry("THIRD-PARTY.md", "THIRD-PARTY.md"));

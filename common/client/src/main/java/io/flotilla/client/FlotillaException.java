@@ -50,7 +50,7 @@ public final class FlotillaException extends RuntimeException {
     NO_SPACE,
     /**
      * The cluster is a standby or is being restored, and takes no other writes. The write did not
-     * take effect. Reads are still served.
+     * take effect. A restore of a whole cluster refuses reads too.
      */
     RESERVED,
     /** The thread was interrupted in a blocking call, which did not take effect. */
