@@ -74,7 +74,7 @@ final class PlacementCommandTest {
     assertThat(run("ctl placement --wait --node 4").err()).contains("node 4 is drained");
     assertThat(run("ctl status").err()).contains("ctl drain 4 --undo");
     run("ctl nodes forget 4").refused("is running; stop it first");
-    assertThat(run("ctl settings reload").succeeded().out()).containsPattern("(?m)^4 +.*unchanged");
+    assertThat(run("ctl settings reload").succeeded().out()).containsPattern("4\\S* +unchanged");
     running.remove(4).close();
     CommandResult partly = run("ctl nodes forget 4,4,3");
     assertThat(partly.out()).isEqualTo("node 4 is forgotten\n");
