@@ -70,6 +70,7 @@
     <assertj.version>3.27.7</assertj.version>
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
@@ -335,6 +336,11 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

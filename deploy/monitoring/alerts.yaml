@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: "The certificate for backups or archiving expires within 14 days"
           description: Renew it and copy the files over the old ones, or the backups stop.
-      # A node of release 0.4.0 forgets the time when it restarts. The second line leaves a new cluster its first hours.
+      # The second line leaves a new cluster its first hours.
       - alert: FlotillaBackupOld
         expr: |
           time() - max by (job, namespace) (max_over_time(flotilla_backup_timestamp_seconds[13h])) > 13 * 3600

@@ -4,9 +4,6 @@
 # deploy/release sets this version.
 latest_release=0.9.0
 
-# The last release with a lower feature level. Move it on when a new level begins.
-previous_level=$(deploy/find-release 0.6)
-
 # The variable names another commit for one run.
 previous_release=${PREVIOUS_RELEASE:-$(deploy/find-release $latest_release)}
 

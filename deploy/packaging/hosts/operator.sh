@@ -91,17 +91,10 @@ compact() {
   done
 }
 
-# PREVIOUS_RELEASE may name 0.5.0, which destroys its checkpoints unless this file allows it a system call.
-allowance=etc/systemd/system/flotilla@.service.d/mincore.conf
-
 # Boots a cluster of the previous release, with keys in its checkpoints and in its logs.
 start_previous_release() {
-  local host
   [[ -e $previous_deb ]] || cannot_run "its checkout lacks commit $previous_release; run 'git fetch --unshallow'"
   make_hosts
-  for host in db1 db2 db3; do
-    install -D -m 644 /dev/stdin "$work/$host/$allowance" <<<$'[Service]\nSystemCallFilter=mincore'
-  done
   boot db1 db2 db3
   step "a cluster of release $(dpkg-deb --field "$previous_deb" Version)"
   use_release "$previous_deb"

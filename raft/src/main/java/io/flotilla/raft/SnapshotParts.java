@@ -13,9 +13,8 @@ public interface SnapshotParts {
    * @param sender the replica that they came from
    * @param index the last entry in that snapshot
    * @param bytes how much has arrived
-   * @param canAskSender whether the sender's release also sends snapshots while it does not lead
    */
-  record Kept(int sender, long index, long bytes, boolean canAskSender) {}
+  record Kept(int sender, long index, long bytes) {}
 
   /** Empty if nothing is kept. Any loop. */
   Optional<Kept> kept();

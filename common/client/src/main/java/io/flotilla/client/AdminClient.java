@@ -39,7 +39,6 @@ import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
-import io.flotilla.v1.RecordSiteResponse;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.SetLeaderZonesRequest;
@@ -70,13 +69,6 @@ import java.util.function.Supplier;
  */
 public final class AdminClient {
   private static final long READ_NANOS = 2_000_000_000L;
-
-  /** How a leader of an older release refuses a call that a newer node has forwarded. */
-  private static final String UNKNOWN_TO_LEADER = "the controller has no flotilla.";
-
-  private static final String NEEDS_UPGRADE =
-      " runs an older release, which lacks this request; upgrade all nodes, then run 'ctl upgrade"
-          + " finish'";
 
   private final Supplier<Maintenance> current;
   private final long deadlineNanos;
@@ -163,10 +155,7 @@ public final class AdminClient {
     return drain(node, false);
   }
 
-  /**
-   * Lets a drained node hold replicas again, and from feature level 7 on cancels the unfinished
-   * copies of its drain.
-   */
+  /** Lets a drained node hold replicas again, and cancels the unfinished copies of its drain. */
   public CompletableFuture<ChangeResponse> undrain(int node) {
     return drain(node, true);
   }
@@ -235,7 +224,7 @@ public final class AdminClient {
         Controller.SET_LEADER_ZONES, SetLeaderZonesRequest.newBuilder().addAllZones(zones).build());
   }
 
-  /** Pauses or resumes placement, or changes its settings. It needs feature level 7. */
+  /** Pauses or resumes placement, or changes its settings. */
   public CompletableFuture<ChangeResponse> steerPlacement(SteerPlacementRequest request) {
     return call(Controller.STEER_PLACEMENT, request);
   }
@@ -273,40 +262,21 @@ public final class AdminClient {
     return call(Controller.RAISE_EPOCHS, request);
   }
 
-  /**
-   * Records another cluster, in place of what was known of it. The backup right is enough. Below
-   * feature level 6, it fails with UNSUPPORTED.
-   */
+  /** Records another cluster, in place of what was known of it. The backup right is enough. */
   @Internal
   public CompletableFuture<Void> recordSite(SiteRecord record) {
-    return callSinceSixth(
-            Controller.RECORD_SITE,
-            record,
-            RecordSiteResponse.newBuilder().setUnsupported(true).build())
-        .thenAccept(
-            response -> {
-              if (response.getUnsupported()) {
-                throw new FlotillaException(
-                    Code.UNSUPPORTED, "a record of other sites needs feature level 6");
-              }
-            });
+    return call(Controller.RECORD_SITE, record).thenAccept(done -> {});
   }
 
-  /**
-   * The standbys and the unfenced predecessors of this cluster, by id; none below feature level 6.
-   */
+  /** The standbys and the unfenced predecessors of this cluster, by id. */
   public CompletableFuture<List<SiteRecord>> sites() {
-    return callSinceSixth(
-            Controller.SITES, SitesRequest.getDefaultInstance(), SiteList.getDefaultInstance())
+    return call(Controller.SITES, SitesRequest.getDefaultInstance())
         .thenApply(SiteList::getSitesList);
   }
 
   /** Removes the record of another cluster, if there is one. That cluster is not changed. */
   public CompletableFuture<ChangeResponse> forgetSite(String cluster) {
-    return callSinceSixth(
-        Controller.FORGET_SITE,
-        ForgetSiteRequest.newBuilder().setCluster(cluster).build(),
-        ChangeResponse.getDefaultInstance());
+    return call(Controller.FORGET_SITE, ForgetSiteRequest.newBuilder().setCluster(cluster).build());
   }
 
   /** The users with their grants. The result has no hashes. */
@@ -347,17 +317,7 @@ public final class AdminClient {
 
   private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
       Method<Q, R> method, Q request, Decoder<R, T> decoder) {
-    return call(method, request, decoder, Optional.empty());
-  }
 
-  /** A node that lacks the method proves that the cluster is below level 6. */
-  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<R> callSinceSixth(
-      Method<Q, R> method, Q request, R belowSixth) {
-    return call(method, request, response -> response, Optional.of(belowSixth));
-  }
-
-  private <Q extends MessageLite, R extends MessageLite, T> CompletableFuture<T> call(
-      Method<Q, R> method, Q request, Decoder<R, T> decoder, Optional<T> ofOldRelease) {
     Maintenance core = current.get();
     ClientSeams seams = core.seams();
     Endpoints endpoints = core.controllers();
@@ -367,8 +327,7 @@ public final class AdminClient {
         method.isRepeatable()
             ? GuardedLoop.newRead(seams.loop(), deadlineNanos)
             : GuardedLoop.newWrite(seams.loop(), deadlineNanos, new AtomicReference<>());
-    AdminCall<R, T> call =
-        new AdminCall<>(result, endpoints, decoder, method.isRepeatable(), ofOldRelease);
+    AdminCall<R, T> call = new AdminCall<>(result, endpoints, decoder, method.isRepeatable());
     return core.pending()
         .submit(
             result,
@@ -384,33 +343,18 @@ public final class AdminClient {
     private final Endpoints endpoints;
     private final Decoder<R, T> decoder;
     private final boolean isRepeatable;
-    private final Optional<T> ofOldRelease;
+
     private Retry.Running running = () -> false;
 
     AdminCall(
         CompletableFuture<T> result,
         Endpoints endpoints,
         Decoder<R, T> decoder,
-        boolean isRepeatable,
-        Optional<T> ofOldRelease) {
+        boolean isRepeatable) {
       super(result);
       this.endpoints = endpoints;
       this.decoder = decoder;
       this.isRepeatable = isRepeatable;
-      this.ofOldRelease = ofOldRelease;
-    }
-
-    @Override
-    public Next after(String address, RpcFailure failure, Next usual) {
-      boolean isUnknownMethod =
-          failure.code() == RpcFailure.Code.UNIMPLEMENTED
-              || failure.message().startsWith(UNKNOWN_TO_LEADER);
-      if (isUnknownMethod && ofOldRelease.isPresent()) {
-        return complete(ofOldRelease.get());
-      }
-      return isUnknownMethod && usual == Next.STOP
-          ? fail(Code.INVALID_ARGUMENT, "the controller's leader" + NEEDS_UPGRADE)
-          : usual;
     }
 
     @Override
@@ -424,12 +368,8 @@ public final class AdminClient {
 
     @Override
     public void timedOut(Optional<RpcFailure> refusal, RpcFailure last) {
-      if (refusal.orElse(last).code() == RpcFailure.Code.UNIMPLEMENTED) {
-        fail(Code.UNAVAILABLE, "the node that responded" + NEEDS_UPGRADE);
-      } else {
-        refusal.ifPresentOrElse(
-            this::failed, () -> fail(Code.UNAVAILABLE, "deadline exceeded: " + endpoints.cause()));
-      }
+      refusal.ifPresentOrElse(
+          this::failed, () -> fail(Code.UNAVAILABLE, "deadline exceeded: " + endpoints.cause()));
     }
 
     void close() {

@@ -30,16 +30,4 @@ public record CallReport(
     Optional<ByteString> conflict) {
   /** The result of a call that succeeded. */
   public static final String OK = "OK";
-
-  /** The report of a call that runs no function. */
-  public CallReport(
-      String call,
-      String result,
-      Duration latency,
-      int attempts,
-      int retries,
-      int redirects,
-      String node) {
-    this(call, result, latency, attempts, retries, redirects, node, 0, Optional.empty());
-  }
 }

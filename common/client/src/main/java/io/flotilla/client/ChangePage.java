@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param rows never empty if there are more
  * @param hasMore whether rows follow the last of these
- * @param version the shard's modification counter; 0 from release 0.1.0, which sends all values
+ * @param version the shard's modification counter
  */
 public record ChangePage(List<Row> rows, boolean hasMore, long version) {
   /**

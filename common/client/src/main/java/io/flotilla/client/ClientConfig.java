@@ -75,43 +75,24 @@ public record ClientConfig(
     zone = zone.strip();
   }
 
-  /** Settings with consistent reads. */
-  public ClientConfig(
-      List<String> endpoints,
-      Duration deadline,
-      int maxPending,
-      Tls tls,
-      String cluster,
-      OnSuccessor onSuccessor,
-      Nesting nesting,
-      String zone) {
-    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, nesting, zone, true);
-  }
-
-  /** Settings with the default {@link Nesting} and no zone. */
-  public ClientConfig(
-      List<String> endpoints,
-      Duration deadline,
-      int maxPending,
-      Tls tls,
-      String cluster,
-      OnSuccessor onSuccessor) {
-    this(endpoints, deadline, maxPending, tls, cluster, onSuccessor, Nesting.JOIN, "");
-  }
-
-  /** Settings for a client that names no cluster, and follows to a successor. */
-  public ClientConfig(List<String> endpoints, Duration deadline, int maxPending, Tls tls) {
-    this(endpoints, deadline, maxPending, tls, "", OnSuccessor.FOLLOW);
-  }
-
-  /** Settings without TLS. */
-  public ClientConfig(List<String> endpoints, Duration deadline, int maxPending) {
-    this(endpoints, deadline, maxPending, Tls.NONE);
-  }
-
   /** The default settings: a deadline of 10 s and 65,536 pending calls. */
   public static ClientConfig of(List<String> endpoints) {
-    return new ClientConfig(endpoints, DEADLINE_DEFAULT, PENDING_DEFAULT);
+    return new ClientConfig(
+        endpoints,
+        DEADLINE_DEFAULT,
+        PENDING_DEFAULT,
+        Tls.NONE,
+        "",
+        OnSuccessor.FOLLOW,
+        Nesting.JOIN,
+        "",
+        /* consistentReads= */ true);
+  }
+
+  /** A copy with a different limit of calls in flight. */
+  public ClientConfig withMaxPending(int calls) {
+    return new ClientConfig(
+        endpoints, deadline, calls, tls, cluster, onSuccessor, nesting, zone, consistentReads);
   }
 
   /** A copy with a different deadline. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Builds and checks the requests for lifetimes and leases. Servers use the same checks. Pure. */
+@Internal
 public final class ExpiryRequests {
   private ExpiryRequests() {}
 

@@ -13,9 +13,7 @@ import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.ResourceFuture;
 import io.flotilla.client.request.FirstRows;
-import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
-import io.flotilla.client.scan.ScanRows;
 import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
@@ -35,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -184,18 +181,8 @@ public final class FlotillaClient implements KeyValueStore {
           };
       return observed("invalid", own -> core().keys.call(own, slot, again, result));
     }
-    if (FunctionRunner.isAskedFor(operation)) {
-      return core().keys.call(options, slot, () -> operation, result);
-    }
     String name = operation.getRequestCase().name().toLowerCase(Locale.ROOT);
     return observed(name, own -> core().keys.call(own, slot, () -> operation, result));
-  }
-
-  @Override
-  public CompletableFuture<ScanPage> scan(
-      ByteString prefix, int limit, Optional<ByteString> token) {
-    return observed(
-        "scan", own -> core().scans.page(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
@@ -324,6 +311,11 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   @Override
+  public FunctionRunner runner() {
+    return core().transactions.runner(options);
+  }
+
+  @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     Function<CallOptions, CompletableFuture<T>> start =
@@ -333,10 +325,7 @@ public final class FlotillaClient implements KeyValueStore {
                 .atomically(own, function, new FlotillaClient(parts, own.forParts()));
     // One that joins another is no call of its own. It could wait for ever for a place in a window.
     try {
-      return core()
-          .transactions
-          .runner(options)
-          .nest(function, () -> observed("atomically", start));
+      return runner().nest(function, () -> observed("atomically", start));
     } catch (Error error) {
       // The transaction may have started, and would wait for a function that its caller never runs.
       parts.loop.reportError(error);

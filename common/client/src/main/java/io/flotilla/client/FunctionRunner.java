@@ -1,15 +1,11 @@
 package io.flotilla.client;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.JoinedTransaction;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.atomically.StrayCall;
-import io.flotilla.client.handoff.Futures;
-import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Operation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,18 +19,9 @@ import java.util.function.Supplier;
 
 /**
  * Runs the functions of {@link KeyValueStore#atomically} with the deadline, back-off and executor
- * of one store.
- *
- * <p>A wrapper may forward nothing but the abstract methods. So it is asked for the runner in a
- * {@link KeyValueStore#call}, whose result it passes on whatever its type. To a store that does not
- * know this question, it is a harmless read.
+ * of one store. Applications only pass it on.
  */
-@Internal
 public abstract class FunctionRunner {
-  private static final ByteString KEY = ByteString.copyFromUtf8("atomically");
-
-  /** Marks the question. The number of any other call is set only when it is sent. */
-  private static final long QUESTION = -1;
 
   /** The runs of a store that does not back off. */
   private static final int IMMEDIATE_RUNS_MAX = 100;
@@ -68,20 +55,11 @@ public abstract class FunctionRunner {
     return CompletableFuture.failedFuture(StrayCall.TRANSACTION.refusalIn(outer.get()));
   }
 
-  /** False if two stores belong to different clients. Two of an unknown kind count as the same. */
+  /** Whether two stores belong to the same client. */
+  @Internal
   public static boolean isSameClient(KeyValueStore first, KeyValueStore second) {
-    return first.equals(second) || clientOf(first).equals(clientOf(second));
-  }
-
-  /** Whether a store should answer {@code operation} with {@link #asAnswer}. */
-  public static boolean isAskedFor(Operation.Builder operation) {
-    return operation.getCall() == QUESTION && operation.getGet().getKey().equals(KEY);
-  }
-
-  /** This runner as the result of the call that asked for it, which is an {@code Object}. */
-  @SuppressWarnings("unchecked")
-  public <T> CompletableFuture<T> asAnswer() {
-    return CompletableFuture.completedFuture((T) this);
+    return first.equals(second)
+        || first.runner().setting.client().id().equals(second.runner().setting.client().id());
   }
 
   /**
@@ -92,6 +70,7 @@ public abstract class FunctionRunner {
    * @param priorities gives each run a new number for {@link Operation#getPriority}, or 0 for no
    *     priorities
    */
+  @Internal
   public static FunctionRunner immediate(
       Object client,
       Predicate<KeyValueStore> isUnwrapped,
@@ -134,51 +113,11 @@ public abstract class FunctionRunner {
     };
   }
 
-  static <T> CompletableFuture<T> runThrough(
+  /**
+   * Runs {@code function} on {@code store}, or within the transaction whose function calls this.
+   */
+  final <T> CompletableFuture<T> through(
       KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    Optional<RunKeys> caller = CurrentRun.get();
-    Function<FunctionRunner, CompletableFuture<T>> run =
-        found ->
-            CurrentRun.within(
-                caller, () -> found.nest(function, () -> found.start(store, function)));
-    CompletableFuture<FunctionRunner> runner =
-        ask(store).thenApply(found -> found.orElseGet(() -> ofUnknownStore(store)));
-    if (runner.isDone()) {
-      return run.apply(runner.join());
-    }
-    CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    CompletableFuture<T> result =
-        runner.thenCompose(
-            found -> {
-              CompletableFuture<T> call = run.apply(found);
-              Futures.onCancel(cancelled, () -> call.cancel(false));
-              return call;
-            });
-    Futures.onCancel(result, () -> cancelled.cancel(false));
-    return result;
-  }
-
-  private static Optional<Object> clientOf(KeyValueStore store) {
-    return ask(store).join().map(runner -> runner.setting.client().id());
-  }
-
-  private static CompletableFuture<Optional<FunctionRunner>> ask(KeyValueStore store) {
-    CompletableFuture<Object> answer =
-        store.call(KEY, () -> Requests.exists(KEY).setCall(QUESTION), outcome -> outcome);
-    return answer.handle(
-        (found, failure) ->
-            found instanceof FunctionRunner own ? Optional.of(own) : Optional.empty());
-  }
-
-  private static FunctionRunner ofUnknownStore(KeyValueStore store) {
-    return immediate(
-        store,
-        any -> false,
-        Nesting.JOIN,
-        /* hasConsistentReads= */ true,
-        new CallerLoop(),
-        Optional.of(Runnable::run),
-        () -> false,
-        () -> 0);
+    return nest(function, () -> start(store, function));
   }
 }

@@ -20,11 +20,4 @@ public record GroupBackup(
     long term,
     long index,
     SortedMap<Integer, Long> rows,
-    boolean hasUnresolvedWrites) {
-
-  /** A backup without unresolved writes. */
-  public GroupBackup(
-      long id, NodeAddress keeper, long term, long index, SortedMap<Integer, Long> rows) {
-    this(id, keeper, term, index, rows, false);
-  }
-}
+    boolean hasUnresolvedWrites) {}

@@ -51,9 +51,6 @@ final class KeyCalls {
     boolean isWrite = true;
     try {
       Operation.Builder operation = request.get();
-      if (FunctionRunner.isAskedFor(operation)) {
-        return transactions.runner(options).asAnswer();
-      }
       isWrite = !Requests.isRead(operation);
       if (isWrite || operation.hasGet()) {
         StrayCall.note(operation);

@@ -63,15 +63,11 @@ public interface KeyValueStore extends AutoCloseable {
    * function runs again even if it catches that. Without them, a run saves the checks, and may read
    * keys at different moments, even before the call. The result or exception of such a run is
    * discarded.
-   *
-   * @throws FlotillaException UNSUPPORTED in a wrapper that does not forward this method. It has
-   *     the choice of the store behind it
    */
-  default KeyValueStore withConsistentReads(boolean isOn) {
-    throw new FlotillaException(
-        FlotillaException.Code.UNSUPPORTED,
-        "this wrapper does not forward withConsistentReads; call it on the store that is wrapped");
-  }
+  KeyValueStore withConsistentReads(boolean isOn);
+
+  /** Runs the functions of {@link #atomically}. A class that wraps a store returns that store's. */
+  FunctionRunner runner();
 
   /**
    * Executes a transaction over keys of any shards: atomically, at most once, and strictly
@@ -94,15 +90,15 @@ public interface KeyValueStore extends AutoCloseable {
    * INVALID_ARGUMENT, and such a write fails the run too. A call of this method there is treated as
    * the client's {@link Nesting} says, and by default joins the transaction.
    *
-   * <p>A wrapper that forwards only the abstract methods keeps the deadline, back-off and executor
-   * of the store behind it. It sees one more {@link #call}, which that store answers by itself.
+   * <p>In a class that wraps a store, the function reads and commits through that class, with the
+   * deadline, back-off and executor of the store behind it.
    *
    * @param function returns a stage that completes after its last write. If it fails, nothing is
    *     written.
    */
   default <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return FunctionRunner.runThrough(this, function);
+    return runner().through(this, function);
   }
 
   /**
@@ -406,22 +402,6 @@ public interface KeyValueStore extends AutoCloseable {
   }
 
   /**
-   * Reads a page of the keys that start with {@code prefix}, in unsigned byte order across all
-   * shards.
-   *
-   * <p>Each shard is read linearizably, but only a {@link #view} is one moment of all. A page may
-   * miss a concurrent transaction that holds locks, and yet show later writes. Shards may move
-   * between pages. Cancelling the future also stops the scan on the servers.
-   *
-   * @param limit the maximum number of rows, 1 to 10,000
-   * @param token {@link ScanPage#next} of the previous page; empty for the first page
-   */
-  default CompletableFuture<ScanPage> scan(
-      ByteString prefix, int limit, Optional<ByteString> token) {
-    return Futures.map(scan(Requests.scan(prefix, limit, token)), ScanPage::of);
-  }
-
-  /**
    * One page of a scan with the options of the unary {@code Scan} call. While the response has
    * {@code more}, the next page begins after its last key.
    */
@@ -440,22 +420,11 @@ public interface KeyValueStore extends AutoCloseable {
    */
   CompletableFuture<Watch> watch(WatchSpec spec);
 
-  /** Starts a feed of changes and cuts. A class that wraps a store must forward this method. */
-  default CompletableFuture<Feed> feed(FeedSpec spec) {
-    return CompletableFuture.failedFuture(
-        new FlotillaException(
-            FlotillaException.Code.UNSUPPORTED, getClass().getName() + " has no feed"));
-  }
+  /** Starts a feed of changes and cuts. */
+  CompletableFuture<Feed> feed(FeedSpec spec);
 
-  /**
-   * Locks, leader election, leases that renew themselves, and caches. They need the store's timers,
-   * so a class that wraps a store must forward this method.
-   */
-  default Coordination coordination() {
-    throw new FlotillaException(
-        FlotillaException.Code.UNSUPPORTED,
-        getClass().getName() + " does not forward coordination");
-  }
+  /** Locks, leader election, leases that renew themselves, and caches. */
+  Coordination coordination();
 
   /**
    * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.
@@ -485,10 +454,7 @@ public interface KeyValueStore extends AutoCloseable {
    * cheaper for a few keys. It fails with UNAVAILABLE unless all groups serve, and with BUSY if too
    * many views are open.
    */
-  default CompletableFuture<View> view() {
-    return CompletableFuture.failedFuture(
-        new FlotillaException(FlotillaException.Code.UNSUPPORTED, "this store has no views"));
-  }
+  CompletableFuture<View> view();
 
   /** Turns what {@code start} throws into an invalid call, so that a flush reports it too. */
   private <T> CompletableFuture<T> failingAsCall(Supplier<CompletableFuture<T>> start) {

@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * A shard map with its digest. The digest proves that applying {@link MapChanges} gave the sender's
  * map. It is a sum over the entries, so only changed ones are hashed. Pure; not for applications.
  */
+@Internal
 public record KnownMap(ShardMap map, long digest) {
   private static final long PAUSE_NANOS_PER_GROUP = 100_000;
 

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  * has watches. Otherwise it polls about once a minute: groups refuse misrouted calls, so a stale
  * map costs one retry.
  */
+@Internal
 public final class MapWatch {
 
   /**

@@ -7,7 +7,6 @@ import io.flotilla.client.view.Views;
 import io.flotilla.v1.LookRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,10 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * which a cluster with a successor refuses.
  */
 final class PrimaryProbes {
-  /**
-   * As for a cut, a cluster that was just created or upgraded gets this long to reach its level.
-   */
-  private static final Duration LEVEL_WAIT = Duration.ofSeconds(3);
 
   private PrimaryProbes() {}
 
@@ -27,23 +22,6 @@ final class PrimaryProbes {
   static CompletableFuture<Outcome> send(ClientCore core, CallOptions options) {
     Operation.Builder look = Operation.newBuilder().setLook(LookRequest.getDefaultInstance());
     return core.keys.call(options.forParts(), 0, () -> look, outcome -> outcome);
-  }
-
-  /**
-   * Below feature level 3, every probe is refused and sent again. So a first, short probe finds
-   * that out, and a second one gets the rest of the time if the cluster was only slow.
-   */
-  private static CompletableFuture<Outcome> sendBeforeView(ClientCore core, CallOptions options) {
-    Duration rest = Duration.ofNanos(options.deadlineNanos()).minus(LEVEL_WAIT);
-    if (rest.compareTo(LEVEL_WAIT) < 0) {
-      return send(core, options);
-    }
-    return send(core, options.withDeadline(LEVEL_WAIT))
-        .exceptionallyCompose(
-            failure ->
-                Futures.causeOf(failure) instanceof FlotillaException known && known.isTransient()
-                    ? send(core, options.withDeadline(rest))
-                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Opens a view after a probe, within one deadline. Any thread. */
@@ -54,13 +32,12 @@ final class PrimaryProbes {
         GuardedLoop.newRead(core.seams.loop(), options.deadlineNanos());
     Futures.whenDone(
         core.seams.loop(),
-        sendBeforeView(core, options),
+        send(core, options),
         (outcome, failure) -> {
-          // The view explains a lasting failure better, such as that of an old release.
-          // But a level that is too low has had its time, as a transient failure has.
+          // The view explains a lasting failure better.
           if (failure != null
               && Futures.causeOf(failure) instanceof FlotillaException known
-              && (known.isTransient() || known.code() == FlotillaException.Code.UNSUPPORTED)) {
+              && known.isTransient()) {
             result.completeExceptionally(known);
             return;
           }

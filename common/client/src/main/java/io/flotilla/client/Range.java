@@ -94,16 +94,6 @@ public record Range(ScanRequest request) {
   }
 
   /**
-   * The same as {@link #pageSize}.
-   *
-   * @deprecated It does not limit a stream. Use {@link #first} for that, or {@link #pageSize}.
-   */
-  @Deprecated(since = "0.5.0")
-  public Range limit(int rows) {
-    return rowsMax().isPresent() ? this : with(request.toBuilder().setLimit(rows));
-  }
-
-  /**
    * Limits the keys and values of a page; its first row may be larger. The maximum, and the meaning
    * of 0, is 1 MiB.
    */

@@ -1,7 +1,6 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.BusyRepeats;
@@ -110,15 +109,9 @@ public final class RangeDelete {
     return this;
   }
 
-  /**
-   * Names the caller for whom a node deletes. Call it before the start.
-   *
-   * @param level the cluster's; below 5, a leader may refuse a step with a field it does not know
-   */
-  public RangeDelete onBehalfOf(String user, boolean isFlush, int level) {
-    if (level >= FeatureLevel.DELETE_ORIGINS) {
-      origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
-    }
+  /** Names the caller for whom a node deletes. Call it before the start. */
+  public RangeDelete onBehalfOf(String user, boolean isFlush) {
+    origin = DeleteRangeRequest.Step.newBuilder().setForUser(user).setForFlush(isFlush).build();
     return this;
   }
 

@@ -19,11 +19,6 @@ public record ReplicaDigest(
     shards = List.copyOf(shards);
   }
 
-  /** The digest of a replica whose directory of keys was not found wrong. */
-  public ReplicaDigest(int node, boolean isKnown, long index, List<Shard> shards) {
-    this(node, isKnown, index, shards, false);
-  }
-
   /**
    * The digest of one shard. Replicas with equal data have equal digests.
    *

@@ -34,30 +34,4 @@ public record ReplicaState(
     voters = List.copyOf(voters);
     outgoing = List.copyOf(outgoing);
   }
-
-  /** An intact replica. */
-  public ReplicaState(
-      int gid,
-      long incarnation,
-      boolean isLeader,
-      long term,
-      long lastTerm,
-      long lastIndex,
-      long applied,
-      int replica,
-      List<Integer> voters,
-      List<Integer> outgoing) {
-    this(
-        gid,
-        incarnation,
-        isLeader,
-        term,
-        lastTerm,
-        lastIndex,
-        applied,
-        replica,
-        voters,
-        outgoing,
-        false);
-  }
 }

@@ -1,21 +1,17 @@
 package io.flotilla.client;
 
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import io.flotilla.v1.ReservationRequest;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.RoleRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
@@ -55,47 +51,15 @@ final class RoleReader {
       return;
     }
     isAsking = true;
-    Consumer<Optional<ReservationResponse>> report =
-        found -> {
+    Operation.Builder request = Operation.newBuilder().setRole(RoleRequest.getDefaultInstance());
+    Futures.whenDone(
+        core.seams.loop(),
+        core.keys.call(options, 0, () -> request, Outcome::getRole),
+        (found, failure) -> {
           isAsking = false;
           reports++;
-          role = found;
+          role = Optional.ofNullable(found);
           then.run();
-        };
-    ask(
-        Operation.newBuilder().setRole(RoleRequest.getDefaultInstance()),
-        Outcome::getRole,
-        report,
-        () -> askOldRelease(report));
-  }
-
-  /**
-   * Release 0.4.0 shows a standby only in its reservation, and only to an admin. A cluster that
-   * refuses this too counts as a primary without a past.
-   */
-  private void askOldRelease(Consumer<Optional<ReservationResponse>> report) {
-    ask(
-        Operation.newBuilder().setReservation(ReservationRequest.getDefaultInstance()),
-        Outcome::getReservation,
-        report,
-        () -> report.accept(Optional.of(ReservationResponse.getDefaultInstance())));
-  }
-
-  private void ask(
-      Operation.Builder request,
-      Function<Outcome, ReservationResponse> answer,
-      Consumer<Optional<ReservationResponse>> report,
-      Runnable ifUnknown) {
-    Futures.continueOn(
-        core.seams.loop(),
-        core.keys.call(options, 0, () -> request, answer),
-        found -> report.accept(Optional.of(found)),
-        failure -> {
-          if (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.PERMISSION_DENIED) {
-            ifUnknown.run();
-          } else {
-            report.accept(Optional.empty());
-          }
         });
   }
 

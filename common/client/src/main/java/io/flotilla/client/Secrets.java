@@ -54,7 +54,7 @@ public final class Secrets {
     return hashPassword(password, ROUNDS_MIN, secure);
   }
 
-  /** The same with more rounds, which a cluster takes from feature level 4 on. */
+  /** The same with more rounds. */
   public static PasswordHash hashPassword(ByteString password, int rounds, RandomGenerator secure) {
     if (password.size() < NEW_PASSWORD_BYTES_MIN || password.size() > PASSWORD_BYTES_MAX) {
       throw invalid(

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts shard maps to and from protobuf messages. Pure and thread-safe. */
+@Internal
 public final class ShardMaps {
   private ShardMaps() {}
 

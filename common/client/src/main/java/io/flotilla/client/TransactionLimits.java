@@ -1,7 +1,6 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
@@ -19,8 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * The limits of a transaction: it has at most 16,384 keys and 16 MiB, and half of that in one
- * shard. Below feature level 7, the limits of one call hold for the whole transaction. Clients and
- * servers apply the same check. Pure.
+ * shard. Clients and servers apply the same check. Pure.
  */
 public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
@@ -38,17 +36,11 @@ public final class TransactionLimits {
   /** Bytes in one shard, which applies its writes in one step. Reads have no such limit. */
   public static final int SHARD_BYTES_MAX = TOTAL_BYTES_MAX / 2;
 
-  /** The keys in one shard, and in one call to a node, from feature level 6 on. */
+  /** The keys in one shard, and in one call to a node. */
   @Internal public static final int NODE_KEYS_MAX = 8_192;
 
-  /**
-   * Not the limit of a transaction, which is {@link #TOTAL_KEYS_MAX} (16,384). This was the limit
-   * in releases 0.5 and 0.6, so this many keys fit at any feature level from 5 on.
-   */
-  public static final int KEYS_MAX = 1_024;
-
-  /** The limit of keys in release 0.4.0, and so below feature level 5. */
-  public static final int KEYS_BEFORE_LEVEL_5_MAX = 128;
+  /** The keys of a batch that must not hold its locks for long, and of a request for priority. */
+  @Internal public static final int BATCH_KEYS = 1_024;
 
   /**
    * Bytes of the keys and written values in one call to a node, in both branches. The values that
@@ -93,16 +85,6 @@ public final class TransactionLimits {
           + TOTAL_BYTES_MAX
           + " in all";
 
-  /** The message for a transaction that is too large for the cluster's feature level. */
-  @Internal
-  public static final String NEEDS_LEVEL =
-      "a transaction has at most "
-          + BYTES_MAX
-          + " bytes and "
-          + NODE_KEYS_MAX
-          + " keys below feature level 7; "
-          + FeatureLevel.ADVICE;
-
   /** The message for a transaction whose own operation id is no longer tracked. */
   public static final String ID_EXPIRED =
       "the session of the operation id has expired, or its seq is below first_incomplete";
@@ -118,7 +100,7 @@ public final class TransactionLimits {
           + " above that";
 
   /** The row of a lock has spare room for the framing of this many compares, reads and writes. */
-  private static final int FREE_ITEMS = 4 * KEYS_BEFORE_LEVEL_5_MAX;
+  private static final int FREE_ITEMS = 512;
 
   /** What each further one counts for, beside its key. */
   private static final int ITEM_BYTES = 64;
@@ -153,7 +135,7 @@ public final class TransactionLimits {
         .or(() -> Size.of(part).problem(SHARD_BYTES_MAX, BYTES_MAX));
   }
 
-  /** Whether a valid request exceeds the limits of one call, and so needs feature level 7. */
+  /** Whether a valid request exceeds the limits of one call. */
   @Internal
   public static boolean isLarge(TransactRequest request) {
     return Size.of(request).problem(BYTES_MAX, FREE_KEY_BYTES).isPresent()
@@ -193,15 +175,10 @@ public final class TransactionLimits {
     return problem.or(() -> WriteOptions.problemOf(request));
   }
 
-  /** Whether {@code request} has so many keys that it needs feature level 5. */
-  public static boolean isWide(TransactRequest request) {
-    return widthProblem(request, KEYS_BEFORE_LEVEL_5_MAX).isPresent();
-  }
-
-  /** Whether {@code request} has so many keys that it needs feature level 6. */
+  /** Whether {@code request} has at most {@link #BATCH_KEYS} keys, and fits one call. */
   @Internal
-  public static boolean isOfNode(TransactRequest request) {
-    return widthProblem(request, KEYS_MAX).isPresent();
+  public static boolean isSmall(TransactRequest request) {
+    return widthProblem(request, BATCH_KEYS).isEmpty() && !isLarge(request);
   }
 
   private static Optional<String> widthProblem(TransactRequest request, int most) {

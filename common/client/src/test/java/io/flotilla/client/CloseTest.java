@@ -42,7 +42,7 @@ final class CloseTest {
     CompletableFuture<Optional<ByteString>> read = client.get(KEY);
     cluster.simulation.runFor(SECOND / 10);
     CompletableFuture<Void> unsent = client.put(KEY, KEY);
-    CompletableFuture<ScanPage> scan = client.scan(KEY, 10, Optional.empty());
+    CompletableFuture<ScanPage> scan = client.scan(Range.prefix(KEY).pageSize(10));
     client.close();
     CompletableFuture<Void> after = client.put(KEY, KEY);
     cluster.simulation.runFor(SECOND / 10);
@@ -63,14 +63,16 @@ final class CloseTest {
     List<CompletableFuture<?>> waiting =
         List.of(
             client.put(KEY, KEY),
-            client.scan(KEY, 10, Optional.empty()),
+            client.scan(Range.prefix(KEY).pageSize(10)),
             client.admin().status(),
             client.admin().pin(1));
     client.close();
     client.close();
     List<CompletableFuture<?>> late =
         List.of(
-            client.put(KEY, KEY), client.scan(KEY, 10, Optional.empty()), client.admin().status());
+            client.put(KEY, KEY),
+            client.scan(Range.prefix(KEY).pageSize(10)),
+            client.admin().status());
     for (List<CompletableFuture<?>> calls : List.of(waiting, late)) {
       for (CompletableFuture<?> call : calls) {
         assertThat(call.handle((value, failure) -> failure).get(5, TimeUnit.SECONDS))
@@ -108,13 +110,14 @@ final class CloseTest {
 
   @Test
   void callsOfAClosedClientTakeNoRoom() {
-    ClientConfig config = new ClientConfig(List.of("n1:1"), Duration.ofSeconds(1), 1);
+    ClientConfig config =
+        ClientConfig.of(List.of("n1:1")).withDeadline(Duration.ofSeconds(1)).withMaxPending(1);
     FlotillaClient client = FlotillaClient.over(new FakeCluster(1, 1).seams(), config);
     client.close();
     for (int call = 0; call < 2; call++) {
       assertThat(codeOf(client.transact(Transaction.always().read(KEY))))
           .isEqualTo(Code.UNAVAILABLE);
-      assertThat(codeOf(client.scan(KEY, 10, Optional.empty()))).isEqualTo(Code.UNAVAILABLE);
+      assertThat(codeOf(client.scan(Range.prefix(KEY).pageSize(10)))).isEqualTo(Code.UNAVAILABLE);
     }
   }
 
@@ -127,12 +130,12 @@ final class CloseTest {
     List<CompletableFuture<?>> waiting =
         List.of(
             client.put(KEY, KEY),
-            client.scan(KEY, 10, Optional.empty()),
+            client.scan(Range.prefix(KEY).pageSize(10)),
             client.admin().status(),
             client.admin().pin(1));
     client.close();
     assertThat(waiting).allMatch(call -> codeOf(call) == Code.UNAVAILABLE);
-    assertThat(codeOf(client.scan(KEY, 10, Optional.empty()))).isEqualTo(Code.UNAVAILABLE);
+    assertThat(codeOf(client.scan(Range.prefix(KEY).pageSize(10)))).isEqualTo(Code.UNAVAILABLE);
   }
 
   /** A loop that hands each task to the test. */

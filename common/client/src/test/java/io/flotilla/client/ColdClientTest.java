@@ -10,7 +10,6 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,7 +49,7 @@ final class ColdClientTest {
     return switch (call) {
       case "put" -> client.put(KEY, KEY);
       case "get" -> client.get(KEY);
-      case "scan" -> client.scan(KEY, 1, Optional.empty());
+      case "scan" -> client.scan(Range.prefix(KEY).pageSize(1));
       case "query" -> client.admin().query(-1);
       default -> client.admin().pin(0);
     };

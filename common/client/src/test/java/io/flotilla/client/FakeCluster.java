@@ -125,7 +125,8 @@ public final class FakeCluster {
     for (int node = 1; node <= groups * REPLICAS; node++) {
       endpoints.add(address(node));
     }
-    return FlotillaClient.over(seams(), new ClientConfig(endpoints, deadline, maxPending));
+    return FlotillaClient.over(
+        seams(), ClientConfig.of(endpoints).withDeadline(deadline).withMaxPending(maxPending));
   }
 
   public ClientSeams seams() {

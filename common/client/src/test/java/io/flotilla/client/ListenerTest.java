@@ -33,7 +33,8 @@ final class ListenerTest {
     CallReport report = reports.get(0);
     String node = FakeCluster.address(cluster.received.get(1).node());
     assertThat(reports)
-        .containsExactly(new CallReport("get", "OK", report.latency(), 2, 1, 1, node));
+        .containsExactly(
+            new CallReport("get", "OK", report.latency(), 2, 1, 1, node, 0, Optional.empty()));
     assertThat(report.latency()).isBetween(Duration.ofMillis(200), Duration.ofSeconds(1));
   }
 

@@ -339,7 +339,7 @@ final class OutcomeTest {
     CompletableFuture<Void> third = small.append(KEY, VALUE);
     // The loop has not run yet: a caller that never waits must still get BUSY.
     assertThat(codeOf(third)).isEqualTo(Code.BUSY);
-    assertThat(codeOf(small.scan(KEY, 1, Optional.empty()))).isEqualTo(Code.BUSY);
+    assertThat(codeOf(small.scan(Range.prefix(KEY).pageSize(1)))).isEqualTo(Code.BUSY);
     cluster.simulation.runFor(SECOND / 10);
     assertThat(first).isNotDone();
     assertThat(second).isNotDone();
@@ -347,7 +347,7 @@ final class OutcomeTest {
     cluster.await(first);
     cluster.await(second);
     assertThat(cluster.await(small.append(KEY, VALUE))).isCompleted();
-    assertThat(cluster.await(small.scan(KEY, 1, Optional.empty()))).isCompleted();
+    assertThat(cluster.await(small.scan(Range.prefix(KEY).pageSize(1)))).isCompleted();
     assertThat(cluster.await(small.append(KEY, VALUE))).isCompleted();
     assertThat(cluster.await(small.append(KEY, VALUE))).isCompleted();
   }

@@ -119,7 +119,10 @@ final class PacingTest {
     ClientSeams seams = cluster.seams();
     FlotillaClient single =
         FlotillaClient.over(
-            seams, new ClientConfig(List.of(FakeCluster.address(1)), Duration.ofSeconds(10), 1));
+            seams,
+            ClientConfig.of(List.of(FakeCluster.address(1)))
+                .withDeadline(Duration.ofSeconds(10))
+                .withMaxPending(1));
     cluster.await(single.put("a", "1"));
     seams
         .loop()

@@ -38,7 +38,8 @@ final class ScanTest {
     List<ByteString> seen = new ArrayList<>();
     Optional<ByteString> token = Optional.empty();
     do {
-      CompletableFuture<ScanPage> page = client.scan(prefix, limit, token);
+      CompletableFuture<ScanPage> page =
+          client.scan(Range.prefix(prefix).pageSize(limit).after(token.orElse(ByteString.EMPTY)));
       while (!page.isDone()) {
         disturb.run();
         cluster.simulation.runFor(SECOND / 5_000);
@@ -152,7 +153,12 @@ final class ScanTest {
     List<ByteString> keys = new ArrayList<>();
     Optional<ByteString> token = Optional.empty();
     do {
-      ScanPage page = cluster.await(client.scan(text("k"), 100, token)).join();
+      ScanPage page =
+          cluster
+              .await(
+                  client.scan(
+                      Range.prefix(text("k")).pageSize(100).after(token.orElse(ByteString.EMPTY))))
+              .join();
       for (ScanPage.Row row : page.rows()) {
         assertThat(row.value().value().equals(cluster.rows.get(row.key()))).isTrue();
         keys.add(row.key());
@@ -180,7 +186,8 @@ final class ScanTest {
           }
           return cluster.serve(node, operation);
         };
-    ScanPage page = cluster.await(cluster.client().scan(text("k"), 10, Optional.empty())).join();
+    ScanPage page =
+        cluster.await(cluster.client().scan(Range.prefix(text("k")).pageSize(10))).join();
     assertThat(page.rows().get(0).key()).isEqualTo(text("k01"));
   }
 
@@ -188,7 +195,7 @@ final class ScanTest {
   void aCancelledScanIsCancelledOnTheServersToo() {
     FakeCluster cluster = new FakeCluster(1, 3);
     cluster.script = (node, operation) -> Optional.empty();
-    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    CompletableFuture<ScanPage> page = cluster.client().scan(Range.prefix(text("k")).pageSize(10));
     cluster.simulation.runFor(SECOND / 10);
     assertThat(cluster.received).hasSize(3);
     page.cancel(false);
@@ -203,7 +210,7 @@ final class ScanTest {
     FakeCluster cluster = new FakeCluster(1, 3);
     cluster.simulation.runFor(SECOND);
     cluster.owners[3] = 0;
-    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    CompletableFuture<ScanPage> page = cluster.client().scan(Range.prefix(text("k")).pageSize(10));
     cluster.simulation.runFor(9 * SECOND);
     assertThat(page).isNotDone();
     cluster.simulation.runFor(SECOND + SECOND / 20);
@@ -216,7 +223,7 @@ final class ScanTest {
     cluster.rows.put(text("k"), VALUE);
     Arrays.fill(cluster.owners, 0);
     cluster.publish();
-    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    CompletableFuture<ScanPage> page = cluster.client().scan(Range.prefix(text("k")).pageSize(10));
     cluster.simulation.runFor(SECOND);
     assertThat(page).isNotDone();
     Arrays.fill(cluster.owners, 1);
@@ -233,7 +240,7 @@ final class ScanTest {
           cluster.delayNanos = node == 1 ? 7 * SECOND : 0;
           return cluster.serve(node, operation);
         };
-    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    CompletableFuture<ScanPage> page = cluster.client().scan(Range.prefix(text("k")).pageSize(10));
     cluster.simulation.runFor(6 * SECOND);
     assertThat(cluster.received)
         .filteredOn(

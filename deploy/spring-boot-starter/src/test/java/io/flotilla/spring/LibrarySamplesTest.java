@@ -2,7 +2,6 @@ package io.flotilla.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,38 +9,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The embedded node, the test kit, telemetry and the starter offer the signatures of each release.
- * They depend on the module of {@code InterfaceSamplesTest}, which therefore cannot load them.
+ * The embedded node, the test kit, telemetry and the starter offer the signatures of the latest
+ * release. They depend on the module of {@code InterfaceSamplesTest}, which therefore cannot load
+ * them.
  */
 @Tag("process")
 final class LibrarySamplesTest {
-  private static final List<String> SAMPLES_WITHOUT_LIBRARIES = List.of("1", "2", "3");
 
-  /** deploy/samples/make and deploy/release copy this file into a sample. */
+  /** deploy/release copies this file to deploy/samples/latest. */
   private static final Path OFFERED = Path.of("target/libraries.txt");
 
   @Test
   void everyListedSignatureIsStillOffered() throws Exception {
-    List<String> offered = list();
-    assertThat(samples()).isNotEmpty();
-    for (Path sample : samples()) {
-      assertThat(Files.readAllLines(sample.resolve("libraries.txt")))
-          .isNotEmpty()
-          .filteredOn(line -> !offered.contains(line))
-          .as("offered by %s and not by this build", sample)
-          .isEmpty();
-    }
-  }
 
-  private static List<Path> samples() throws IOException {
-    try (var all = Files.list(Path.of("../samples"))) {
-      return all.filter(Files::isDirectory)
-          .filter(sample -> !SAMPLES_WITHOUT_LIBRARIES.contains(sample.getFileName().toString()))
-          .toList();
-    }
-  }
-
-  private static List<String> list() throws IOException, InterruptedException {
     Files.createDirectories(OFFERED.getParent());
     Process lister =
         new ProcessBuilder(
@@ -50,6 +30,7 @@ final class LibrarySamplesTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "../cli/src/test/java/io/flotilla/deploy/compat/JavaApi.java",
+                "../samples/latest/libraries.txt",
                 OFFERED.toString(),
                 "io.flotilla.embedded",
                 "io.flotilla.testkit",
@@ -60,7 +41,7 @@ final class LibrarySamplesTest {
     try (var output = lister.inputReader()) {
       List<String> printed = output.lines().toList();
       assertThat(lister.waitFor()).as("%s", printed).isZero();
+      assertThat(printed).as("offered by the release and not by this build").isEmpty();
     }
-    return Files.readAllLines(OFFERED);
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 final class BindingsTest {
   private static final CallReport BUSY =
-      new CallReport("put", "BUSY", Duration.ofMillis(7), 3, 2, 1, "db1:7101");
+      new CallReport("put", "BUSY", Duration.ofMillis(7), 3, 2, 1, "db1:7101", 0, Optional.empty());
 
   @Test
   void micrometerGetsTheLatencyAndTheCounts() {
@@ -86,7 +86,9 @@ final class BindingsTest {
     for (String node : List.of("[::1]:7101", "")) {
       new OpenTelemetryListener(recorder)
           .started("get")
-          .ended(new CallReport("get", CallReport.OK, Duration.ZERO, 0, 0, 0, node));
+          .ended(
+              new CallReport(
+                  "get", CallReport.OK, Duration.ZERO, 0, 0, 0, node, 0, Optional.empty()));
     }
 
     assertThat(recorder.ended)

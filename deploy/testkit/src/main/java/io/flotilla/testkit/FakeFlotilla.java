@@ -218,9 +218,6 @@ public final class FakeFlotilla implements KeyValueStore {
     } catch (FlotillaException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }
-    if (FunctionRunner.isAskedFor(operation)) {
-      return runner().asAnswer();
-    }
     Supplier<Outcome> execute =
         () ->
             priority
@@ -338,7 +335,8 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   /** The deadline passes by either clock, because a test may wait or advance. */
-  private FunctionRunner runner() {
+  @Override
+  public FunctionRunner runner() {
     Instant end = now().plus(deadline);
     long startNanos = loop.nanoTime();
     return FunctionRunner.immediate(

@@ -2,6 +2,7 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.Range;
@@ -228,6 +229,11 @@ public final class FlotillaCluster
   @Override
   public KeyValueStore withDeadline(Duration deadline) {
     return client().withDeadline(deadline);
+  }
+
+  @Override
+  public FunctionRunner runner() {
+    return client().runner();
   }
 
   @Override

@@ -7,11 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.View;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -71,6 +76,31 @@ interface AtomicallyContract {
     @Override
     public CompletableFuture<Watch> watch(WatchSpec spec) {
       return store.watch(spec);
+    }
+
+    @Override
+    public FunctionRunner runner() {
+      return store.runner();
+    }
+
+    @Override
+    public KeyValueStore withConsistentReads(boolean isOn) {
+      return new Wrapper(store.withConsistentReads(isOn), commits);
+    }
+
+    @Override
+    public CompletableFuture<Feed> feed(FeedSpec spec) {
+      return store.feed(spec);
+    }
+
+    @Override
+    public Coordination coordination() {
+      return store.coordination();
+    }
+
+    @Override
+    public CompletableFuture<View> view() {
+      return store.view();
     }
 
     @Override

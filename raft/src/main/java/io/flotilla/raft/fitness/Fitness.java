@@ -19,8 +19,6 @@ import java.util.TreeMap;
  * its node responds: a voter that is a minute behind stops all writes for that minute once the
  * majority needs it, one whose disk hangs stops them for good, and a node that has crashed three
  * times in a row will probably crash again.
- *
- * <p>What a node of an older release does not report counts as fit.
  */
 public final class Fitness {
   /** A voter that is further behind is lagging. */

@@ -7,9 +7,8 @@ import io.flotilla.base.FeatureLevel;
  * often the controller was rebuilt. Owned by the loop.
  */
 public final class ClusterLevel {
-  private int value = FeatureLevel.FIRST;
-  private boolean isKnown;
-  private Runnable waiting = () -> {};
+  private int value = FeatureLevel.FLOOR;
+
   private long controllerRebuilds;
 
   /** The level that proposals may use: every replica of every group supports it. */
@@ -17,27 +16,9 @@ public final class ClusterLevel {
     return value;
   }
 
-  /** Whether the controller has told a level. Until then, the value is the first one. */
-  public boolean isKnown() {
-    return isKnown;
-  }
-
   /** Records a level from the controller. Reports may be reordered; the level never falls. */
   public void learn(int level) {
     value = Math.max(value, level);
-    isKnown = true;
-    Runnable task = waiting;
-    waiting = () -> {};
-    task.run();
-  }
-
-  /** Runs {@code task} as soon as the level is known, unless a later task has replaced it. */
-  public void whenKnown(Runnable task) {
-    if (isKnown) {
-      task.run();
-    } else {
-      waiting = task;
-    }
   }
 
   /** A controller that knows of fewer rebuilds was replaced, and its commands are refused. */

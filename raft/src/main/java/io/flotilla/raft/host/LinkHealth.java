@@ -14,21 +14,13 @@ final class LinkHealth {
    */
   private static final int NEW_CONNECTION_ROUNDS = 32;
 
-  private boolean answersPings;
   private long unanswered;
   private long unheard = DOWN_ROUNDS;
   private long sinceFailure = DOWN_ROUNDS;
   private int untilReconnect = NEW_CONNECTION_ROUNDS;
 
-  /** A frame arrived. A restarted peer may announce another level than before. */
-  void heard(boolean isOfNewLife) {
+  void heard() {
     unheard = 0;
-    answersPings &= !isOfNewLife;
-  }
-
-  /** The peer answers pings. */
-  void expectAnswers() {
-    answersPings = true;
   }
 
   /** The link works in both directions. */
@@ -48,16 +40,6 @@ final class LinkHealth {
     unanswered++;
     unheard++;
     sinceFailure++;
-    if (!answersPings) {
-      // A node that is held at feature level 1 answers no ping. Only a connection that fails again
-      // and again is evidence then.
-      if (sinceFailure >= DOWN_ROUNDS) {
-        unanswered = 0;
-      } else if (unanswered == DOWN_ROUNDS && sinceFailure > 1) {
-        unanswered--; // It takes one more failure.
-      }
-      return false;
-    }
     if (--untilReconnect > 0) {
       return false;
     }

@@ -1,7 +1,6 @@
 package io.flotilla.raft.host;
 
 import com.google.common.collect.Maps;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
@@ -57,7 +56,7 @@ final class LinkMonitor implements LinkObserver {
 
   @Override
   public void onFrame(int from, boolean isOfNewLife) {
-    linkTo(from).ifPresent(link -> link.heard(isOfNewLife));
+    linkTo(from).ifPresent(LinkHealth::heard);
     if (isOfNewLife) {
       ports.remove(from);
     }
@@ -65,7 +64,7 @@ final class LinkMonitor implements LinkObserver {
 
   @Override
   public void onProbe(int from, LinkProbe probe) {
-    linkTo(from).ifPresent(LinkHealth::expectAnswers);
+
     if (probe == LinkProbe.PONG) {
       linkTo(from).ifPresent(LinkHealth::answered);
     } else {
@@ -104,9 +103,6 @@ final class LinkMonitor implements LinkObserver {
     ports.keySet().retainAll(peers);
     for (int peer : peers) {
       LinkHealth link = watched.computeIfAbsent(peer, any -> new LinkHealth());
-      if (node.level().value() >= FeatureLevel.LINK_PROBES) {
-        link.expectAnswers();
-      }
       if (link.hasAnswered()) {
         checkPort(peer);
       }

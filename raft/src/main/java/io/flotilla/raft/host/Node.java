@@ -1,6 +1,5 @@
 package io.flotilla.raft.host;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
@@ -317,9 +316,7 @@ public final class Node {
     files = Optional.of(new NodeFiles(seams, identity, log.wal()));
     life.onClose(started::stop);
     life.onClose(() -> roles.forEach(NodeRole::stop));
-    if (config.featureLevel() >= FeatureLevel.ROLLBACK_GUARD) {
-      startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));
-    }
+    startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));
     NodeAccess access =
         new NodeAccess(
             startDetours(),
@@ -331,10 +328,8 @@ public final class Node {
             introduction,
             listener);
     CompactService.bind(seams, started.reclaimer(), boot);
-    if (config.featureLevel() >= FeatureLevel.LINK_PROBES) {
-      LinkMonitor.start(access, links, seams.rpc());
-    }
-    new ReleaseCheck(access, links, life).start();
+    LinkMonitor.start(access, links, seams.rpc());
+    links.examineWith(new ReleaseCheck(access, life));
     try {
       for (NodeRole role : roles) {
         role.start(access);

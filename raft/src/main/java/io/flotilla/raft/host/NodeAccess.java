@@ -27,17 +27,6 @@ public record NodeAccess(
     ClusterLevel level,
     Runnable introduction,
     NodeListener listener) {
-  /** Begins at the first feature level. */
-  public NodeAccess(
-      Seams seams,
-      Identity identity,
-      NodeConfig config,
-      RaftHost host,
-      PeerDirectory directory,
-      Runnable introduction,
-      NodeListener listener) {
-    this(seams, identity, config, host, directory, new ClusterLevel(), introduction, listener);
-  }
 
   /** Learns a node or its new address, so that frames to and from it are accepted. */
   public void learn(NodeAddress address) {

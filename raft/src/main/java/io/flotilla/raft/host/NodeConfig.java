@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param holdsData whether groups of shards may have replicas here
  * @param raft settings of its groups
  * @param wal settings of its log
- * @param featureLevel the highest {@link FeatureLevel} it announces and supports; lower for a
- *     simulated node of an older release
+ * @param featureLevel the highest {@link FeatureLevel} it announces and supports; lower while an
+ *     upgrade can be undone
  * @param clusterName the only cluster it may join; empty for any
  * @param quota empty if the node may fill its disk
  * @param process the first node of the process that runs this one; 0 if that is this node
@@ -45,97 +45,7 @@ public record NodeConfig(
     controllers = List.copyOf(controllers);
   }
 
-  /** A node that is stable after {@link Fitness#STABLE_AFTER}. */
-  public NodeConfig(
-      int node,
-      String clientAddress,
-      String peerAddress,
-      String zone,
-      List<String> controllers,
-      boolean isController,
-      boolean holdsData,
-      RaftConfig raft,
-      WalConfig wal,
-      int featureLevel,
-      String clusterName,
-      Optional<DiskQuota> quota,
-      int process) {
-    this(
-        node,
-        clientAddress,
-        peerAddress,
-        zone,
-        controllers,
-        isController,
-        holdsData,
-        raft,
-        wal,
-        featureLevel,
-        clusterName,
-        quota,
-        process,
-        Fitness.STABLE_AFTER.toNanos());
-  }
-
-  /** The first or only node of a process. */
-  public NodeConfig(
-      int node,
-      String clientAddress,
-      String peerAddress,
-      String zone,
-      List<String> controllers,
-      boolean isController,
-      boolean holdsData,
-      RaftConfig raft,
-      WalConfig wal,
-      int featureLevel,
-      String clusterName,
-      Optional<DiskQuota> quota) {
-    this(
-        node,
-        clientAddress,
-        peerAddress,
-        zone,
-        controllers,
-        isController,
-        holdsData,
-        raft,
-        wal,
-        featureLevel,
-        clusterName,
-        quota,
-        0);
-  }
-
-  /** A node without a quota. */
-  public NodeConfig(
-      int node,
-      String clientAddress,
-      String peerAddress,
-      String zone,
-      List<String> controllers,
-      boolean isController,
-      boolean holdsData,
-      RaftConfig raft,
-      WalConfig wal,
-      int featureLevel,
-      String clusterName) {
-    this(
-        node,
-        clientAddress,
-        peerAddress,
-        zone,
-        controllers,
-        isController,
-        holdsData,
-        raft,
-        wal,
-        featureLevel,
-        clusterName,
-        Optional.empty());
-  }
-
-  /** A node of this release. */
+  /** The only node of its process, without a quota, for any cluster. */
   public NodeConfig(
       int node,
       String clientAddress,
@@ -157,7 +67,10 @@ public record NodeConfig(
         raft,
         wal,
         FeatureLevel.LATEST,
-        "");
+        "",
+        Optional.empty(),
+        0,
+        Fitness.STABLE_AFTER.toNanos());
   }
 
   /** A data node without a zone. */

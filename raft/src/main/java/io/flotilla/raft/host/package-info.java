@@ -11,7 +11,7 @@
  * ├ Bootstrap, ClusterName      join a cluster; check its name
  * ├ Clash                       stops a node that has the id or address of another
  * ├ ClusterLevel                feature level and controller incarnation
- * ├ ReleaseCheck                refuses nodes that are more than one release older
+ * ├ ReleaseCheck                asks a peer whether it runs release 0.9
  * ├ PeerDiscovery               finds controller nodes at new addresses
  * ├ LinkMonitor, LinkHealth     ping peers and report dead links
  * ├ PortHealth                  finds a peer's client port closed

@@ -64,9 +64,7 @@ public final class SlownessDetector {
     return speeds.farthestNanos();
   }
 
-  /**
-   * Also for this node. A peer of an older release has no verdict, but its frames show a slow disk.
-   */
+  /** Also for this node. A peer may have no fresh verdict, but its frames show a slow disk. */
   boolean isSlow(int peer) {
     if (peer == node) {
       return slowness().isPresent();

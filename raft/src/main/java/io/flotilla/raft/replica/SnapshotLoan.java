@@ -30,7 +30,7 @@ final class SnapshotLoan {
   int lenderFor(ReceivedChunk offer, Optional<Kept> kept) {
     SnapshotHeader header = offer.chunk().header();
     if (lender == 0) {
-      kept.filter(Kept::canAskSender).ifPresent(this::begin);
+      kept.ifPresent(this::begin);
     }
     index = header.position().index();
     if (lender == offer.from()

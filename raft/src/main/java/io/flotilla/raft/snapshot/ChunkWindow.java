@@ -14,8 +14,8 @@ final class ChunkWindow {
   private static final long QUEUE_NANOS_MAX = 50_000_000;
 
   /**
-   * After a loss, so many chunks go one at a time. A follower of release 0.5 drops each chunk that
-   * arrives while it writes, and answers to repeated chunks would pass for fast trips.
+   * After a loss, so many chunks go one at a time. Answers to repeated chunks would pass for fast
+   * trips.
    */
   private static final int CAUTIOUS_CHUNKS = 2 * CHUNKS_MAX;
 

@@ -12,9 +12,8 @@ import java.util.Optional;
 /**
  * What every frame of a node without room says about its disk.
  *
- * <p>Like the {@link Stamps}, it travels as an item from replica 0, which older releases skip. The
- * term of its message holds the state, its commit index is 1 while the log waits, and the only
- * entry holds the directory.
+ * <p>Like the {@link Stamps}, it travels as an item from replica 0. The term of its message holds
+ * the state, its commit index is 1 while the log waits, and the only entry holds the directory.
  *
  * @param directory the data directory, for operators; may be empty
  * @param isLogWaiting whether the log waits for space now; the state may be older

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * A test of the link between two nodes; it belongs to no group.
  *
- * <p>It travels as an item from a replica on node 0. No such node exists, so release 0.1.0 skips
- * the item and reads the rest of the frame.
+ * <p>It travels as an item from a replica on node 0. No such node exists, so it is never taken for
+ * a Raft message.
  */
 public enum LinkProbe {
   /** Asks for a {@link #PONG}. */

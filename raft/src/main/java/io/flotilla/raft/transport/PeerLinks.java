@@ -14,7 +14,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 
 /**
  * Batches the messages of all groups into one frame per peer and turn, and unpacks incoming frames.
@@ -49,8 +48,7 @@ public final class PeerLinks {
   private final TreeMap<Integer, DiskReport> shortDisks = new TreeMap<>();
 
   private FrameGate gate = FrameGate.OPEN;
-  private IntPredicate isRefused = node -> false;
-  private String whyRefused = "";
+  private final PeerReleases releases = new PeerReleases();
   private Optional<PeerNotes> notes = Optional.empty();
   private Optional<PeerSpeeds> speeds = Optional.empty();
 
@@ -86,10 +84,9 @@ public final class PeerLinks {
     gate = next;
   }
 
-  /** Refuses the frames of {@code nodes}. In the log, {@code why} follows the sender's name. */
-  public void refuseFrom(IntPredicate nodes, String why) {
-    isRefused = nodes;
-    whyRefused = why;
+  /** Sets who examines the peers whose frames do not show their release. */
+  public void examineWith(PeerReleases.Examiner examiner) {
+    releases.examineWith(examiner);
   }
 
   /** Starts to receive; {@code receiver} is called on {@code loop}. */
@@ -166,7 +163,7 @@ public final class PeerLinks {
   public void send(GroupId group, int from, int to, Message message) {
     int node = ReplicaNumber.node(to);
     FrameWriter frame = open.computeIfAbsent(node, this::newFrame);
-    frame.add(group, from, to, message);
+    frame.add(group, releases.senderFor(node, frame.toStore(), from), to, message);
     if (frame.bytesMax() >= FRAME_BYTES) {
       open.remove(node);
       send(node, frame);
@@ -235,6 +232,7 @@ public final class PeerLinks {
       due.forEach(probe -> probe.addTo(frame));
       speeds.ifPresent(carrier -> carrier.addTo(to, frame));
     }
+    PeerReleases.mark(frame);
     disk.addTo(frame);
     notes.ifPresent(waiting -> waiting.addTo(to, frame));
     Optional<NodeAddress> peer = directory.find(to);
@@ -262,6 +260,10 @@ public final class PeerLinks {
       refuse("from node " + header.from() + " before it restarted or closed a replica");
       return;
     }
+    // SAFETY unknown-releases-are-not-heard: a leader would count on a replica that it cannot reach
+    if (!releases.admits(frame.orElseThrow(), header.life() >>> LIFE_OF_BOOT_BITS)) {
+      return;
+    }
     Life now = new Life(header.fromStore(), header.life());
     Life before = lives.put(header.from(), now);
     receiver.onFrame(header.from(), !now.equals(before));
@@ -272,8 +274,9 @@ public final class PeerLinks {
     Optional<SpeedReport> speed = frame.orElseThrow().speed();
     speed.ifPresent(report -> speeds.ifPresent(all -> all.received(header.from(), report)));
     for (Frame.Item item : frame.orElseThrow().items()) {
-      if (ReplicaNumber.node(item.from()) == header.from()) {
-        receiver.onMessage(item.group(), item.from(), item.to(), item.message());
+      int from = PeerReleases.senderOf(item);
+      if (ReplicaNumber.node(from) == header.from()) {
+        receiver.onMessage(item.group(), from, item.to(), item.message());
       } else {
         LinkProbe.of(item).ifPresent(probe -> observer.onProbe(header.from(), probe));
       }
@@ -307,7 +310,7 @@ public final class PeerLinks {
     if (sender.isEmpty() || sender.get().store() != header.fromStore()) {
       return "from an unknown data directory of node " + header.from();
     }
-    return isRefused.test(header.from()) ? "from node " + header.from() + ", " + whyRefused : "";
+    return "";
   }
 
   private void refuse(String problem) {

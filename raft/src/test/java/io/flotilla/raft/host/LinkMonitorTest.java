@@ -2,7 +2,6 @@ package io.flotilla.raft.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
@@ -113,21 +112,6 @@ class LinkMonitorTest {
     simulation.runFor(MINUTE);
 
     assertThat(one.notices()).isEmpty();
-  }
-
-  @Test
-  void aNodeAtTheFirstLevelCausesNoAlarmUntilItsConnectionFails() {
-    other.crash(false);
-    other.understand(FeatureLevel.FIRST);
-    other.restart();
-    simulation.runFor(MINUTE);
-    assertNoAlarm();
-
-    cut();
-    simulation.runFor(MINUTE);
-    simulation.network().heal();
-    simulation.runFor(NOTICED_NANOS);
-    assertDownThenUp(one, other);
   }
 
   private void cut() {

@@ -1,7 +1,6 @@
 package io.flotilla.raft.host;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.RaftConfig;
@@ -27,7 +26,6 @@ public final class SimRaftNode {
   private final List<String> failures = new ArrayList<>();
   private final List<String> damages = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
-  private int featureLevel = FeatureLevel.LATEST;
   private boolean isLatched;
   private final WalConfig wal;
   private Consumer<Message> tap = message -> {};
@@ -89,11 +87,6 @@ public final class SimRaftNode {
   /** All notices for the operator, across restarts. */
   List<String> notices() {
     return notices;
-  }
-
-  /** From the next start on it behaves as the release of this level. */
-  void understand(int level) {
-    featureLevel = level;
   }
 
   public String clientAddress() {
@@ -191,8 +184,7 @@ public final class SimRaftNode {
     node =
         new Node(
             seams,
-            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal)
-                .withFeatureLevel(featureLevel),
+            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal),
             List.of(role.get()),
             new NodeListener() {
               @Override

@@ -109,7 +109,7 @@ public sealed interface CtrlCommand {
 
   /** Moves all replicas off these nodes and keeps new ones off them, or ends their drain. */
   record Drain(List<Integer> nodes, boolean drained) implements CtrlCommand {
-    /** Below feature level 7, a drain names one node. */
+
     public Drain(int node, boolean drained) {
       this(List.of(node), drained);
     }
@@ -179,18 +179,21 @@ public sealed interface CtrlCommand {
    */
   record Ack(long move, boolean isTarget, long incarnation, MoveStats tally) {}
 
-  /** Gives all later moves an epoch above {@code epoch}. From feature level 4. */
+  /** Gives all later moves an epoch above {@code epoch}. */
   record RaiseEpochs(long epoch) implements CtrlCommand {}
 
-  /** Records another cluster, in place of what was known of it. From feature level 6. */
+  /** Records another cluster, in place of what was known of it. */
   record RecordSite(SiteRecord note) implements CtrlCommand {}
 
-  /** Removes the record of another cluster. From feature level 6. */
+  /** Removes the record of another cluster. */
   record ForgetSite(String cluster) implements CtrlCommand {}
 
   /** A command of automatic placement. */
   record Placement(PlacementCommand command) implements CtrlCommand {}
 
-  /** Adds, changes or removes a user, by the rules of feature level 3 or 4. */
+  /**
+   * Adds, changes or removes a user, by the rules of feature level 3 if it is not {@code isFourth},
+   * as only old logs have it.
+   */
   record ChangeUser(UserChange change, boolean isFourth) implements CtrlCommand {}
 }

@@ -4,7 +4,7 @@ import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.v1.SteerPlacementRequest;
 import java.util.List;
 
-/** The commands of automatic placement. They need {@code PlacementState.FEATURE_LEVEL}. */
+/** The commands of automatic placement. */
 public sealed interface PlacementCommand {
   /** This command as an entry of the log. */
   default CtrlCommand entry() {
@@ -19,7 +19,7 @@ public sealed interface PlacementCommand {
    */
   record Enable(int replicas, boolean isInitial) implements PlacementCommand {}
 
-  /** Lowers the replication factor, and has the surplus removed. It needs feature level 7. */
+  /** Lowers the replication factor, and has the surplus removed. */
   record Shrink(int replicas) implements PlacementCommand {}
 
   /** Turns placement off. Replacements in progress continue. */
@@ -40,10 +40,10 @@ public sealed interface PlacementCommand {
   /** Records the leader that an operator chose. */
   record KeepLeader(int gid, int node) implements PlacementCommand {}
 
-  /** Names the zones of the leaders. It needs feature level 6, and works while placement is off. */
+  /** Names the zones of the leaders. It works while placement is off. */
   record SetLeaderZones(LeaderZones zones) implements PlacementCommand {}
 
-  /** Changes the settings that are present. It needs feature level 7. */
+  /** Changes the settings that are present. */
   record Steer(SteerPlacementRequest settings) implements PlacementCommand {}
 
   /** Removes a node that holds no replica. */

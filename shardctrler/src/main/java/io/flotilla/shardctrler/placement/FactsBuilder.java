@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.placement;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -162,7 +161,7 @@ final class FactsBuilder {
 
   private Health health(NodeAddress node) {
     if (history.isEmpty()) {
-      // A node without data reports no replicas, and one that is held at level 1 no links.
+      // A node without data reports no replicas.
       return reports.replicas().containsKey(node.node()) || reports.links().containsKey(node.node())
           ? Health.UP
           : Health.SILENT;
@@ -180,8 +179,7 @@ final class FactsBuilder {
     ProfileResponse profile = reports.profile(node.node());
     int process = profile.getProcess() == 0 ? node.node() : profile.getProcess();
     return state.holdsData(node.node()) != profile.getWithoutData()
-        && (state.processOf(node.node()) == process
-            || state.featureLevel() < FeatureLevel.SHARED_PROCESSES)
+        && state.processOf(node.node()) == process
         && state
             .domainOf(node)
             .equals(FailureDomain.of(profile.getZone(), profile.getHost(), node.peer()));
@@ -206,7 +204,10 @@ final class FactsBuilder {
         leader,
         change.map(live -> new GroupFacts.Change(live.from(), live.to())),
         replicas.values().stream().mapToLong(ReplicaStatus::getLiveBytes).max().orElse(0),
-        replicas.values().stream().mapToLong(FactsBuilder::fileBytes).max().orElse(0),
+        replicas.values().stream()
+            .mapToLong(each -> each.getFileBytes() + each.getUnflushedBytes())
+            .max()
+            .orElse(0),
         operations.getOrDefault(gid, 0L),
         state.placement().isManual(gid) || state.leaving().contains(gid),
         state.leaving().contains(gid),
@@ -216,13 +217,6 @@ final class FactsBuilder {
   private boolean isLagging(GroupId group, int leader, int node) {
     return fitness.of(group, leader, node, ReplicaStatus.getDefaultInstance())
         == Fitness.Verdict.LAGGING;
-  }
-
-  /** A node up to release 0.6 does not say how many of its rows are only in its log. */
-  private static long fileBytes(ReplicaStatus replica) {
-    return replica.hasUnflushedBytes()
-        ? replica.getFileBytes() + replica.getUnflushedBytes()
-        : Math.max(replica.getFileBytes(), replica.getLiveBytes());
   }
 
   /** False only if the node itself reports a fault. The group's leader judges a silent node. */

@@ -13,10 +13,6 @@ import java.util.TreeMap;
 
 /** Adds up the costs that the nodes have reported in one survey. Pure. */
 final class LoadSum {
-  /** So many operations a minute cost a microsecond a second, if half are gets and half puts. */
-  private static final int OPERATIONS_A_LEADER_COST = 6;
-
-  private static final int OPERATIONS_A_REPLICA_COST = 8;
 
   private LoadSum() {}
 
@@ -45,15 +41,6 @@ final class LoadSum {
   private static List<ShardLoad> costsOf(ReplicasResponse report, ShardMap map) {
     return report.getLoadsList().stream()
         .filter(load -> load.getShard() >= 0 && load.getShard() < map.shardCount())
-        .map(load -> report.hasLocalCost() ? load : estimated(load))
         .toList();
-  }
-
-  /** Nodes up to release 0.6 only count their operations. */
-  private static ShardLoad estimated(ShardLoad load) {
-    return load.toBuilder()
-        .setLeaderCost(load.getOperations() / OPERATIONS_A_LEADER_COST)
-        .setReplicaCost(load.getOperations() / OPERATIONS_A_REPLICA_COST)
-        .build();
   }
 }

@@ -169,7 +169,7 @@ public final class ControllerRebuild {
 
   private static SeatsRequest.Builder seatsOf(RebuiltState state) {
     return SeatMessages.encode(
-            state.cluster(), state.map().shardCount(), state.newFeatureLevel(), state.seats())
+            state.cluster(), state.map().shardCount(), state.featureLevel(), state.seats())
         .toBuilder()
         .setCopyRate(state.orders().getPlacement().getCopyRate())
         .addAllLeaderZones(state.orders().getPlacement().getLeaderZonesList());

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.rebuild;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException;
@@ -14,7 +15,6 @@ import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.internal.v1.SeatReportRequest;
 import io.flotilla.internal.v1.Voter;
-import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.v1.ShardMapMessage;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +75,13 @@ final class NodeSurvey {
   }
 
   private CompletableFuture<Boolean> report(String address, HelloResponse hello) {
-    if (hello.getFeatureLevel() < RebuiltState.FEATURE_LEVEL) {
+    if (hello.getFeatureLevel() < FeatureLevel.FLOOR) {
       throw RebuildFailure.refused(
-          "node " + hello.getNode() + " announces feature level 1, and a rebuild needs 2");
+          "node "
+              + hello.getNode()
+              + " announces a feature level below "
+              + FeatureLevel.FLOOR
+              + "; upgrade it first");
     }
     return seatAt(address)
         .thenCompose(

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -65,7 +66,9 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
             reports.stream().map(report -> CommandMessages.command(report.getSelf())).toList(),
             lost,
             expireBefore,
-            reports.stream().mapToInt(SeatReport::getFeatureLevel).max().orElseThrow(),
+            reports.stream()
+                .mapToInt(SeatReport::getFeatureLevel)
+                .reduce(FeatureLevel.FLOOR, Math::max),
             reports.stream()
                 .map(report -> UserTable.decode(report.getUsers()))
                 .max(Comparator.comparingLong(UserTable::version))

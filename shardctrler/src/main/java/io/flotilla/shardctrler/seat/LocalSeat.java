@@ -11,7 +11,6 @@ import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.SeatsRecord;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.internal.v1.SeatsResponse;
@@ -22,12 +21,10 @@ import io.flotilla.raft.host.GroupSpec;
 import io.flotilla.raft.host.Identity;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.state.Seats;
-import io.flotilla.shardctrler.users.UserTable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -64,7 +61,7 @@ public final class LocalSeat {
   private final Scope life;
   private final Replica replica;
   private final Runnable onChange;
-  private final Supplier<Optional<UserTable>> users;
+
   private final SealedFile file;
   private final DiskRetry disk;
   private SeatsRequest current = SeatsRequest.getDefaultInstance();
@@ -78,16 +75,10 @@ public final class LocalSeat {
 
   /**
    * @param life no further work starts after its close
-   * @param users empty while the node reads them from its disk
    * @param onChange runs on the loop when the seats or the feature level have changed
    */
-  public LocalSeat(
-      NodeAccess node,
-      Scope life,
-      Replica replica,
-      Supplier<Optional<UserTable>> users,
-      Runnable onChange) {
-    this.users = users;
+  public LocalSeat(NodeAccess node, Scope life, Replica replica, Runnable onChange) {
+
     this.onChange = onChange;
     this.node = node;
     this.life = life;
@@ -206,25 +197,12 @@ public final class LocalSeat {
       reply.answer(SeatsResponse.getDefaultInstance());
     } else if (isBusy || life.isClosed()) {
       reply.fail(RpcFailure.Code.BUSY, "the previous seats update is in progress");
-    } else if (lacksUsers(request) && users.get().isEmpty()) {
-      reply.fail(RpcFailure.Code.BUSY, "this node is still reading its users");
-    } else if (lacksUsers(request) && !users.get().orElseThrow().isEmpty()) {
-      // A new node would give every certificate full access.
-      reply.fail(
-          RpcFailure.Code.INVALID_ARGUMENT,
-          "the rebuilt controller would lose the users; use flotilla 0.3.0 or later");
     } else {
       isBusy = true;
       // SAFETY seats-begin-empty: a replica with a new number must not inherit the old one's state
       boolean isStaying = held != 0 && held == numberIn(seats) && group().equals(groupOf(request));
       node.seams().fileLoop().execute(() -> store(request, isStaying, reply));
     }
-  }
-
-  /** Whether the request installs a rebuilt state without users, as release 0.2.0 always does. */
-  private static boolean lacksUsers(SeatsRequest request) throws InvalidProtocolBufferException {
-    return !request.getState().isEmpty()
-        && ControllerBlob.parseFrom(request.getState()).getUsers().isEmpty();
   }
 
   private void store(SeatsRequest request, boolean isStaying, Reply<SeatsResponse> reply) {

@@ -24,7 +24,7 @@ public final class SeatPublisher {
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** A node that has just registered serves a moment later, and its replicas wait for the level. */
+  /** A node that has just registered serves a moment later. */
   private static final Backoff BACKOFF = new Backoff(50_000_000L, RETRY_NANOS);
 
   private final EventLoop loop;

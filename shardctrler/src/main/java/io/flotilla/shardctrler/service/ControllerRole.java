@@ -63,12 +63,7 @@ public final class ControllerRole implements NodeRole {
     LocalController controller =
         new LocalController(node, scope, config, this::seats, () -> observer.run());
     LocalSeat place =
-        new LocalSeat(
-            node,
-            scope,
-            controller,
-            this::knownUsers,
-            () -> registration.ifPresent(Registration::repeat));
+        new LocalSeat(node, scope, controller, () -> registration.ifPresent(Registration::repeat));
     ControllerForwarder forwarder =
         new ControllerForwarder(
             seams.loop(), seams.rpc(), place::controllers, ControllerService::isQuery);

@@ -111,14 +111,26 @@ final class ControllerService implements ControllerBackend {
           changes(Controller.RECORD_SITE, at -> at.sites::note),
           changes(Controller.FORGET_SITE, at -> at.sites::forget),
           changes(Users.CHANGE, at -> at.users::change),
-          changes(Node.REGISTER, at -> at::register),
-          changes(Node.LEASE_BLOCK, at -> at::lease),
+          admits(Node.REGISTER, at -> at::register),
+          admits(Node.LEASE_BLOCK, at -> at::lease),
           changes(InternalApi.Recovery.EVACUATE, at -> at::evacuate));
 
+  private enum Kind {
+    QUERY,
+    /** A change that a node needs in order to run at all. */
+    ADMISSION,
+    /** A change by an operator, which waits for the feature level. */
+    ORDER
+  }
+
   private record Row<Q extends MessageLite, R extends MessageLite>(
-      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler, boolean isQuery) {
+      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler, Kind kind) {
     void serve(ControllerService service, Call call, RpcReply reply) {
-      LoopServer.serve(method, handler.apply(service), call, reply);
+      Handler<Q, R> now = handler.apply(service);
+      Handler<Q, R> atFloor =
+          (request, typed) ->
+              service.levels.atFloor(typed, () -> LoopServer.serve(method, now, call, reply));
+      LoopServer.serve(method, kind == Kind.ORDER ? atFloor : now, call, reply);
     }
   }
 
@@ -163,10 +175,10 @@ final class ControllerService implements ControllerBackend {
     this.assignments = new AssignmentService(loop, log, machine, survey, changes, drivers);
     this.rebalancing = new RebalanceService(log, machine, placement);
     this.placement = placement;
-    this.resizes = new ResizeService(machine::state, log, levels, survey, placement);
+    this.resizes = new ResizeService(machine::state, log, survey, placement);
     this.levels = levels;
-    this.users = new UserService(loop, cluster, machine::state, log, levels);
-    this.sites = new SiteService(loop, cluster, machine::state, log);
+    this.users = new UserService(loop, cluster, machine::state, log);
+    this.sites = new SiteService(cluster, machine::state, log);
     this.watchers = new MapWatchers(loop, new MapFeed(cluster, state().map()));
   }
 
@@ -179,17 +191,22 @@ final class ControllerService implements ControllerBackend {
    * after a silence, and report a lost answer as a call without effect.
    */
   static boolean isQuery(String method) {
-    return TABLE.containsKey(method) && TABLE.get(method).isQuery();
+    return TABLE.containsKey(method) && TABLE.get(method).kind() == Kind.QUERY;
   }
 
   private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> asks(
       Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler) {
-    return new Row<>(method, handler, true);
+    return new Row<>(method, handler, Kind.QUERY);
   }
 
   private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> changes(
       Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler) {
-    return new Row<>(method, handler, false);
+    return new Row<>(method, handler, Kind.ORDER);
+  }
+
+  private static <Q extends MessageLite, R extends MessageLite> Row<Q, R> admits(
+      Method<Q, R> method, Function<ControllerService, Handler<Q, R>> handler) {
+    return new Row<>(method, handler, Kind.ADMISSION);
   }
 
   private static SortedMap<String, Row<?, ?>> byName(Row<?, ?>... rows) {
@@ -325,7 +342,7 @@ final class ControllerService implements ControllerBackend {
   private StatusResponse statusOf(SortedMap<Integer, ReplicasResponse> replicas, DownLinks links) {
     return StatusViews.status(cluster, log.leader(), state(), replicas).toBuilder()
         .addAllControllers(voting())
-        .addAllSites(sites.known())
+        .addAllSites(state().sites().all())
         .addAllLeaderZones(state().placement().leaderZones().names())
         .addAllLinksDown(links.all())
         .addAllSilentNodes(placement.silentNodes(replicas, links))

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Raises the feature level: that of a new cluster by itself, and any other only when an operator
- * finishes an upgrade. Owned by the loop.
+ * Raises the feature level: that of a new cluster and of old data by itself, and any other only
+ * when an operator finishes an upgrade. Owned by the loop.
  */
 final class LevelService {
   /**
@@ -52,27 +52,24 @@ final class LevelService {
 
   /** This node leads, and has applied all earlier entries. */
   void start(Scope leadership) {
-    ASK_PAUSES.repeat(leadership, this::raiseWhileNew);
+    ASK_PAUSES.repeat(leadership, this::raiseUntilFloor);
   }
 
-  /** Runs {@code then} after the first rise, unless one of these nodes has yet to confirm it. */
+  /** Runs {@code then}, unless one of these nodes has yet to confirm the level. */
   void afterConfirmation(Collection<Integer> nodes, Reply<?> reply, Runnable then) {
-    afterFirstRise(
-        reply,
-        () ->
-            nodes.stream()
-                .filter(node -> LevelRules.hasMissedRise(state.get(), node))
-                .min(Comparator.naturalOrder())
-                .map(node -> "node " + node + " has not confirmed the feature level yet")
-                .ifPresentOrElse(why -> reply.fail(Failures.unavailable(why)), then));
+    nodes.stream()
+        .filter(node -> LevelRules.hasMissedRise(state.get(), node))
+        .min(Comparator.naturalOrder())
+        .map(node -> "node " + node + " has not confirmed the feature level yet")
+        .ifPresentOrElse(why -> reply.fail(Failures.unavailable(why)), then);
   }
 
   /**
-   * Runs {@code then} when a new cluster has got its level. Its first group must wait for that,
-   * because the cluster would afterwards look like one that awaits the end of an upgrade.
+   * Runs {@code then} when the cluster is at the floor or above. Before that, a change would be
+   * applied by the rules of an old level.
    */
-  private void afterFirstRise(Reply<?> reply, Runnable then) {
-    if (!LevelRules.isNew(state.get())) {
+  void atFloor(Reply<?> reply, Runnable then) {
+    if (!isBelowFloor()) {
       then.run();
       return;
     }
@@ -80,26 +77,10 @@ final class LevelService {
     log.read(
         reply,
         () ->
-            raiseIfNew(
+            raise(
                 survey.before(reply.call()),
                 awaited ->
                     awaited.ifPresentOrElse(why -> reply.fail(Failures.unavailable(why)), then)));
-  }
-
-  /**
-   * Runs {@code then} after a read index if the cluster has {@code level}, and refuses otherwise.
-   */
-  void require(int level, String feature, Reply<?> reply, Runnable then) {
-    Runnable check =
-        () -> {
-          if (state.get().featureLevel() >= level) {
-            then.run();
-          } else {
-            reply.fail(
-                Failures.invalid(feature + " feature level " + level + "; " + FeatureLevel.ADVICE));
-          }
-        };
-    afterFirstRise(reply, () -> log.read(reply, check));
   }
 
   void finish(FinishUpgradeRequest request, Reply<FinishUpgradeResponse> reply) {
@@ -112,45 +93,65 @@ final class LevelService {
                 state.get().nodes().values(), hellos -> finish(hellos, untilNanos, reply)));
   }
 
-  private void raiseWhileNew(Runnable again) {
-    if (LevelRules.isNew(state.get())) {
-      raiseIfNew(survey, awaited -> {});
+  private boolean isBelowFloor() {
+    return state.get().featureLevel() < FeatureLevel.FLOOR;
+  }
+
+  private void raiseUntilFloor(Runnable again) {
+    if (isBelowFloor()) {
+      raise(survey, awaited -> {});
       again.run();
     }
   }
 
   /** {@code then} gets what the level still waits for, if anything. */
-  private void raiseIfNew(Survey asking, Consumer<Optional<String>> then) {
+  private void raise(Survey asking, Consumer<Optional<String>> then) {
+    if (!isBelowFloor()) {
+      then.accept(Optional.empty());
+    } else if (LevelRules.isNew(state.get())) {
+      raiseNew(asking, then);
+    } else {
+      propose(LevelRules.toFloor(state.get()), then);
+    }
+  }
+
+  private void propose(CtrlCommand.RaiseLevel raise, Consumer<Optional<String>> then) {
+    log.propose(
+        raise,
+        isApplied ->
+            then.accept(
+                Optional.of("the cluster has not reached its feature level yet")
+                    .filter(any -> isBelowFloor())));
+  }
+
+  private void raiseNew(Survey asking, Consumer<Optional<String>> then) {
     asking.hellos(
         state.get().nodes().values(),
         hellos -> {
           SortedMap<Integer, Integer> announced =
               LevelRules.withRegistered(state.get(), StatusViews.featureLevels(hellos));
           Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
-          if (!LevelRules.isNew(state.get())) {
+          if (!isBelowFloor()) {
             then.accept(Optional.empty());
           } else if (raise.isPresent()) {
-            log.propose(
-                raise.get(),
-                isApplied ->
-                    then.accept(
-                        Optional.of("the new cluster has no feature level yet")
-                            .filter(any -> LevelRules.isNew(state.get()))));
+            propose(raise.get(), then);
           } else {
-            then.accept(awaited(announced));
+            then.accept(Optional.of(awaited(announced)));
           }
         });
   }
 
-  /** Empty if a controller announces the first level, which the cluster then keeps. */
-  private Optional<String> awaited(SortedMap<Integer, Integer> announced) {
-    if (state.get().seats().isEmpty()) {
-      return Optional.of("the new cluster has not recorded its controllers yet");
-    }
+  private String awaited(SortedMap<Integer, Integer> announced) {
     return LevelRules.holders(state.get()).stream()
-        .filter(node -> !announced.containsKey(node))
+        .filter(node -> announced.getOrDefault(node, 0) < FeatureLevel.FLOOR)
         .findFirst()
-        .map(node -> "the new cluster waits for node " + node + " to announce its feature level");
+        .map(
+            node ->
+                "the new cluster waits for node "
+                    + node
+                    + " to announce feature level "
+                    + FeatureLevel.FLOOR)
+        .orElse("the new cluster has not recorded its controllers yet");
   }
 
   private void finish(

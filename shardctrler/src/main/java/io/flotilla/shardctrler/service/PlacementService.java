@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.service;
 
 import com.google.common.base.Suppliers;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.LeaderZones;
@@ -20,7 +19,6 @@ import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.PlacementRules;
-import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.shardctrler.survey.DownLinks;
 import io.flotilla.shardctrler.survey.ShardLoads;
@@ -116,7 +114,7 @@ final class PlacementService {
         request.getEnabled()
             ? new PlacementCommand.Enable(request.getReplicas(), request.getInitial())
             : new PlacementCommand.Disable();
-    atFeatureLevel(reply, () -> changes.change(command.entry(), reply));
+    log.read(reply, () -> changes.change(command.entry(), reply));
   }
 
   void setLeaderZones(SetLeaderZonesRequest request, Reply<ChangeResponse> reply) {
@@ -126,22 +124,16 @@ final class PlacementService {
         .mistake()
         .ifPresentOrElse(
             why -> reply.fail(Failures.invalid(why)),
-            () ->
-                levels.require(
-                    FeatureLevel.LEADER_ZONES,
-                    "leader zones need",
-                    reply,
-                    () -> changes.change(command, reply)));
+            () -> log.read(reply, () -> changes.change(command, reply)));
   }
 
   void steer(SteerPlacementRequest request, Reply<ChangeResponse> reply) {
     CtrlCommand command = new PlacementCommand.Steer(request).entry();
-    levels.require(
-        FeatureLevel.PLACEMENT_STEERING, "this needs", reply, () -> changes.change(command, reply));
+    log.read(reply, () -> changes.change(command, reply));
   }
 
   void forget(ForgetNodeRequest request, Reply<ChangeResponse> reply) {
-    atFeatureLevel(reply, () -> forget(request.getNode(), reply));
+    log.read(reply, () -> forget(request.getNode(), reply));
   }
 
   void raiseEpochs(RaiseEpochsRequest request, Reply<ChangeResponse> reply) {
@@ -283,15 +275,6 @@ final class PlacementService {
   }
 
   private void raiseEpochs(long epoch, Reply<ChangeResponse> reply) {
-    if (state.get().featureLevel() >= FeatureLevel.EPOCH_FLOOR) {
-      changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
-    } else {
-      reply.fail(Failures.unavailable("this needs feature level 4; " + FeatureLevel.ADVICE));
-    }
-  }
-
-  /** Runs {@code then} only if every replica of the controller can apply placement commands. */
-  private void atFeatureLevel(Reply<ChangeResponse> reply, Runnable then) {
-    levels.require(PlacementState.FEATURE_LEVEL, "this needs", reply, then);
+    changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
   }
 }

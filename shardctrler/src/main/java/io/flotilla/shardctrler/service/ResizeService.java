@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.command.CtrlCommand;
@@ -35,19 +34,18 @@ final class ResizeService {
 
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
-  private final LevelService levels;
+
   private final Survey survey;
   private final PlacementService placement;
 
   ResizeService(
       Supplier<ControllerState> state,
       ControllerLog log,
-      LevelService levels,
       Survey survey,
       PlacementService placement) {
     this.state = state;
     this.log = log;
-    this.levels = levels;
+
     this.survey = survey;
     this.placement = placement;
   }
@@ -57,21 +55,15 @@ final class ResizeService {
     List<Integer> nodes = request.getDrain().getNodesList().stream().distinct().toList();
     if (request.hasShrinkReplicas()) {
       CtrlCommand shrink = new PlacementCommand.Shrink(request.getShrinkReplicas()).entry();
-      levels.require(
-          FeatureLevel.REPLICA_GOALS, "a shrink needs", reply, () -> shrink(shrink, isDry, reply));
+      log.read(reply, () -> shrink(shrink, isDry, reply));
     } else if (request.hasEnableReplicas()) {
       CtrlCommand enable = new PlacementCommand.Enable(request.getEnableReplicas(), false).entry();
-      levels.require(
-          PlacementState.FEATURE_LEVEL,
-          "this needs",
-          reply,
-          () -> run(List.of(), enable, isDry, reply));
+      log.read(reply, () -> run(List.of(), enable, isDry, reply));
     } else if (nodes.isEmpty()) {
       reply.fail(Failures.invalid("name the nodes to drain, or a replication factor"));
     } else {
       CtrlCommand.Drain drain = new CtrlCommand.Drain(nodes, !request.getDrain().getUndo());
-      int level = nodes.size() > 1 ? FeatureLevel.EXTENDED_DRAINS : FeatureLevel.FIRST;
-      levels.require(level, "several nodes need", reply, () -> drain(drain, isDry, reply));
+      log.read(reply, () -> drain(drain, isDry, reply));
     }
   }
 

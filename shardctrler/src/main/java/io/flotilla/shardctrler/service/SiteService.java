@@ -1,8 +1,6 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.routing.Failures;
 import io.flotilla.shardctrler.state.ControllerState;
@@ -13,9 +11,7 @@ import io.flotilla.v1.SiteList;
 import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.SiteRecord.Relation;
 import io.flotilla.v1.SitesRequest;
-import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -26,26 +22,12 @@ final class SiteService {
   private static final int ENDPOINTS_MAX = 16;
   private static final int RECORD_BYTES_MAX = 8 << 10;
 
-  private static final int HEARD_MAX = 32;
-
-  /** A mirror repeats its record many times in this span. */
-  private static final long HEARD_NANOS = 300_000_000_000L;
-
-  private final EventLoop loop;
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
 
-  /**
-   * The standbys whose records this leader had to refuse below level 6. The upgrade to that level
-   * must know of them too.
-   */
-  private final TreeMap<String, Heard> heard = new TreeMap<>();
+  SiteService(String cluster, Supplier<ControllerState> state, ControllerLog log) {
 
-  private record Heard(SiteRecord note, long nanos) {}
-
-  SiteService(EventLoop loop, String cluster, Supplier<ControllerState> state, ControllerLog log) {
-    this.loop = loop;
     this.cluster = cluster;
     this.state = state;
     this.log = log;
@@ -63,14 +45,6 @@ final class SiteService {
             () -> log.read(reply, () -> record(note, reply)));
   }
 
-  /** What a status shows: the record, or below level 6 the standbys that have reported of late. */
-  List<SiteRecord> known() {
-    dropSilent();
-    return state.get().featureLevel() >= FeatureLevel.SITE_RECORDS
-        ? state.get().sites().all()
-        : heard.values().stream().map(Heard::note).toList();
-  }
-
   void list(SitesRequest request, Reply<SiteList> reply) {
     log.read(
         reply,
@@ -81,8 +55,6 @@ final class SiteService {
     log.read(
         reply,
         () -> {
-          heard.remove(request.getCluster());
-          // A cluster below level 6 has no record, so its log never gets the command.
           if (state.get().sites().find(request.getCluster()).isPresent()) {
             new ChangeService(log).change(new CtrlCommand.ForgetSite(request.getCluster()), reply);
           } else {
@@ -107,24 +79,9 @@ final class SiteService {
         : Optional.empty();
   }
 
-  private void hear(SiteRecord note) {
-    dropSilent();
-    heard.remove(note.getCluster());
-    if (note.getRelation() == Relation.STANDBY && heard.size() < HEARD_MAX) {
-      heard.put(note.getCluster(), new Heard(note, loop.nanoTime()));
-    }
-  }
-
-  private void dropSilent() {
-    heard.values().removeIf(each -> loop.nanoTime() - each.nanos() > HEARD_NANOS);
-  }
-
   private void record(SiteRecord note, Reply<RecordSiteResponse> reply) {
     RecordSiteResponse done = RecordSiteResponse.getDefaultInstance();
-    if (state.get().featureLevel() < FeatureLevel.SITE_RECORDS) {
-      hear(note);
-      reply.answer(RecordSiteResponse.newBuilder().setUnsupported(true).build());
-    } else if (state.get().sites().find(note.getCluster()).equals(Optional.of(note))) {
+    if (state.get().sites().find(note.getCluster()).equals(Optional.of(note))) {
       reply.answer(done);
     } else {
       log.change(new CtrlCommand.RecordSite(note), reply::fail, result -> reply.answer(done));

@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.runtime.EventLoop;
@@ -37,7 +36,7 @@ final class UserService {
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final ControllerLog log;
-  private final LevelService levels;
+
   private final QuotaLedger quotas;
 
   /** The version of the users on each node's disk, from its polls. */
@@ -56,36 +55,19 @@ final class UserService {
    */
   private record Wait(long forAllNanos, OptionalLong forMajorityNanos) {}
 
-  UserService(
-      EventLoop loop,
-      String cluster,
-      Supplier<ControllerState> state,
-      ControllerLog log,
-      LevelService levels) {
+  UserService(EventLoop loop, String cluster, Supplier<ControllerState> state, ControllerLog log) {
     this.loop = loop;
     this.cluster = cluster;
     this.state = state;
     this.log = log;
-    this.levels = levels;
+
     this.quotas = new QuotaLedger(loop.nanoTime());
     this.relistNanos = loop.nanoTime();
   }
 
   void change(UserChange change, Reply<ChangeResponse> reply) {
     long nowNanos = loop.nanoTime();
-    Runnable then = () -> change(change, waitOf(change, nowNanos, reply.call()), reply);
-    if (change.hasQuota()) {
-      levels.require(FeatureLevel.QUOTAS, "quotas need", reply, then);
-    } else if (UserRules.needsFourthLevel(change)) {
-      levels.require(
-          FeatureLevel.EXTENDED_USERS,
-          "the backup permission, more rounds, restoring users and changing one's own"
-              + " password need",
-          reply,
-          then);
-    } else {
-      levels.require(FeatureLevel.USERS, "users need", reply, then);
-    }
+    log.read(reply, () -> change(change, waitOf(change, nowNanos, reply.call()), reply));
   }
 
   void list(ListUsersRequest request, Reply<UserList> reply) {
@@ -116,7 +98,7 @@ final class UserService {
       response.setUsers(users.encode());
     }
     quotas.exchange(request, response, users, state.get().map(), loop.nanoTime());
-    if (hasWitnesses() && loop.nanoTime() - relistNanos >= 0) {
+    if (loop.nanoTime() - relistNanos >= 0) {
       relistNanos = loop.nanoTime() + RELIST_NANOS;
       listed = UserQuorum.of(state.get().nodes().values());
     }
@@ -126,38 +108,23 @@ final class UserService {
     reply.answer(response.build());
   }
 
-  /** A leader of release 0.4.0 would acknowledge a change that no majority has stored. */
-  private boolean hasWitnesses() {
-    return state.get().featureLevel() >= FeatureLevel.USER_WITNESSES;
-  }
-
   private Wait waitOf(UserChange change, long nowNanos, Call call) {
     long halfNanos = call.remainingNanos() / 2;
     return new Wait(
         nowNanos + Math.min(WAIT_NANOS_MAX, halfNanos),
-        hasWitnesses() && UserRules.mayTakeAway(state.get().users(), change)
+        UserRules.mayTakeAway(state.get().users(), change)
             ? OptionalLong.of(nowNanos + halfNanos)
             : OptionalLong.empty());
   }
 
   private void change(UserChange change, Wait wait, Reply<ChangeResponse> reply) {
-    List<Integer> outdated =
-        state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
-    boolean isFourth = UserRules.needsFourthLevel(change);
+
     int bytesMax = change.hasRestore() ? RESTORE_BYTES_MAX : CHANGE_BYTES_MAX;
     if (change.getSerializedSize() > bytesMax) {
       reply.fail(Failures.invalid("the change is above " + (bytesMax >> 10) + " KiB"));
-    } else if (state.get().users().isEmpty() && !outdated.isEmpty()) {
-      // An old node forwards any request under its own certificate. A current node that missed the
-      // survey of the level registers again soon, so the caller retries.
-      reply.fail(
-          Failures.unavailable(
-              "nodes "
-                  + outdated
-                  + " may be too old to check users; upgrade them, or run 'ctl nodes forget'"));
     } else {
       log.change(
-          new CtrlCommand.ChangeUser(change, isFourth),
+          new CtrlCommand.ChangeUser(change, /* isFourth= */ true),
           reply::fail,
           result -> awaitNodes((CtrlResult.Changed) result, wait, reply));
     }

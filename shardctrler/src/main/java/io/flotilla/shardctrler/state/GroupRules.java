@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -59,7 +58,7 @@ final class GroupRules {
     state.zones.put(node.node(), register.zone());
     state.placement().hosts.remove(node.node());
     // Replicas of release 0.1.0 ignore the host. Nodes register again when the level rises.
-    if (state.featureLevel() >= PlacementState.FEATURE_LEVEL && !register.host().isEmpty()) {
+    if (state.featureLevel() >= ReplayedLevels.PLACEMENT && !register.host().isEmpty()) {
       state.placement().hosts.put(node.node(), register.host());
     }
     registerProcess(node.node(), register.process());
@@ -86,7 +85,7 @@ final class GroupRules {
   /** Replicas of release 0.3.2 ignore the process, so it counts only when none of them is left. */
   private void registerProcess(int node, int process) {
     state.placement().processes.remove(node);
-    if (state.featureLevel() >= FeatureLevel.SHARED_PROCESSES && process != 0) {
+    if (state.featureLevel() >= ReplayedLevels.SHARED_PROCESSES && process != 0) {
       state.placement().processes.put(node, process);
       if (state.replacements.drained.contains(process)) {
         state.replacements.drained.add(node);
@@ -262,7 +261,7 @@ final class GroupRules {
       return fault("node %d: ids end at %d", node.node(), ReplicaNumber.NODE_MAX);
     }
     // At the first level, replicas of release 0.1.0 apply this too, without this check.
-    if (state.featureLevel() >= FeatureLevel.RECORDED_LEVELS
+    if (state.featureLevel() >= ReplayedLevels.RECORDED_LEVELS
         && register.featureLevel() < state.featureLevel()) {
       return Optional.of(LevelRules.outdated(node.node()));
     }

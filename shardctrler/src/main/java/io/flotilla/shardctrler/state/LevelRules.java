@@ -24,8 +24,8 @@ public final class LevelRules {
   }
 
   /**
-   * Whether the cluster has neither a level nor ever had a group. Only such a cluster rises by
-   * itself, because it holds nothing that an older release could want back.
+   * Whether the cluster has neither a level nor ever had a group. Only such a cluster rises to the
+   * newest level by itself, because it holds nothing that an older release could want back.
    */
   public static boolean isNew(ControllerState state) {
     return state.featureLevel() == FeatureLevel.FIRST && state.incarnations.isEmpty();
@@ -62,7 +62,7 @@ public final class LevelRules {
             .mapToInt(node -> announced.getOrDefault(node, FeatureLevel.FIRST))
             .min()
             .orElse(FeatureLevel.FIRST);
-    if (state.seats().isEmpty() || level <= state.featureLevel()) {
+    if (state.seats().isEmpty() || level <= state.featureLevel() || level < FeatureLevel.FLOOR) {
       return Optional.empty();
     }
     List<Integer> nodes =
@@ -71,6 +71,16 @@ public final class LevelRules {
             .map(Map.Entry::getKey)
             .toList();
     return Optional.of(new RaiseLevel(level, nodes));
+  }
+
+  /**
+   * The command that raises stored data to the floor. It vouches for the nodes that are down,
+   * because no node will work with one that comes back with an older release.
+   */
+  public static RaiseLevel toFloor(ControllerState state) {
+    return new RaiseLevel(
+        FeatureLevel.FLOOR,
+        state.nodes().keySet().stream().filter(node -> !state.isOutdated(node)).toList());
   }
 
   /** Checks again, because another node may have received a replica since the survey. */
@@ -82,7 +92,7 @@ public final class LevelRules {
     if (behind.isPresent()) {
       return new Refused(outdated(behind.get()));
     }
-    if (isNew(state) && raise.level() >= FeatureLevel.PLACEMENT_STEERING) {
+    if (isNew(state) && raise.level() >= ReplayedLevels.PLACEMENT_STEERING) {
       state.placement().followLoad = FollowLoad.ALL;
     }
     if (raise.level() > state.featureLevel()) {

@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.state;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlCommand.Ack;
@@ -87,7 +86,7 @@ final class MoveRules {
       shards.abort(move, "cancelled");
       // Otherwise the planner would restart the move immediately.
       state.draft().setTarget(move.shard(), move.from());
-      if (state.placement().isEnabled() && state.featureLevel() >= FeatureLevel.MANUAL_SHARDS) {
+      if (state.placement().isEnabled() && state.featureLevel() >= ReplayedLevels.MANUAL_SHARDS) {
         state.placement().manualShards.add(move.shard());
       }
     }

@@ -6,8 +6,6 @@ import java.util.TreeSet;
 
 /** The replicated part of automatic placement: whether it is on, and what it must leave alone. */
 public final class PlacementState {
-  /** Below this level the state is empty. */
-  public static final int FEATURE_LEVEL = 2;
 
   /** Automatic groups are numbered from here, so that low gids stay free for {@code ctl join}. */
   public static final int FIRST_GID = 9_001;

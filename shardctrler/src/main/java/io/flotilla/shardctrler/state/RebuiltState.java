@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -22,7 +21,7 @@ import java.util.SortedMap;
  * @param reached the registrations of the nodes that answered
  * @param lost the other nodes
  * @param expireBefore the highest session watermark of any group
- * @param featureLevel the highest level that a node knew the cluster to use
+ * @param featureLevel the highest level that a node knew the cluster to use, and at least the floor
  * @param users the newest table of any node
  * @param highestVersion the highest counter of any shard
  * @param orders see {@link OperatorSettings}
@@ -40,19 +39,12 @@ public record RebuiltState(
     UserTable users,
     long highestVersion,
     OrdersReport orders) {
-  /** Older releases know only one incarnation of the controller. */
-  public static final int FEATURE_LEVEL = 2;
 
   /**
    * A controller issues at most {@link SessionBlocks#LIVE_MAX} blocks above its watermark. Ten
    * times that covers groups that missed its latest watermarks.
    */
   private static final long BLOCK_GAP = 10L * SessionBlocks.LIVE_MAX;
-
-  /** The level that the cluster uses after the rebuild. */
-  public int newFeatureLevel() {
-    return Math.max(featureLevel, users.isEmpty() ? FEATURE_LEVEL : FeatureLevel.USERS);
-  }
 
   /** The state as a checkpoint holds it. */
   public ByteString encode() {
@@ -70,8 +62,7 @@ public record RebuiltState(
       state.users = users.atLeast(Seats.firstNumber(incarnation));
     }
     // A restore or a mirror may have raised such versions ahead of their epochs.
-    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN
-        && featureLevel >= FeatureLevel.EPOCH_FLOOR) {
+    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN) {
       // SAFETY rebuild-keeps-the-floor: a later forced recovery would repeat versions
       state.epochFloor = Epochs.covering(highestVersion);
     }
@@ -79,9 +70,7 @@ public record RebuiltState(
     map.groups().forEach((gid, group) -> state.incarnations.put(gid, group.incarnation()));
     state.replacements.admissions.putAll(admissions);
     lost.forEach(node -> state.nodes.put(node.node(), node));
-    // Only lost nodes are registered so far, and they have not announced a level that rises here.
-    state.restoreLevel(
-        newFeatureLevel(), featureLevel < FEATURE_LEVEL ? state.nodes.keySet() : List.of());
+    state.restoreLevel(featureLevel, List.of());
     ShardRules shards = new ShardRules(state);
     GroupRules groups = new GroupRules(state, shards, new ReplicaRules(state, shards));
     reached.forEach(groups::register);

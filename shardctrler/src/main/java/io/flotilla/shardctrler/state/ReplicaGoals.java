@@ -1,7 +1,5 @@
 package io.flotilla.shardctrler.state;
 
-import io.flotilla.base.FeatureLevel;
-
 /**
  * How many replicas the groups should have, for both the planner and the rules.
  *
@@ -19,7 +17,7 @@ public record ReplicaGoals(int replicas, boolean isResizable, boolean isShrinkin
   public static ReplicaGoals of(ControllerState state) {
     return new ReplicaGoals(
         PlacementRules.replicasWanted(state),
-        state.placement().isEnabled && state.featureLevel() >= FeatureLevel.REPLICA_GOALS,
+        state.placement().isEnabled && state.featureLevel() >= ReplayedLevels.REPLICA_GOALS,
         state.placement().isShrinking);
   }
 

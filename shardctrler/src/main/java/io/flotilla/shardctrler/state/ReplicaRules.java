@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.ReplicaNumber;
@@ -130,7 +129,7 @@ final class ReplicaRules {
       }
     }
     state.replacements.drained.addAll(nodes);
-    if (state.featureLevel() >= FeatureLevel.EXTENDED_DRAINS) {
+    if (state.featureLevel() >= ReplayedLevels.EXTENDED_DRAINS) {
       state.replacements.withdraw(live -> nodes.contains(live.to()));
     }
     tend();
@@ -140,7 +139,7 @@ final class ReplicaRules {
   private CtrlResult undrain(List<Integer> nodes) {
     state.replacements.drained.removeAll(nodes);
     Predicate<Replacement> isOfDrain = live -> nodes.contains(live.from());
-    if (state.featureLevel() >= FeatureLevel.EXTENDED_DRAINS) {
+    if (state.featureLevel() >= ReplayedLevels.EXTENDED_DRAINS) {
       state.replacements.withdraw(isOfDrain);
     } else if (state.replacements.live.values().stream().anyMatch(isOfDrain)) {
       return shards.changed(

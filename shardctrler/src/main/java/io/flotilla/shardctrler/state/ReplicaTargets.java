@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.state;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import java.util.Comparator;
@@ -47,7 +46,7 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
   /** Whether no node can take the replica on {@code drained}, now or after a live replacement. */
   boolean isStuck(GroupMembers group, int drained) {
     boolean hasNoTarget = best(group, drained).isEmpty() && !willFreeANode(group, drained);
-    if (state.featureLevel() < FeatureLevel.REPLICA_GOALS) {
+    if (state.featureLevel() < ReplayedLevels.REPLICA_GOALS) {
       return hasNoTarget;
     }
     // Several replicas may count on the same target, and a surplus one needs none.
@@ -99,7 +98,7 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
   private boolean willFreeANode(GroupMembers group, int drained) {
     Replacement live = state.replacements.live.get(group.gid());
     // Replicas of release 0.1.0 refuse such a drain.
-    if (live == null || state.featureLevel() < PlacementState.FEATURE_LEVEL) {
+    if (live == null || state.featureLevel() < ReplayedLevels.PLACEMENT) {
       return false;
     }
     int freed = live.freedNode();
@@ -108,7 +107,7 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
 
   /** The overlap that {@link #ranking} minimizes, by the rule of the feature level. */
   private long neighbours(GroupMembers group, int from, int node) {
-    if (state.featureLevel() >= PlacementState.FEATURE_LEVEL) {
+    if (state.featureLevel() >= ReplayedLevels.PLACEMENT) {
       return overlap(group, from, Objects.requireNonNull(state.nodes.get(node)));
     }
     // Replicas of release 0.1.0 must choose the same node, and they ignore hosts.

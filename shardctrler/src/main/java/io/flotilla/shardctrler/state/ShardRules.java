@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.state;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.command.CtrlCommand.Assign;
@@ -38,7 +37,7 @@ final class ShardRules {
     for (Assign assign : all.assigns()) {
       // A recovery must get every shard out of a lost group, whoever has put it there.
       boolean isManual =
-          state.featureLevel() >= FeatureLevel.MANUAL_SHARDS
+          state.featureLevel() >= ReplayedLevels.MANUAL_SHARDS
               && state.placement().isManualShard(assign.shard())
               && state.isStaying(state.entry(assign.shard()).owner());
       if (!isManual && faultOf(assign).isEmpty()) {

@@ -47,7 +47,7 @@ final class StateCodec {
     blob.addAllWithoutData(state.withoutData);
     blob.setUsers(state.users.encode());
     PlacementCodec.save(state.placement(), blob);
-    if (state.featureLevel() >= FeatureLevel.RECORDED_LEVELS) {
+    if (state.featureLevel() >= ReplayedLevels.RECORDED_LEVELS) {
       // Replicas of release 0.1.0 write nothing here, and equal states give equal bytes.
       blob.setFeatureLevel(state.featureLevel()).addAllOutdated(state.outdated);
     }

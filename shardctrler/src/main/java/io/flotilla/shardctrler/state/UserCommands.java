@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.state;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardctrler.command.CtrlCommand;
 import io.flotilla.shardctrler.command.CtrlResult;
 import io.flotilla.shardctrler.users.RemovedNames;
@@ -20,14 +19,14 @@ final class UserCommands {
     try {
       // Replicas of release 0.5 know no quotas, and all replicas must hold the same users.
       UserChange change =
-          state.featureLevel() >= FeatureLevel.QUOTAS
+          state.featureLevel() >= ReplayedLevels.QUOTAS
               ? command.change()
               : UserQuotaRules.withoutQuotas(command.change());
       UserTable changed =
           command.isFourth()
               ? UserRules.apply(users, change)
               : UserRules.applyAtThirdLevel(users, change);
-      boolean keepsNames = state.featureLevel() >= FeatureLevel.REMOVED_USER_NAMES;
+      boolean keepsNames = state.featureLevel() >= ReplayedLevels.REMOVED_USER_NAMES;
       state.users = keepsNames ? RemovedNames.apply(users, change, changed) : changed;
       return new CtrlResult.Changed(
           state.users().version(),

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 /**
  * The links that nodes report as down. Pure.
  *
- * @param answers by node; a node that is held at feature level 1 gives none
+ * @param answers by node
  */
 public record DownLinks(SortedMap<Integer, LinksResponse> answers) {
   /** The peers that do not answer {@code node}. */

@@ -4,80 +4,55 @@ import static io.flotilla.shardctrler.service.SimControllers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.raft.RaftConfig;
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster at an old level whose nodes run this release, the previous one, or an older one. */
+/** A cluster whose third node runs release 0.9, or an earlier one. */
 final class ReleaseCheckTest {
-  private SimControllers cluster;
-  private int level;
+  private final SimControllers cluster = new SimControllers(7);
+  private final SimServer third = cluster.servers.get(2);
 
   @ParameterizedTest
-  @CsvSource({"4, 0.6.1", "5, 0.6.0", "5, 0.7.3", "5, 1.0.0-SNAPSHOT", "6, 0.6.1"})
-  void nodesThatOnlyAnnounceAnOldLevelAreNotRefused(int clusterLevel, String release) {
-    begin(clusterLevel);
-    cluster.servers.subList(1, 4).forEach(server -> install(server, release));
-    cluster.servers.get(0).install(FeatureLevel.LATEST);
-    cluster.simulation.runFor(20 * SECOND);
-
-    assertThat(cluster.servers).allMatch(server -> server.failures().isEmpty());
-    assertThat(refusals()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"4, 0.4.0", "4, 0.5.0", "5, 0.5.1"})
-  void aNodeThatSkipsAReleaseStopsWithOneLine(int clusterLevel, String release) {
-    begin(clusterLevel);
-    SimServer first = cluster.servers.get(0);
-    first.process().crash(false);
-    cluster.servers.subList(1, 4).forEach(server -> install(server, release));
-    cluster.simulation.runFor(SECOND);
-
-    first.install(FeatureLevel.LATEST);
-    cluster.simulation.runFor(SECOND);
-
-    assertThat(first.failures())
-        .singleElement()
-        .asString()
-        .matches("nodes \\[2, 3.*] run release 0.5 or older.*upgrade to 0.6 first");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"4, 0.4.0", "5, 0.5.1"})
-  void aNodeThatWasLeftBehindIsNotHeardUntilItIsUpgraded(int clusterLevel, String release) {
-    begin(clusterLevel);
-    SimServer third = cluster.servers.get(2);
-    install(third, release);
-    cluster.simulation.runFor(10 * SECOND);
-
-    assertThat(refusals()).isNotEmpty().allMatch(line -> line.contains("from node 3, which runs"));
-    assertThat(cluster.servers).allMatch(server -> server.failures().isEmpty());
+  @ValueSource(strings = {"0.9.0", "0.9.12"})
+  void thePreviousReleaseVotesAndFollows(String release) {
+    cluster.join(1);
+    third.actAs(release);
+    third.install(FeatureLevel.LATEST);
     cluster.servers.get(0).process().crash(false);
     cluster.simulation.runFor(10 * SECOND);
-    assertThat(cluster.leader()).as("a leader with the vote of node 3").isEmpty();
-
-    install(third, "0.6.1");
-    cluster.simulation.runFor(20 * SECOND);
     assertThat(cluster.leader()).isPresent();
+    assertThat(third.heard()).contains(2);
+    assertThat(cluster.servers.get(1).notices())
+        .noneMatch(line -> line.contains("does not work with it"));
   }
 
-  private void begin(int clusterLevel) {
-    level = clusterLevel;
-    cluster = new SimControllers(7, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, level);
-    cluster.join(1);
-  }
-
-  private void install(SimServer server, String release) {
-    server.actAs(release);
-    server.install(level);
-  }
-
-  private List<String> refusals() {
-    return cluster.servers.stream()
-        .flatMap(server -> server.notices().stream())
-        .filter(line -> line.contains("release 0.5 or older"))
-        .toList();
+  @ParameterizedTest
+  @CsvSource({
+    "0.8.0, 7, runs a release before 0.9",
+    "0.5.1, 5, announces feature level 5",
+    "0.9.0, 6, announces feature level 6"
+  })
+  void anOlderNodeGetsNoMessageAndHasNoVoteUntilItIsUpgraded(
+      String release, int level, String reason) {
+    SimControllers old = OldCluster.stopped(7);
+    SimServer left = old.servers.get(2);
+    left.actAs(release);
+    left.install(level);
+    old.servers.get(0).install(FeatureLevel.LATEST);
+    old.simulation.runFor(20 * SECOND);
+    assertThat(old.leader()).as("a leader with the vote of node 3").isEmpty();
+    assertThat(old.servers.get(0).notices())
+        .filteredOn(line -> line.startsWith("node 3 " + reason))
+        .hasSize(1);
+    old.servers.get(1).install(FeatureLevel.LATEST);
+    old.simulation.runFor(20 * SECOND);
+    assertThat(old.leader()).isPresent();
+    assertThat(left.heard()).isEmpty();
+    left.actAs("");
+    left.install(FeatureLevel.LATEST);
+    old.servers.get(0).process().crash(false);
+    old.simulation.runFor(20 * SECOND);
+    assertThat(old.leader()).isPresent();
   }
 }

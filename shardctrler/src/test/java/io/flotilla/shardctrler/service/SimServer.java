@@ -1,10 +1,9 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
+import io.flotilla.base.rpc.Wire;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeAccess;
@@ -18,6 +17,8 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** One server of a simulated cluster: the production assembly over simulated seams. */
 final class SimServer {
@@ -30,11 +31,12 @@ final class SimServer {
   private final List<String> failures = new ArrayList<>();
   private final List<String> refusals = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
+  private final TreeSet<Integer> heard = new TreeSet<>();
   private final SimNode process;
   private Optional<ControllerRole> controller = Optional.empty();
   private boolean isStarted;
   private int featureLevel;
-  private String release = "0." + FeatureLevel.LATEST + ".0";
+  private String release = "";
 
   SimServer(
       Simulation simulation,
@@ -88,30 +90,27 @@ final class SimServer {
     restart();
   }
 
+  /** The nodes whose Raft messages it has got while it acted as an earlier release. */
+  Set<Integer> heard() {
+    return heard;
+  }
+
   /** The lines for the operator. */
   List<String> notices() {
     return notices;
   }
 
-  /** From the next start on, it describes itself as this release does. */
+  /** From the next start on, it acts as this release before 0.10 does; empty for this one. */
   void actAs(String version) {
     release = version;
   }
 
-  /** Release 0.4.0 names neither itself nor a feature level. */
   private record Release(String version) implements NodeRole {
     @Override
     public void start(NodeAccess node) {
       LoopServer server = new LoopServer(node.seams().loop(), node.seams().server());
-      if (version.equals("0.4.0")) {
-        ProfileResponse old =
-            ProfileResponse.newBuilder().setStore(node.identity().store()).build();
-        server.answer(InternalApi.Node.PROFILE, request -> old);
-        server.answer(InternalApi.Monitor.HEALTH, request -> NodeHealth.getDefaultInstance());
-      } else {
-        NodeHealth health = NodeHealth.newBuilder().setRelease(version).build();
-        server.answer(InternalApi.Monitor.HEALTH, request -> health);
-      }
+      NodeHealth health = NodeHealth.newBuilder().setRelease(version).build();
+      server.answer(InternalApi.Monitor.HEALTH, request -> health);
     }
 
     @Override
@@ -130,6 +129,7 @@ final class SimServer {
     roles.add(role);
     roles.add(groups.role());
     roles.add(new Release(release));
+    Wire wire = simulation.network().wire(process, "node" + id + ":7300");
     Seams seams =
         new Seams(
             process.loop("main"),
@@ -139,7 +139,7 @@ final class SimServer {
             process.disk(),
             simulation.network().rpc(process),
             simulation.network().server(process, address(id)),
-            simulation.network().wire(process, "node" + id + ":7300"),
+            release.isEmpty() ? wire : new OldWire(wire, heard::add),
             process.random("node"),
             simulation.meter());
     NodeConfig nodeConfig =

@@ -102,7 +102,7 @@ final class EvacuationTest {
 
   private void placeThreeGroups() {
     List<Integer> nodes = List.copyOf(controller.state().nodes().keySet());
-    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.SEVENTH, nodes));
+    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FLOOR, nodes));
     controller.join(1, 2, 3);
     controller.settle();
     controller.changed(new PlacementCommand.Enable(3, false).entry());

@@ -26,7 +26,7 @@ final class LevelRulesTest {
   void aCurrentNodeThatTheRiseLeftOutIsNotTakenForAnOldOne() {
     Controller controller = new Controller();
     controller.changed(
-        new CtrlCommand.Register(Controller.address(5), "", true, FeatureLevel.SIXTH, "", 0));
+        new CtrlCommand.Register(Controller.address(5), "", true, FeatureLevel.FLOOR - 1, "", 0));
 
     controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.LATEST, List.of(1, 2, 3)));
 
@@ -42,7 +42,7 @@ final class LevelRulesTest {
     UserChange.Builder add = UserChange.newBuilder().setName("root");
     add.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
     UserChange.Builder remove = UserChange.newBuilder().setName("ada").setRemove(true);
-    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FOURTH, nodes));
+    controller.changed(new CtrlCommand.RaiseLevel(ReplayedLevels.REMOVED_USER_NAMES - 1, nodes));
     warnings(controller, add);
     warnings(controller, add.setName("ada"));
 
@@ -50,7 +50,7 @@ final class LevelRulesTest {
     assertThat(controller.state().users().listing().getRemovedNamesList()).isEmpty();
     assertThat(warnings(controller, add)).isEmpty();
 
-    controller.changed(new CtrlCommand.RaiseLevel(FeatureLevel.FIFTH, nodes));
+    controller.changed(new CtrlCommand.RaiseLevel(ReplayedLevels.REMOVED_USER_NAMES, nodes));
     assertThat(warnings(controller, remove)).isEmpty();
     assertThat(warnings(controller, add)).contains("are rejected", "--allow-certificates");
   }

@@ -70,7 +70,7 @@ final class PlacementRulesTest {
   }
 
   @ParameterizedTest(name = "level {0}")
-  @ValueSource(ints = {FeatureLevel.SIXTH, FeatureLevel.SEVENTH})
+  @ValueSource(ints = {FeatureLevel.FLOOR - 1, FeatureLevel.FLOOR})
   void fromLevelSevenAPlanOverrulesNeitherAMoveByHandNorACancel(int level) {
     enable(1, 2, 3);
     controller.changed(
@@ -84,7 +84,7 @@ final class PlacementRulesTest {
         new CtrlCommand.AssignAll(
             List.of(new CtrlCommand.Assign(0, GID + 1), new CtrlCommand.Assign(15, GID + 1))));
 
-    int expected = level == FeatureLevel.SEVENTH ? GID : GID + 1;
+    int expected = level == FeatureLevel.FLOOR ? GID : GID + 1;
     assertThat(controller.targets()).startsWith(expected).endsWith(expected);
   }
 

@@ -17,7 +17,7 @@ final class ResizeRulesTest {
 
   @BeforeEach
   void createGroup() {
-    raise(controller, FeatureLevel.SIXTH);
+    raise(controller, FeatureLevel.FLOOR - 1);
     controller.changed(
         new CtrlCommand.Join(List.of(new CtrlCommand.NewGroup(1, List.of(1, 2, 3, 4, 5))), false));
   }
@@ -25,7 +25,7 @@ final class ResizeRulesTest {
   @Test
   void onlyANewClusterFollowsLoadFully() {
     Controller young = new Controller();
-    raise(young, FeatureLevel.SEVENTH);
+    raise(young, FeatureLevel.FLOOR);
     upgrade();
 
     assertThat(young.state().placement().followLoad()).isEqualTo(FollowLoad.ALL);
@@ -138,7 +138,7 @@ final class ResizeRulesTest {
   }
 
   private void upgrade() {
-    raise(controller, FeatureLevel.SEVENTH);
+    raise(controller, FeatureLevel.FLOOR);
   }
 
   private static void raise(Controller cluster, int level) {

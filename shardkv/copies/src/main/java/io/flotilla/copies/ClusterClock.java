@@ -27,7 +27,6 @@ public final class ClusterClock {
    * Asks nothing yet.
    *
    * @param prefix is put before each key that is written; the user may have no other rights
-   * @param seams their wall clock serves only with old nodes, which do not tell their time
    */
   public ClusterClock(FlotillaClient client, ByteString prefix, CopySeams seams) {
     this.client = client;
@@ -64,6 +63,6 @@ public final class ClusterClock {
                 key,
                 () -> Operation.newBuilder().setLook(look).setOfRestore(true),
                 found -> found.getLook().getNowMs()));
-    return new Reading(millis == 0 ? seams.now() : Instant.ofEpochMilli(millis), seams.nanoTime());
+    return new Reading(Instant.ofEpochMilli(millis), seams.nanoTime());
   }
 }

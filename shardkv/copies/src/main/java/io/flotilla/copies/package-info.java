@@ -8,6 +8,7 @@
  *
  * <pre>
  * CopyFailure               ends a copy that cannot do its work
+ * LevelFloor                refuses a cluster whose feature level is too low
  * LiveWriter                puts saved records into a cluster that serves
  * ClusterClock              says whether a record has expired
  * WriteVersions             says when a key was last written

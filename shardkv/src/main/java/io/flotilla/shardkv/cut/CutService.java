@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.cut;
 
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi.Cuts;
 import io.flotilla.base.call.LeaderCache;
@@ -136,18 +135,6 @@ public final class CutService {
   private Optional<TakeCutResponse.Builder> refusal() {
     if (nodeState.map().isEmpty()) {
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, "the node has no map yet"));
-    }
-    if (!node.level().isKnown()) {
-      String reason = "the node has not heard from the controller yet";
-      return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, reason));
-    }
-    if (nodeState.level() < FeatureLevel.CUTS) {
-      String reason =
-          "cuts need feature level 4, and the cluster is at level "
-              + nodeState.level()
-              + "; "
-              + FeatureLevel.ADVICE;
-      return Optional.of(Coordinator.failure(Outcome.UNSUPPORTED, reason));
     }
     ShardMap map = nodeState.map().get();
     return IntStream.range(0, map.shardCount())

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.expiry;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.raft.GroupStatus;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,7 +38,7 @@ public final class GroupClock {
   private final EventLoop loop;
   private final RaftGroup<?> raft;
   private final GroupTime time;
-  private final IntSupplier level;
+
   private final List<Downtime> downtimes = new ArrayList<>();
   private final ArrivedOutages arrived = new ArrivedOutages();
   private final ShardPauses pauses;
@@ -50,11 +48,11 @@ public final class GroupClock {
   /** When the time was last asked for in vain. While nobody asks, no renewal is waiting. */
   private long missedNanos;
 
-  public GroupClock(EventLoop loop, RaftGroup<?> raft, GroupTime time, IntSupplier level) {
+  public GroupClock(EventLoop loop, RaftGroup<?> raft, GroupTime time) {
     this.loop = loop;
     this.raft = raft;
     this.time = time;
-    this.level = level;
+
     this.pauses = new ShardPauses(loop);
     // A replica that is opened again does not know for how long it was gone.
     this.leaderlessSinceNanos =
@@ -129,13 +127,9 @@ public final class GroupClock {
     return now().map(now -> forTtl(now, () -> Long.MAX_VALUE));
   }
 
-  /** The leap that may come. Without provisional deadlines, it could not be taken back. */
+  /** The leap that may come. */
   public Optional<Leap> leap() {
-    return hasProvisionalDeadlines() ? time.leap(raft) : Optional.empty();
-  }
-
-  private boolean hasProvisionalDeadlines() {
-    return level.getAsInt() >= FeatureLevel.PROVISIONAL_DEADLINES;
+    return time.leap(raft);
   }
 
   private void waitEnded(long sinceNanos) {
@@ -160,27 +154,13 @@ public final class GroupClock {
         : OptionalLong.empty();
   }
 
-  /** Whether the cluster's feature level has dated commands. */
-  public boolean dates() {
-    return level.getAsInt() >= FeatureLevel.DATED_COMMANDS;
-  }
-
-  /** Whether the cluster's feature level has written versions in rows. */
-  boolean marksRewrites() {
-    return level.getAsInt() >= FeatureLevel.WRITTEN_VERSIONS;
-  }
-
-  /** The command as the feature level lets it go into the log. */
+  /** The command as it goes into the log. */
   public KvCommand dated(TimeBounds now, KvCommand command) {
-    // SAFETY dates-wait-for-level: an older replica would stop at the command
-    if (!dates()) {
-      return command;
-    }
     if (!now.isKnown()) {
       return new KvCommand.Dated(now, command);
     }
-    // An older replica would store no provisional deadline.
-    boolean isDisputed = hasProvisionalDeadlines() && time.isDisputed(raft, now);
+
+    boolean isDisputed = time.isDisputed(raft, now);
     // An outage has ended by the believed time, also if a TTL starts later.
     TimeBounds believed = leap().isPresent() ? time.now(raft).orElse(now) : now;
     return new KvCommand.Dated(now, outages(believed), isDisputed, command);
@@ -191,9 +171,6 @@ public final class GroupClock {
    * clients are waiting, so this node's clock has to do if the voters' time is not at hand.
    */
   public List<Outage> outagesOfLeaving(int shard) {
-    if (!dates()) {
-      return List.of();
-    }
     long local = time.localMillis();
     TimeBounds now = time.now(raft).orElse(new TimeBounds(local, local));
     List<Outage> ongoing = new ArrayList<>();

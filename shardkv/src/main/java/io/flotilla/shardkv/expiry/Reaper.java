@@ -103,7 +103,7 @@ public final class Reaper {
 
   /** Sets back the time of the shards that are far ahead of the voters' clocks. */
   public void checkShardTimes() {
-    mayBeAhead = clock.dates();
+    mayBeAhead = true;
     wake();
   }
 
@@ -234,7 +234,7 @@ public final class Reaper {
     boolean rewrites = shards.stream().anyMatch(shard -> isAhead(shard, now));
     int rows =
         Math.min(ROWS_PER_ENTRY + credit, rewrites ? REWRITE_ROWS_MAX : Limits.REAP_ROWS_MAX);
-    KvCommand reap = new KvCommand.Reap(passTime, rows, shards, clock.marksRewrites());
+    KvCommand reap = new KvCommand.Reap(passTime, rows, shards, /* marksRewrites= */ true);
     credit = 0;
     raft.propose(KvCommandCodec.encode(clock.dated(now, reap)), this::proposed);
   }

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.journal;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.Access;
@@ -111,8 +110,7 @@ public final class JournalRecorder implements StepObserver {
         JournalPart.newBuilder()
             .setUser(access.name())
             .setSource(step.getOp().getSession())
-            // A node of release 0.5 records no id, and its part must still join the others.
-            .setDeleteId(nodeState.level() >= FeatureLevel.DELETE_IDS ? step.getDeleteId() : 0)
+            .setDeleteId(step.getDeleteId())
             .setPrefix(cut(range.getPrefix()))
             .setFrom(cut(range.getFrom()))
             .setTo(cut(range.getTo()))

@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Copies a shard to its new group while clients keep writing to it. It runs on the leader of the
@@ -93,7 +92,7 @@ final class Exporter {
   private final GroupCalls calls;
   private final Meter meter;
   private final CopyLimit limit;
-  private final IntSupplier level;
+
   private final ReplicaComparison comparison;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
@@ -131,7 +130,6 @@ final class Exporter {
       GroupCalls calls,
       Meter meter,
       CopyLimit limit,
-      IntSupplier level,
       ReplicaComparison comparison,
       Runnable onNoLeader,
       Consumer<ShardStatus> onStuck,
@@ -142,7 +140,7 @@ final class Exporter {
     this.calls = calls;
     this.meter = meter;
     this.limit = limit;
-    this.level = level;
+
     this.comparison = comparison;
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
@@ -431,7 +429,7 @@ final class Exporter {
           }
           answered(export, move, piece, answer);
         };
-    PieceRequest request = PackedPieces.pack(piece, level.getAsInt());
+    PieceRequest request = PackedPieces.pack(piece);
     meter.count("flotilla_move_packed_bytes_total", request.getSerializedSize());
     limit.charge(export.isLimited ? request.getSerializedSize() : 0);
     if (isFrozen(export.place)) {

@@ -98,7 +98,6 @@ public final class MoveService {
             new GroupCalls(loop, rpc, ASK_NANOS),
             meter,
             copyLimit,
-            level::value,
             comparison,
             onOldMap,
             stuck -> requestAbort(MoveMessages.toProto(stuck)),

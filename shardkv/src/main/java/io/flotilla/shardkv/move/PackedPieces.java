@@ -3,7 +3,6 @@ package io.flotilla.shardkv.move;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.shardkv.store.table.Compression;
 import io.flotilla.shardkv.store.table.TableFormat;
@@ -16,12 +15,8 @@ final class PackedPieces {
 
   private PackedPieces() {}
 
-  /** The request as it is sent: packed if the cluster's level allows it and it gets smaller. */
-  static PieceRequest pack(PieceRequest piece, int level) {
-    // SAFETY packed-pieces-need-their-level: an older destination could never read the piece
-    if (level < FeatureLevel.COMPRESSION) {
-      return piece;
-    }
+  /** The request as it is sent: packed if it gets smaller. */
+  static PieceRequest pack(PieceRequest piece) {
     byte[] plain = piece.toByteArray();
     ByteBuffer packed = Compression.pack(plain, TableFormat.COMPRESSED);
     return packed.remaining() < plain.length

@@ -46,7 +46,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** A running data node: follows the map and serves the groups assigned to it. Owned by the loop. */
@@ -94,7 +93,7 @@ public final class DataNode {
     ClientConfig clientConfig = clientConfig(node, controllers);
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
-    StoreSeams stores = storeSeams(store, node.level()::value);
+    StoreSeams stores = storeSeams(store);
     DiskSpace space = node.host().space();
     stores.space().spareBytesFrom(space::spareBytes);
     stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
@@ -295,8 +294,7 @@ public final class DataNode {
   private void mapChanged(ShardMap map) {
     if (isNewer(map)) {
       follow(map);
-      // SAFETY replicas-wait-for-the-level: they would answer by the rules of the first level
-      node.level().whenKnown(() -> memory.remember(map));
+      memory.remember(map);
     }
   }
 
@@ -319,15 +317,9 @@ public final class DataNode {
         () -> Math.max(space.logPressure(), stores.pressure()));
   }
 
-  private StoreSeams storeSeams(StoreSizes sizes, IntSupplier level) {
+  private StoreSeams storeSeams(StoreSizes sizes) {
     return new StoreSeams(
-        seams.disk(),
-        seams.loop(),
-        seams.fileLoop(),
-        seams.readLoop(),
-        sizes,
-        level,
-        seams.meter());
+        seams.disk(), seams.loop(), seams.fileLoop(), seams.readLoop(), sizes, seams.meter());
   }
 
   /**

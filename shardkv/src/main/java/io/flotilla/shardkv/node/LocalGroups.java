@@ -257,7 +257,7 @@ final class LocalGroups {
     machine.onDamage(sign -> scope.execute(() -> failed(group, id, machine, sign)));
     RaftGroup<KvResult> raft =
         node.host().open(specOf(group), machine, status -> listener.roleChanged(group.gid()));
-    EraOpener eras = new EraOpener(node.level()::value, node.seams().random());
+    EraOpener eras = new EraOpener(node.seams().random());
     OpenGroup opened =
         new OpenGroup(raft, machine, eras, room, node.config().raft().maxUnappliedBytes());
     open.put(id, opened);

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.recovery;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
@@ -56,10 +55,9 @@ public final class Recovery {
 
   /** Gives up lost groups, or resumes that. Returns the gids that still have no majority. */
   public List<Integer> run(RecoveryOrder order) throws IOException {
-    StatusResponse status = calls.controller(AdminClient::status);
-    List<Integer> stillLost = giveUp(order, status);
+    List<Integer> stillLost = giveUp(order, calls.controller(AdminClient::status));
     // SAFETY a-recovery-keeps-the-demotion: some shards would take writes beside the successor
-    if (stillLost.isEmpty() && status.getFeatureLevel() >= FeatureLevel.CLUSTER_ROLES) {
+    if (stillLost.isEmpty()) {
       calls.await(KeptDemotion.renew(seams.client().reservations())).ifPresent(listener::say);
     }
     return stillLost;

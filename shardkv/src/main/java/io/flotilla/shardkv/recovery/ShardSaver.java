@@ -128,9 +128,8 @@ final class ShardSaver {
             .build();
     for (BackupShard shard : opened.getShardsList()) {
       SavedShard copy = copyOf(replica, shard).setComplete(true).build();
-      // A node of release 0.6.0 does not say whether its replay has shifted the versions.
-      boolean isExact = !shard.getShifted() && (opened.hasLogEnd() || !shard.hasUnreadable());
-      OptionalLong version = isExact ? OptionalLong.of(shard.getVersion()) : OptionalLong.empty();
+      OptionalLong version =
+          shard.getShifted() ? OptionalLong.empty() : OptionalLong.of(shard.getVersion());
       offer(node, opened.getBackup(), new Copy(copy, version, replica));
     }
     for (BackupShard shard : opened.getPartialList()) {

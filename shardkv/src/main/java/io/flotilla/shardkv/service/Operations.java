@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
@@ -16,7 +15,6 @@ import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.gate.AppendGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
-import io.flotilla.shardkv.service.gate.LevelGate;
 import io.flotilla.shardkv.service.gate.ShardGate;
 import io.flotilla.shardkv.service.gate.Shortages;
 import io.flotilla.shardkv.service.gate.SpaceGate;
@@ -36,7 +34,6 @@ import io.flotilla.v1.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /**
  * Admits client calls to this node's groups. Owned by the loop.
@@ -74,25 +71,24 @@ public final class Operations {
       EventLoop loop, Meter meter, NodeState nodeState, GroupTime time, Shortages shortages) {
     WaitingRoom room = nodeState.room();
     Traffic traffic = nodeState.traffic();
-    IntSupplier level = nodeState::level;
+
     this.nodeState = nodeState;
     this.shortages = shortages;
     this.loop = loop;
     this.parked = room.queue(Reason.MOVE);
     this.shards = new ShardGate(parked, nodeState, admission);
-    this.appends = new AppendGate(admission, level);
+    this.appends = new AppendGate(admission);
     this.throttle = new WriteThrottle(loop, room, shortages.pressure(), meter, admission);
     this.space = new SpaceGate(shortages, admission, meter);
-    this.expiry =
-        new ExpiryGate(loop, time, level, meter, room.queue(Reason.EXPIRY), traffic, admission);
+    this.expiry = new ExpiryGate(loop, time, meter, room.queue(Reason.EXPIRY), traffic, admission);
     this.locks =
         new LockQueues(
             loop, room.queue(Reason.LOCK), meter, admission, expiry, nodeState::distanceNanos);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     Scans scans = new Scans(loop, nodeState);
-    this.reads = new Reads(loop, shards, expiry, scans, lockedReads, level);
+    this.reads = new Reads(loop, shards, expiry, scans, lockedReads, nodeState::level);
     this.followerReads = new FollowerReads(loop, scans, time, meter);
-    this.writes = new Writes(loop, expiry, admission, locks, space, appends, traffic, meter, level);
+    this.writes = new Writes(loop, expiry, admission, locks, space, appends, traffic, meter);
   }
 
   /** A replica was opened here. */
@@ -248,10 +244,7 @@ public final class Operations {
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
       return;
     }
-    // SAFETY new-calls-wait-for-level: an older replica would stop at the command
-    if (LevelGate.levelOf(request) > nodeState.level()) {
-      operation.complete(Refusals.unsupported(LevelGate.levelOf(request), nodeState.level()));
-    } else if (Intake.isRead(request)) {
+    if (Intake.isRead(request)) {
       admitRead(group, operation, now);
     } else {
       admitWrite(group, operation, mayDelay);
@@ -301,30 +294,16 @@ public final class Operations {
     writes.propose(group, operation, command);
   }
 
-  /**
-   * A transaction that keeps losing conflicts asks for priority when it reads its keys. Granting it
-   * proposes a {@link KvCommand.Settle}, so the request is ignored until the feature level allows
-   * transactions.
-   */
-  private boolean asksForPriority(Operation request) {
-    return request.getPriority() != 0
-        && request.hasGet()
-        && nodeState.level() >= FeatureLevel.TRANSACTIONS;
+  /** A transaction that keeps losing conflicts asks for priority when it reads its keys. */
+  private static boolean asksForPriority(Operation request) {
+    return request.getPriority() != 0 && request.hasGet();
   }
 
-  /**
-   * A get may also ask for priority on a list of keys, or renew the priority that it has. A node of
-   * an older release forwards both requests without checking the user's permissions for them. So
-   * each is ignored until the feature level shows that no such node is left.
-   */
+  /** A get may also renew the priority that it has. */
   private boolean passPriority(OpenGroup group, PendingOperation operation) {
-    Operation request = operation.request();
-    boolean isList =
-        request.getPriorityKeysCount() > 0 && nodeState.level() >= FeatureLevel.PRIORITY_LISTS;
-    if (request.getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL
-        && nodeState.level() >= FeatureLevel.PRIORITY_RENEWALS) {
-      locks.renewPriorities(request);
+    if (operation.request().getPriorityMillis() == TransactionLimits.PRIORITY_RENEWAL) {
+      locks.renewPriorities(operation.request());
     }
-    return locks.passGet(group, operation, isList);
+    return locks.passGet(group, operation);
   }
 }

@@ -202,7 +202,7 @@ final class Reads {
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
-    Part part = TransactionIntake.part(operation.request(), TimeBounds.UNKNOWN, level.getAsInt());
+    Part part = TransactionIntake.part(operation.request(), TimeBounds.UNKNOWN);
     LockIndex locks = group.machine().transactions().index();
     List<Lock> writers =
         part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();

@@ -95,7 +95,7 @@ public final class Scans {
 
   /** What a valid scan asks of the rows. */
   public PageQuery query(ScanRequest scan) {
-    KeyRange range = KeyRange.of(scan.getPrefix(), scan.getFrom(), scan.getTo(), nodeState.level());
+    KeyRange range = KeyRange.of(scan.getPrefix(), scan.getFrom(), scan.getTo());
     if (scan.getWithLockKeys()) {
       range = range.omittingLockKeys(false);
     }

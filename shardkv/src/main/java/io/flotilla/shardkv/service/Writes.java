@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
@@ -38,7 +37,6 @@ import io.flotilla.v1.Outcome;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntSupplier;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
 final class Writes {
@@ -50,7 +48,6 @@ final class Writes {
   private final AppendGate appends;
   private final Traffic traffic;
   private final Meter meter;
-  private final IntSupplier level;
 
   /** The groups that have gathered prepares in {@link #together}. */
   private final Set<PausableGroup> gathering = new LinkedHashSet<>();
@@ -65,10 +62,9 @@ final class Writes {
       SpaceGate space,
       AppendGate appends,
       Traffic traffic,
-      Meter meter,
-      IntSupplier level) {
+      Meter meter) {
     this.loop = loop;
-    this.level = level;
+
     this.space = space;
     this.appends = appends;
     this.traffic = traffic;
@@ -82,10 +78,9 @@ final class Writes {
   KvCommand command(OpenGroup group, PendingOperation operation, TimeBounds now) {
     Operation request = operation.request();
     if (request.hasReservedStep()) {
-      return ReservedCalls.command(request, level.getAsInt());
+      return ReservedCalls.command(request);
     }
-    // An older replica would record no checksum, and so differ from the others.
-    int check = level.getAsInt() >= FeatureLevel.REQUEST_CHECKS ? RequestChecks.of(request) : 0;
+    int check = RequestChecks.of(request);
     if (request.hasPut() && check == 0) {
       return hinted(group.machine(), Intake.command(request, now));
     }
@@ -96,9 +91,7 @@ final class Writes {
 
   /** A put must know the row that it replaces. One read at the leader serves all replicas. */
   private KvCommand hinted(KvMachine machine, KvCommand command) {
-    if (level.getAsInt() >= FeatureLevel.HEAD_HINTS
-        && command instanceof KvCommand.Mutate write
-        && write.change() instanceof Change.Put put) {
+    if (command instanceof KvCommand.Mutate write && write.change() instanceof Change.Put put) {
       Optional<HeadHint> hint =
           machine.reads().hint(write.shard(), write.key(), machine.applied().index());
       if (hint.isPresent()) {
@@ -123,8 +116,8 @@ final class Writes {
           };
       // An entry holds the votes of all its prepares at once, and each may have 1 MiB of values.
       boolean hasValues = !prepare.part().reads().isEmpty();
-      // SAFETY shared-prepares-wait-for-the-level: an older replica would stop at the command
-      if (level.getAsInt() >= FeatureLevel.SHARED_PREPARES && !hasValues) {
+
+      if (!hasValues) {
         proposeShared(group.raft(), operation, entry, then);
       } else {
         group.raft().propose(operation, entry, then);
@@ -182,19 +175,17 @@ final class Writes {
   private KvCommand undated(OpenGroup group, PendingOperation operation, TimeBounds now) {
     Operation request = operation.request();
     if (request.hasDeleteRange()) {
-      return RangeSteps.command(request, level.getAsInt());
+      return RangeSteps.command(request);
     }
     if (request.hasDecide()) {
-      KvCommand.Decide decide =
-          TransactionIntake.decide(request, operation.mayWaitForLock(), now, level.getAsInt());
+      KvCommand.Decide decide = TransactionIntake.decide(request, operation.mayWaitForLock(), now);
       boolean mustAbort =
           RestoreRefusals.mustAbort(group.machine(), request)
-              || locks.mustYield(operation, decide.part())
-              || expiry.missesHeldLease(group, decide.part(), now);
+              || locks.mustYield(operation, decide.part());
       return appends.bounded(group, operation, mustAbort ? decide.aborted() : decide);
     }
     return request.hasPrepare()
-        ? TransactionIntake.prepare(request, now, level.getAsInt())
+        ? TransactionIntake.prepare(request, now)
         : Intake.command(request, now);
   }
 

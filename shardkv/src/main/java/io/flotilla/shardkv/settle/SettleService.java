@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.settle;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.transaction.ExtendedValues;
@@ -129,7 +128,7 @@ final class SettleService {
    */
   private void propose(int gid, Batch batch, List<Optional<Verdict>> replies) {
     Optional<OpenGroup> group = nodeState.group(gid);
-    if (group.isEmpty() || nodeState.level() < FeatureLevel.TRANSACTIONS) {
+    if (group.isEmpty()) {
       answer(batch, 0, List.of());
       return;
     }

@@ -32,13 +32,12 @@ final class HistoryRead {
   /** The next change of the poll's shard number {@code index}. */
   private record Next(int index, long address) {}
 
-  HistoryRead(
-      History history, Poll poll, int level, WatchStats stats, PollResponse.Builder response) {
+  HistoryRead(History history, Poll poll, WatchStats stats, PollResponse.Builder response) {
     this.history = history;
     this.poll = poll;
     this.stats = stats;
     this.key = poll.request.getKey().toByteArray();
-    this.omitsLockKeys = poll.omitsLockKeys(level);
+    this.omitsLockKeys = poll.omitsLockKeys();
     this.response = response;
   }
 

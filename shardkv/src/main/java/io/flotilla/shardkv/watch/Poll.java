@@ -84,11 +84,11 @@ final class Poll {
     return version > 0 && (isSameEpoch ? version <= positions[0] : version == positions[0]);
   }
 
-  /** Whether the changes of locks' keys are left out at this feature level. */
-  boolean omitsLockKeys(int level) {
+  /** Whether the changes of locks' keys are left out . */
+  boolean omitsLockKeys() {
     return request.getIsPrefix()
         && !request.getWithLockKeys()
-        && LockKeys.areLeftOut(request.getKey(), level);
+        && !LockKeys.areAskedFor(request.getKey());
   }
 
   /** Whether it gets the changes of pages. Its rights cover them only if it is for all keys. */

@@ -90,7 +90,7 @@ final class Polls {
     PollResponse.Builder response = responseFrom(replica);
     Optional<Topic> topic =
         replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
-    HistoryRead read = new HistoryRead(history, poll, nodeState.level(), stats, response);
+    HistoryRead read = new HistoryRead(history, poll, stats, response);
     if (!poll.request.getIsPrefix()
         && topic.isPresent()
         && topic.get().lists(poll.positions[0])
@@ -118,7 +118,7 @@ final class Polls {
   private PollResponse responseOf(Poll poll, List<StoredRun> runs) {
     Optional<WatchedReplica> replica = replicaOf(poll);
     PollResponse.Builder response = responseFrom(replica);
-    runs.forEach(new HistoryRead(history, poll, nodeState.level(), stats, response)::readRun);
+    runs.forEach(new HistoryRead(history, poll, stats, response)::readRun);
     for (int i = 0; i < poll.positions.length; i++) {
       describe(poll.shard(i), poll.positions[i], replica, response);
     }

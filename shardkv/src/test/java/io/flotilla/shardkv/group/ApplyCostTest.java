@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ApplyBatch;
 import io.flotilla.raft.Entry;
@@ -171,7 +170,6 @@ final class ApplyCostTest {
               loop,
               loop,
               StoreSizes.DEFAULT,
-              () -> FeatureLevel.LATEST,
               simulation.meter()),
           "store");
     } catch (Exception broken) {

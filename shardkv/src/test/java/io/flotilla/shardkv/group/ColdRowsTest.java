@@ -6,7 +6,6 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ApplyBatch;
@@ -62,7 +61,6 @@ class ColdRowsTest {
             fileLoop,
             readLoop,
             StoreSizes.DEFAULT,
-            () -> FeatureLevel.LATEST,
             simulation.meter());
     try {
       return new KvMachine(GROUP, SortedFileStore.open(seams, "store"), MoveSizes.DEFAULT);

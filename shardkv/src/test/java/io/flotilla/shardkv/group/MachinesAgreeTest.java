@@ -5,7 +5,6 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
@@ -103,14 +102,7 @@ class MachinesAgreeTest {
 
   private KvStore files() throws Exception {
     return SortedFileStore.open(
-        new StoreSeams(
-            FileDisk.open(directory),
-            loop,
-            loop,
-            loop,
-            StoreSizes.DEFAULT,
-            () -> FeatureLevel.LATEST,
-            Meter.NONE),
+        new StoreSeams(FileDisk.open(directory), loop, loop, loop, StoreSizes.DEFAULT, Meter.NONE),
         "g");
   }
 

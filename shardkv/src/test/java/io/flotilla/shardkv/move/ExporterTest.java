@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.call.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
@@ -66,7 +65,6 @@ class ExporterTest {
           new GroupCalls(loop, new Questions(), 1_000_000_000L),
           Meter.NONE,
           new CopyLimit(loop),
-          () -> FeatureLevel.THIRD,
           new LoneReplica(),
           () -> oldMaps++,
           stuck::add,

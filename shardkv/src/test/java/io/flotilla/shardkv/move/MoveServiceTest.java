@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -132,16 +131,15 @@ class MoveServiceTest {
   }
 
   @Test
-  void aPieceTravelsPackedFromItsLevelOnAndIsLoggedUnpacked() {
+  void aPieceTravelsPackedAndIsLoggedUnpacked() {
     KvCommand.Piece piece = pieceWith(ByteString.copyFromUtf8("{\"quantity\":1},".repeat(4_000)));
     PieceRequest request = MoveMessages.toProto(piece);
-    ByteString packed = PackedPieces.pack(request, FeatureLevel.FOURTH).toByteString();
+    ByteString packed = PackedPieces.pack(request).toByteString();
 
     ask("Piece", packed);
 
     assertThat(packed.size()).isLessThan(request.getSerializedSize() / 10);
     assertThat(group.uncommitted()).containsExactly(KvCommandCodec.encode(piece));
-    assertThat(PackedPieces.pack(request, FeatureLevel.THIRD)).isEqualTo(request);
   }
 
   @Test
@@ -150,13 +148,13 @@ class MoveServiceTest {
     new SplittableRandom(1).nextBytes(noise);
     PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(noise)));
 
-    assertThat(PackedPieces.pack(request, FeatureLevel.FOURTH)).isEqualTo(request);
+    assertThat(PackedPieces.pack(request)).isEqualTo(request);
   }
 
   @Test
   void aPackedPieceThatLiesAboutItsSizeIsRefused() {
     PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(new byte[50_000])));
-    byte[] packed = PackedPieces.pack(request, FeatureLevel.FOURTH).getPacked().toByteArray();
+    byte[] packed = PackedPieces.pack(request).getPacked().toByteArray();
 
     for (int length : new int[] {Integer.MAX_VALUE - 16, -1, 1_000, 60_000}) {
       ByteString lie = ByteString.copyFrom(ByteBuffer.wrap(packed).putInt(0, length));

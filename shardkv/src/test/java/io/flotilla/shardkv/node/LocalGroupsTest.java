@@ -3,7 +3,6 @@ package io.flotilla.shardkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -296,7 +295,6 @@ class LocalGroupsTest {
                 access.seams().fileLoop(),
                 access.seams().readLoop(),
                 StoreSizes.DEFAULT,
-                () -> FeatureLevel.LATEST,
                 access.seams().meter()),
             new WaitingRoom(access.seams().loop()),
             new LocalGroups.Listener() {

@@ -68,7 +68,8 @@ final class RecoveryAssessmentTest {
 
   @Test
   void aReplicaThatItsNodeCannotOpenIsNotGivenUp() {
-    heard.put(2, voters -> new ReplicaState(5, 1, false, 0, 0, 0, 0, 0, List.of(), List.of()));
+    heard.put(
+        2, voters -> new ReplicaState(5, 1, false, 0, 0, 0, 0, 0, List.of(), List.of(), false));
     RecoveryOrder order = new RecoveryOrder(List.of(), Optional.empty(), true, 1);
 
     assertThatThrownBy(() -> Preconditions.choose(order, List.of(assessment(3))))
@@ -80,7 +81,17 @@ final class RecoveryAssessmentTest {
         node,
         voters ->
             new ReplicaState(
-                5, incarnation, isLeader, term, term, last, last - 1, node, voters, List.of()));
+                5,
+                incarnation,
+                isLeader,
+                term,
+                term,
+                last,
+                last - 1,
+                node,
+                voters,
+                List.of(),
+                false));
   }
 
   private RecoveryAssessment assessment(int voters) {

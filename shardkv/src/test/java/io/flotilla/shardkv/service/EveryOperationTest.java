@@ -8,11 +8,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.rules.command.KvCommand;
-import io.flotilla.shardkv.service.gate.LevelGate;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.sim.SimEventLoop;
@@ -34,29 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * each one's entry in {@link OperationTable} is true.
  */
 final class EveryOperationTest {
-  /** The level of each write that has been released. */
-  private static final Map<String, Integer> RELEASED =
-      Map.of(
-          "put",
-          1,
-          "append",
-          1,
-          "delete",
-          1,
-          "compare_and_set",
-          1,
-          "put_if_version",
-          1,
-          "delete_if_version",
-          3,
-          "increment",
-          3,
-          "put_with",
-          3,
-          "touch",
-          3,
-          "lease",
-          3);
 
   private static final Map<JavaType, List<?>> EXTREMES =
       Map.of(
@@ -94,14 +69,6 @@ final class EveryOperationTest {
         .map(method -> method.getInputType().getName())
         .as("the requests of the service Kv")
         .containsOnlyOnce(field(write).getMessageType().getName());
-  }
-
-  @ParameterizedTest
-  @MethodSource("writes")
-  void keepsItsReleasedLevelOrWaitsForTheLatest(String write) {
-    assertThat(LevelGate.levelOf(sample(write)))
-        .as("an older replica would stop at its command")
-        .isEqualTo(RELEASED.getOrDefault(write, FeatureLevel.LATEST));
   }
 
   /** The calls find no key, a key at version 1, and a key at a later version. */

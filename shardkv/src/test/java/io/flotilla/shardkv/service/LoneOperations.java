@@ -11,23 +11,25 @@ import io.flotilla.shardkv.service.gate.Shortages;
 import io.flotilla.shardkv.service.replica.NodeState;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
-import java.util.function.IntSupplier;
 
 /** The operations of a node that trusts one clock, and whose disk always has room. */
 public final class LoneOperations {
   private LoneOperations() {}
 
-  /** At the latest feature level, with the loop's clock for the wall time. */
+  /** With the loop's clock for the wall time. */
   public static Operations on(EventLoop loop) {
-    return on(
-        loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> loop.nanoTime() / 1_000_000, () -> 0);
+    return on(loop, Meter.NONE, () -> loop.nanoTime() / 1_000_000, () -> 0);
   }
 
   public static Operations on(
-      EventLoop loop, Meter meter, IntSupplier level, WallClock clock, DoubleSupplier pressure) {
+      EventLoop loop, Meter meter, WallClock clock, DoubleSupplier pressure) {
     Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
     return new Operations(
-        loop, meter, new NodeState(loop, meter, level, () -> 0), new OneClock(clock), room);
+        loop,
+        meter,
+        new NodeState(loop, meter, () -> FeatureLevel.LATEST, () -> 0),
+        new OneClock(clock),
+        room);
   }
 
   private record OneClock(WallClock clock) implements GroupTime {

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
@@ -44,8 +43,7 @@ class OperationsTest {
   private final SimEventLoop loop = simulation.node("node").loop("main");
   private final SimMeter meter = new SimMeter();
   private double pressure;
-  private final Operations operations =
-      LoneOperations.on(loop, meter, () -> FeatureLevel.LATEST, () -> 0, () -> pressure);
+  private final Operations operations = LoneOperations.on(loop, meter, () -> 0, () -> pressure);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final ShardMap empty = ShardMap.empty(SHARDS);
   private final int shard = empty.shardOf(KEY);

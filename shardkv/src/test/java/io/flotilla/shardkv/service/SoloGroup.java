@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ApplyBatch;
 import io.flotilla.raft.ChangeResult;
@@ -74,8 +73,8 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   }
 
   public OpenGroup open(WaitingRoom room, long logBytesMax) {
-    EraOpener noEras = new EraOpener(() -> FeatureLevel.FOURTH, new SplittableRandom(1));
-    return new OpenGroup(this, machine, noEras, room, logBytesMax);
+    EraOpener eras = new EraOpener(new SplittableRandom(1));
+    return new OpenGroup(this, machine, eras, room, logBytesMax);
   }
 
   public KvMachine machine() {

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.rules.command.KvCommand;
@@ -30,7 +29,7 @@ final class WriteTurnsTest {
   private final SimEventLoop loop = simulation.node("node").loop("main");
   private double pressure;
   private final Operations operations =
-      LoneOperations.on(loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> 1_000, () -> pressure);
+      LoneOperations.on(loop, Meter.NONE, () -> 1_000, () -> pressure);
   private final SoloGroup log = new SoloGroup(1, loop);
   private final List<Sender> answered = new ArrayList<>();
 

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
@@ -46,7 +45,7 @@ final class HistoryReadTest {
     Poll poll = new Poll(request, due -> {});
     PollResponse.Builder response = PollResponse.newBuilder();
 
-    new HistoryRead(history, poll, FeatureLevel.LATEST, new WatchStats(), response).readAll();
+    new HistoryRead(history, poll, new WatchStats(), response).readAll();
 
     assertThat(poll.positions).containsExactly(10, 5);
     assertThat(response.getChangesCount()).isEqualTo(15);

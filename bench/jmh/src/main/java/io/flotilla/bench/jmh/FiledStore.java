@@ -1,7 +1,6 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
@@ -67,8 +66,7 @@ final class FiledStore implements AutoCloseable {
     InlineLoop loop = new InlineLoop();
     FileDisk disk = FileDisk.open(scratch.directory());
     StoreSizes sizes = StoreSizes.DEFAULT.compressing(true);
-    StoreSeams seams =
-        new StoreSeams(disk, loop, loop, loop, sizes, () -> FeatureLevel.LATEST, Meter.NONE);
+    StoreSeams seams = new StoreSeams(disk, loop, loop, loop, sizes, Meter.NONE);
     // Filters and blocks have a server's memory, but rows that are in files too have none.
     return SortedFileStore.open(
         new StoreSeams(
@@ -83,7 +81,6 @@ final class FiledStore implements AutoCloseable {
             seams.mapped(),
             seams.cache(),
             seams.turns(),
-            seams.level(),
             Meter.NONE),
         "group");
   }

@@ -1,7 +1,6 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.raft.ApplyBatch;
@@ -82,7 +81,6 @@ final class ServingMachine implements AutoCloseable {
                 loop,
                 loop,
                 StoreSizes.DEFAULT,
-                () -> FeatureLevel.LATEST,
                 Meter.NONE),
             "group"),
         MoveSizes.DEFAULT);

@@ -154,7 +154,7 @@ public final class DrillRun {
               meter,
               guest.flatMap(Guest::loan),
               settings.isStrict());
-      guest.flatMap(Guest::warning).ifPresent(context::warn);
+
       load.start(context);
       boolean isWhole = attempt(context, () -> play(context, operator, load));
       context.load().abandon();

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReplicaDigest;
 import io.flotilla.client.ScanPage;
 import java.util.List;
@@ -32,7 +33,12 @@ final class FinalChecks {
     do {
       Optional<ByteString> after = next;
       ScanPage page =
-          context.ask(() -> client.scan(ByteString.copyFromUtf8(prefix), PAGE_ROWS, after));
+          context.ask(
+              () ->
+                  client.scan(
+                      Range.prefix(ByteString.copyFromUtf8(prefix))
+                          .pageSize(PAGE_ROWS)
+                          .after(after.orElse(ByteString.EMPTY))));
       for (ScanPage.Row row : page.rows()) {
         rows.put(row.key().toStringUtf8(), row.value().value().toStringUtf8());
       }

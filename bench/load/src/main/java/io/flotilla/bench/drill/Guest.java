@@ -1,10 +1,10 @@
 package io.flotilla.bench.drill;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.PlacementResponse;
@@ -38,17 +38,13 @@ final class Guest implements AutoCloseable {
   /** A busy cluster gets this long. One that is down fails the scan before, which is sooner. */
   private static final Duration DELETE_MAX = Duration.ofMinutes(2);
 
-  private static final String OLD_LEVEL =
-      "below feature level 7, shards that you have placed move too, and moved shards may count as"
-          + " placed by hand until 'ctl placement enable'";
-
   private final FlotillaClient client;
   private final Consumer<String> progress;
   private final ScheduledExecutorService beats = Executors.newSingleThreadScheduledExecutor();
   private final ShardMap before;
   private final Optional<ShardLoan> loan;
   private final RunRecord record;
-  private Optional<String> warning = Optional.empty();
+
   private boolean isRecorded;
 
   /**
@@ -77,17 +73,7 @@ final class Guest implements AutoCloseable {
     if (placement.getEnabled() && placement.getPaused()) {
       throw new UnfitCluster("placement is paused, which also pauses a drill's shard moves");
     }
-    if (placement.getEnabled()
-        && client.admin().status().join().getFeatureLevel() < FeatureLevel.MANUAL_SHARDS) {
-      warning = Optional.of(OLD_LEVEL);
-      progress.accept("warning: " + OLD_LEVEL);
-    }
     return new ShardLoan(new RetryingAdmin(client.admin()), placement.getManualGroupsList(), seed);
-  }
-
-  /** What the drill may leave changed on this cluster. */
-  Optional<String> warning() {
-    return warning;
   }
 
   String prefix() {
@@ -207,7 +193,12 @@ final class Guest implements AutoCloseable {
   }
 
   private ScanPage page(String prefix, Optional<ByteString> after) {
-    return client.scan(ByteString.copyFromUtf8(prefix), PAGE_ROWS, after).join();
+    return client
+        .scan(
+            Range.prefix(ByteString.copyFromUtf8(prefix))
+                .pageSize(PAGE_ROWS)
+                .after(after.orElse(ByteString.EMPTY)))
+        .join();
   }
 
   @Override

@@ -93,7 +93,7 @@ final class ManualSteps {
   }
 
   private void read() {
-    // TextLines reads ahead to detect the encoding, so it would record the steps too late.
+
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
     try {

@@ -71,14 +71,11 @@ public final class Baseline {
       }
       for (JsonNode run : runs) {
         requireFit(run, options);
-        Optional<String> difference = EarlierWork.difference(run, results, load);
-        if (difference.isPresent()) {
+        if (run.path(ResultJson.WORK_FIELD).asInt() != ResultJson.WORK_VERSION) {
           throw new IllegalArgumentException(
               "release "
                   + run.path("release").asText()
-                  + " "
-                  + difference.get()
-                  + "; save a new baseline");
+                  + " counted other work as an operation; save a new baseline");
         }
       }
     }
@@ -178,7 +175,7 @@ public final class Baseline {
       doubts.add("a run of under " + SECONDS_MIN + " s hides noise, so the interval is too short");
     }
     warnings(run).forEach(warning -> doubts.add("in the baseline " + warning));
-    EarlierWork.doubt(run, result).ifPresent(doubts::add);
+
     return doubts;
   }
 

@@ -8,10 +8,15 @@ import java.util.stream.Stream;
 
 /** Turns the trials of clients with these settings into the JSON that a {@link Baseline} reads. */
 public record ResultJson(Protocol protocol, int connections) {
+  /** Counts the changes in what an operation does. Releases before 0.9 did less, and lack it. */
+  static final String WORK_FIELD = "work_version";
+
+  static final int WORK_VERSION = 2;
+
   public ObjectNode of(Trial trial, Findings findings, Origin origin) {
     ObjectNode result = trial.report().json();
     result.setAll(load(trial.load()));
-    result.put(EarlierWork.FIELD, EarlierWork.VERSION);
+    result.put(WORK_FIELD, WORK_VERSION);
     result.put("client_busy_percent", Math.round(100 * trial.client().thread()));
     result.put("missed", trial.report().missed());
     result.put("warmup", trial.warmUp().end().name().toLowerCase(Locale.ROOT));
@@ -31,7 +36,7 @@ public record ResultJson(Protocol protocol, int connections) {
 
   /**
    * The fields in which two comparable results agree. They have the names of their options. The
-   * name of a preset stands for its mix and its distribution, which the results of 0.7 do not have.
+   * name of a preset stands for its mix and its distribution.
    */
   ObjectNode load(LoadConfig load) {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("workload", load.workload().word());

@@ -23,7 +23,6 @@
  * Findings, Conclusion, LoadPage    all results; their verdict; both as HTML
  * ├ Trial, LoadReport, ClientUse    one measured load; its figures; how busy the client was
  * └ Baseline, ResultJson, Host      compares with saved results; their form; where they ran
- *   └ EarlierWork                   whether an earlier release did the same work
  * </pre>
  */
 package io.flotilla.bench.load;

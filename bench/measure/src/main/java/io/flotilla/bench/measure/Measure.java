@@ -148,7 +148,7 @@ public final class Measure implements Callable<Integer> {
   private static int refuse(Exception wrong) {
     if (wrong instanceof UnmatchedArgumentException words && !words.isUnknownOption()) {
       String name = words.getUnmatched().get(0);
-      Text.say("bench/run: there is no part %s; use %s", name, Part.replacementOf(name));
+      Text.say("bench/run: there is no part %s; use one of %s", name, List.of(Part.values()));
       return USAGE;
     }
     return fail(USAGE, wrong);

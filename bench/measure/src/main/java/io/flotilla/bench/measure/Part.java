@@ -29,26 +29,6 @@ enum Part {
     return EnumSet.complementOf(EnumSet.of(IGNITE, LARGE, JMH));
   }
 
-  /** What answers the question of a part that earlier releases had. */
-  static String replacementOf(String name) {
-    return switch (name) {
-      case "peers" -> "`bench/run millions redis`";
-      case "transactions" -> "`bench/run millions`";
-      case "release" -> "`bench/run millions --previous DIR`";
-      case "moves" -> "`bench/run bulk events`";
-      case "clients" -> "`flotilla bench --connections N`";
-      case "sizes" -> "`flotilla bench --value-bytes SIZE`";
-      case "tls" -> "`flotilla bench` on a cluster with TLS";
-      case "check" -> "ComparisonTest";
-      case "blocking" -> "`bench/run millions`, whose single calls are those of one thread";
-      case "watches" -> "WatchTest";
-      case "locks" -> "CoordinationTest";
-      case "cuts" -> "TransactionCostTest and `bench/run fleet`";
-      case "neighbours" -> "NeighbourTest and WornStoreTest";
-      default -> "one of " + List.of(values());
-    };
-  }
-
   /** Measures, and adds the results to {@code section}. */
   void measure(Testbed testbed, Section section) throws Exception {
     switch (this) {

@@ -1,7 +1,6 @@
 package io.flotilla.base.shard;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -63,16 +62,5 @@ public final class LockKeys {
     String text = prefix.toString(StandardCharsets.ISO_8859_1);
     int markAt = text.lastIndexOf(MARK);
     return markAt > 0 && AFTER_MARK.matcher(text.substring(markAt + MARK.length())).matches();
-  }
-
-  /**
-   * Whether a call on the keys with {@code prefix} leaves those of locks out.
-   *
-   * <p>Range deletes and the compares of ranges are replicated, so they need the fifth feature
-   * level. Scans and watches wait for it too, because a compare must count what a scan has found,
-   * and a watch must report its removal.
-   */
-  public static boolean areLeftOut(ByteString prefix, int level) {
-    return level >= FeatureLevel.HIDDEN_LOCK_KEYS && !areAskedFor(prefix);
   }
 }

@@ -3,7 +3,6 @@ package io.flotilla.base.text;
 import com.google.common.base.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -21,7 +20,7 @@ public final class TextLines {
   private static final byte[] MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
 
   private final InputStream in;
-  private final Optional<Charset> encoding;
+
   private final boolean isRaw;
   private byte[] buffer = new byte[1 << 16];
   private int start;
@@ -30,41 +29,27 @@ public final class TextLines {
   private byte separator = '\n';
   private long line;
 
-  private TextLines(InputStream in, Optional<Charset> encoding, boolean isRaw) {
+  private TextLines(InputStream in, boolean isRaw) {
     this.in = in;
-    this.encoding = encoding;
+
     this.isRaw = isRaw;
   }
 
-  /** Reads UTF-8, or the encoding that a byte order mark declares. */
-  public static TextLines of(InputStream in) throws IOException {
-    return of(in, Optional.empty());
-  }
-
-  /** Reads the encoding that a byte order mark declares, else {@code named}, else UTF-8. */
-  public static TextLines of(InputStream in, Optional<Charset> named) throws IOException {
-    PeekedStream source = new PeekedStream(in);
-    Signature signature = source.peek();
-    signature.refuseBinary();
-    Optional<Charset> encoding = signature.declared().or(() -> named);
-    Charset charset = encoding.orElse(StandardCharsets.UTF_8);
-    if (!charset.equals(StandardCharsets.UTF_8)) {
-      return new TextLines(new Utf8Stream(source, charset), encoding, false);
-    }
-    signature.refuseUnmarked();
-    return new TextLines(source, encoding, false);
+  /** Reads UTF-8. */
+  public static TextLines of(InputStream in) {
+    return new TextLines(in, false);
   }
 
   /** Splits at LF and changes nothing. */
   public static TextLines raw(InputStream in) {
-    return new TextLines(in, Optional.empty(), true);
+    return new TextLines(in, true);
   }
 
   /** The next line, which must be valid text; empty after the last. */
   public Optional<String> next() throws IOException {
     Optional<byte[]> found = nextBytes();
-    if (found.isPresent() && encoding.isEmpty()) {
-      requireText(found.get());
+    if (found.isPresent() && !Utf8.isWellFormed(found.get())) {
+      throw new TextException(line, "not UTF-8: save the file as UTF-8 text");
     }
     return found.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
@@ -78,7 +63,7 @@ public final class TextLines {
     return found;
   }
 
-  /** The next line. It can hold any bytes unless an encoding was declared or named. */
+  /** The next line. It can hold any bytes. */
   public Optional<byte[]> nextBytes() throws IOException {
     if (start == end && !fill()) {
       return Optional.empty();
@@ -95,11 +80,7 @@ public final class TextLines {
     int from = start;
     int to = start + length;
     start = Math.min(end, to + 1);
-    byte[] found = isRaw ? Arrays.copyOfRange(buffer, from, to) : content(from, to);
-    if (encoding.isPresent()) {
-      requireText(found);
-    }
-    return Optional.of(found);
+    return Optional.of(isRaw ? Arrays.copyOfRange(buffer, from, to) : content(from, to));
   }
 
   /** The number of the line that was returned last; the first is 1. */
@@ -117,13 +98,6 @@ public final class TextLines {
       to--;
     }
     return Arrays.copyOfRange(buffer, from, to);
-  }
-
-  private void requireText(byte[] bytes) throws TextException {
-    if (!Utf8.isWellFormed(bytes)) {
-      throw new TextException(
-          line, "not " + encoding.orElse(StandardCharsets.UTF_8) + ": save the file as UTF-8");
-    }
   }
 
   /** The bytes up to the line's end or the file's end, or one more than the bound. */

@@ -39,7 +39,7 @@ public final class Pem {
 
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
   private static final String CONVERT =
-      "it is not in PEM format; 'openssl x509' and 'openssl pkey' convert DER,"
+      "it is not PEM in plain ASCII; 'openssl x509' and 'openssl pkey' convert DER,"
           + " and 'openssl pkcs12 -nodes' converts PKCS #12";
 
   private record Block(String label, String body) {
@@ -209,8 +209,8 @@ public final class Pem {
       if (bytes.length > FILE_BYTES_MAX) {
         throw new TlsFileException(file, "is above 1 MiB, too large for a certificate or key");
       }
-      // PEM is ASCII, so this also reads the UTF-16 that PowerShell writes.
-      return new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[\\x00\\r]", "");
+
+      return new String(bytes, StandardCharsets.ISO_8859_1).replace("\r", "");
     } catch (IOException failure) {
       throw unreadable(file, failure);
     }

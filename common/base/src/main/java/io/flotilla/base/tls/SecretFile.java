@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextLines;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,6 +21,9 @@ public record SecretFile(String name, Path path) {
   private static final int BYTES_MAX = 4096;
   private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\ufeff");
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\t]]");
+
+  private static final Pattern UTF_16 =
+      Pattern.compile("(?:\u00ff\u00fe|\u00fe\u00ff)?\0?(?:[^\0]\0){4,}+[^\0]?");
 
   /** A login that reads this file now, and again when it is refused. A pipe is read only once. */
   public Authorization login(Function<ByteString, String> header) {
@@ -61,6 +65,9 @@ public record SecretFile(String name, Path path) {
     if (content.size() > BYTES_MAX) {
       throw unusable("is too large for a secret");
     }
+    if (UTF_16.matcher(content.toString(StandardCharsets.ISO_8859_1)).matches()) {
+      throw unusable("is in UTF-16; save it as UTF-8");
+    }
     return onlyLine(content).orElseGet(() -> trimmed(content));
   }
 
@@ -68,7 +75,7 @@ public record SecretFile(String name, Path path) {
     return new TlsFileException("the file of " + name + " " + problem);
   }
 
-  /** Editors add empty lines, and PowerShell writes UTF-16. */
+  /** Editors add empty lines. */
   private static Optional<ByteString> onlyLine(ByteString content) {
     try {
       TextLines lines = TextLines.of(content.newInput());

@@ -4,7 +4,6 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +22,7 @@ final class LockKeysTest {
   void aKeyOfAnyNameIsKnownAndItsQueueAsksForIt(String name) {
     ByteString queue = LockKeys.prefixOf(name);
     assertThat(LockKeys.is(queue.concat(copyFromUtf8("9007199254740993")))).isTrue();
-    assertThat(LockKeys.areLeftOut(queue, FeatureLevel.LATEST)).isFalse();
+    assertThat(LockKeys.areAskedFor(queue)).isTrue();
   }
 
   @ParameterizedTest
@@ -49,10 +48,8 @@ final class LockKeysTest {
   void aPrefixAsksFromTheWordLockOn() {
     for (int size = 0; size <= RELEASED.length(); size++) {
       ByteString prefix = copyFromUtf8(RELEASED.substring(0, size));
-      assertThat(LockKeys.areLeftOut(prefix, FeatureLevel.FIFTH))
-          .isEqualTo(size < "report/{lock".length());
-      assertThat(LockKeys.areLeftOut(prefix, FeatureLevel.FOURTH)).isFalse();
+      assertThat(LockKeys.areAskedFor(prefix)).isEqualTo(size >= "report/{lock".length());
     }
-    assertThat(LockKeys.areLeftOut(copyFromUtf8("a/{lockers}/"), FeatureLevel.FIFTH)).isTrue();
+    assertThat(LockKeys.areAskedFor(copyFromUtf8("a/{lockers}/"))).isFalse();
   }
 }

@@ -12,34 +12,29 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every way to save a text gives the same lines, or an error with the cause and the line. */
 final class TextLinesTest {
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void encodingsAndLineEndsGiveTheSameLines(String encoding) throws IOException {
+  @Test
+  void lineEndsGiveTheSameLines() throws IOException {
     List<String> lines =
         List.of("\u010a\u0d0a", "", "x\ud83d\udea2".repeat(30_000), "\ufffd\u2028");
     for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
       String text = "\ufeff" + String.join(end, lines);
-      assertThat(read(text.getBytes(encoding))).isEqualTo(lines);
-      assertThat(read((text + end).getBytes(encoding))).isEqualTo(lines);
+      assertThat(read(text.getBytes(UTF_8))).isEqualTo(lines);
+      assertThat(read((text + end).getBytes(UTF_8))).isEqualTo(lines);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-32LE,true"})
-  void aLineOfAPipeIsReturnedBeforeMoreArrives(String encoding, boolean hasMark)
-      throws IOException {
+  @ValueSource(booleans = {false, true})
+  void aLineOfAPipeIsReturnedBeforeMoreArrives(boolean hasMark) throws IOException {
     Queue<byte[]> written = new ArrayDeque<>();
     InputStream pipe =
         new InputStream() {
@@ -55,13 +50,13 @@ final class TextLinesTest {
                 - offset;
           }
         };
-    written.add((hasMark ? "\ufeffco" : "co").getBytes(encoding));
-    written.add("unt\r\n".getBytes(encoding));
+    written.add((hasMark ? "\ufeffco" : "co").getBytes(UTF_8));
+    written.add("unt\r\n".getBytes(UTF_8));
 
     TextLines lines = TextLines.of(pipe);
 
     assertThat(lines.next()).contains("count");
-    written.add("get a\n".getBytes(encoding));
+    written.add("get a\n".getBytes(UTF_8));
     assertThat(lines.next()).contains("get a");
   }
 
@@ -80,27 +75,8 @@ final class TextLinesTest {
   void invalidBytesAreNamedByLine() {
     assertThatThrownBy(() -> read("a\n\u00fc\n".getBytes(ISO_8859_1)))
         .hasMessageStartingWith("line 2: not UTF-8");
-    byte[] whole = "\ufeffa\nb\nc".getBytes(UTF_16LE);
-    assertThatThrownBy(() -> read(Arrays.copyOf(whole, whole.length - 1)))
-        .hasMessageStartingWith("line 3: not UTF-16LE");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void wideEncodingWithoutAMarkIsRefused(String encoding) {
-    assertThatThrownBy(() -> read("\u6e2f\t1\n".getBytes(encoding)))
-        .hasMessageContaining(encoding + " without a byte order mark");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "1f8b0800,gzip",
-    "28b52ffd04,zstd",
-    "425a6839314159265359,bzip2",
-    "504b030414,workbook"
-  })
-  void binaryFormatIsNamed(String hex, String format) {
-    assertThatThrownBy(() -> read(HexFormat.of().parseHex(hex))).hasMessageContaining(format);
+    assertThatThrownBy(() -> read("\ufeffa\nb".getBytes(UTF_16LE)))
+        .hasMessageStartingWith("line 1: not UTF-8");
   }
 
   @Test

@@ -103,7 +103,7 @@ public final class KeyPriorities {
    * @param runNanos how long a run and its commit take
    */
   public CompletableFuture<?> take(List<ByteString> keys, long runNanos, BooleanSupplier isOver) {
-    List<ByteString> first = keys.stream().distinct().limit(TransactionLimits.KEYS_MAX).toList();
+    List<ByteString> first = keys.stream().distinct().limit(TransactionLimits.BATCH_KEYS).toList();
     return take(new Used(first, List.of()), runNanos, isOver);
   }
 
@@ -158,24 +158,9 @@ public final class KeyPriorities {
               any ->
                   isOver.getAsBoolean()
                       ? CompletableFuture.completedFuture(false)
-                      : askForAll(keys, millis, isOver));
+                      : ask(keys, millis, false).thenApply(answer -> false));
     }
     return taken;
-  }
-
-  /** Below feature level 6, a node acts only on the first key of a request. */
-  private CompletableFuture<Boolean> askForAll(
-      List<PriorityKey> keys, int millis, BooleanSupplier isOver) {
-    return ask(keys, millis, false)
-        .thenCompose(
-            answer ->
-                inTurn(
-                    keys.stream()
-                        .skip(answer.hasHasPriority() ? keys.size() : 1)
-                        .map(List::of)
-                        .toList(),
-                    millis,
-                    isOver));
   }
 
   /** Divides the keys wherever the group changes. */
@@ -204,7 +189,7 @@ public final class KeyPriorities {
 
   private static List<List<PriorityKey>> inRequests(Collection<List<PriorityKey>> lists) {
     return lists.stream()
-        .flatMap(keys -> Lists.partition(keys, TransactionLimits.KEYS_MAX).stream())
+        .flatMap(keys -> Lists.partition(keys, TransactionLimits.BATCH_KEYS).stream())
         .toList();
   }
 
@@ -261,8 +246,7 @@ public final class KeyPriorities {
   private CompletableFuture<?> release() {
     List<PriorityKey> keys = new Used(List.copyOf(held), List.of()).inOrder();
     held.clear();
-    return Futures.all(
-        byGroup(keys).stream().map(each -> askForAll(each, 0, () -> false)).toList());
+    return Futures.all(byGroup(keys).stream().map(each -> ask(each, 0, false)).toList());
   }
 
   /**

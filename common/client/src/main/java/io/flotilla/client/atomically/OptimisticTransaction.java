@@ -380,7 +380,7 @@ public final class OptimisticTransaction<T> {
       timeFunction();
       Transaction transaction = Transaction.when(reads.compares()).then(writes);
       // A small commit is only slow if it waits for another run, which may be waiting for this one.
-      if (priorities.needsExtensions() && isSmall(transaction)) {
+      if (priorities.needsExtensions() && TransactionLimits.isSmall(transaction.request())) {
         extensions.endAt(startNanos + lastFunctionNanos);
       }
       CompletableFuture<TransactionResult> commit = send(priorities.pass(transaction));
@@ -433,11 +433,6 @@ public final class OptimisticTransaction<T> {
 
   private static boolean isRetrySafe(Throwable failure) {
     return Futures.causeOf(failure) instanceof FlotillaException known && known.isRetrySafe();
-  }
-
-  private static boolean isSmall(Transaction commit) {
-    return !TransactionLimits.isOfNode(commit.request())
-        && !TransactionLimits.isLarge(commit.request());
   }
 
   private CompletableFuture<TransactionResult> send(Transaction commit) {

@@ -14,7 +14,6 @@ import io.flotilla.v1.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** An incomplete call: its request, operation id and attempts. Owned by the loop once submitted. */
@@ -99,7 +98,6 @@ public final class PendingCall extends DueHeap.Entry {
   private String unavailable = "";
   private long noticeNanos;
   private long reserveNanos;
-  private OptionalLong unsupportedNanos = OptionalLong.empty();
   private int shard = UNPLACED;
   private int shardCount;
   private int attempts;
@@ -285,13 +283,6 @@ public final class PendingCall extends DueHeap.Entry {
   void refused(Code code) {
     lastRefusal = code;
     limit = "";
-  }
-
-  /** A node has refused an attempt with UNSUPPORTED. Returns for how long nodes have done so. */
-  long refusedAsUnsupported(long nowNanos) {
-    unsupportedNanos = OptionalLong.of(unsupportedNanos.orElse(nowNanos));
-    refused(Code.UNSUPPORTED);
-    return nowNanos - unsupportedNanos.getAsLong();
   }
 
   /** A node has refused an attempt with UNAVAILABLE. It may be the only one that knows why. */

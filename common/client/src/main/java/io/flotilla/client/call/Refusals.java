@@ -3,7 +3,6 @@ package io.flotilla.client.call;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.MapWatch;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.Outcome;
@@ -17,9 +16,6 @@ import java.util.OptionalLong;
 final class Refusals {
   /** Long enough for the other calls to fall silent, and then for a retry of the favoured one. */
   private static final long YIELD_NANOS = 500_000_000;
-
-  /** A node of a new or just upgraded cluster learns the feature level within this time. */
-  private static final long LEVEL_NANOS = 2_000_000_000L;
 
   private final Calls calls;
   private final ShardRouter router;
@@ -92,22 +88,8 @@ final class Refusals {
       return;
     }
     // Nodes of release 0.6 have no code for a field that they do not know.
-    if (isOfLarge(call) && refusal.getMessage().endsWith("this release does not know")) {
-      calls.fail(call, needsLevel());
-    } else {
-      Code code = refusal.getReserved() ? Code.RESERVED : Code.INVALID_ARGUMENT;
-      calls.fail(call, new FlotillaException(code, refusal.getMessage()));
-    }
-  }
-
-  /** Whether it is a step of a large transaction that comes before the decision. */
-  private static boolean isOfLarge(PendingCall call) {
-    return call.request.getPrepare().getPart().getIsOfLarge()
-        || call.request.getLook().getPart().getIsOfLarge();
-  }
-
-  private static FlotillaException needsLevel() {
-    return new FlotillaException(Code.UNSUPPORTED, TransactionLimits.NEEDS_LEVEL);
+    Code code = refusal.getReserved() ? Code.RESERVED : Code.INVALID_ARGUMENT;
+    calls.fail(call, new FlotillaException(code, refusal.getMessage()));
   }
 
   private void retryRefused(Attempt attempt, Refusal refusal, long nowNanos) {
@@ -132,12 +114,8 @@ final class Refusals {
       case SESSION_EXPIRED -> sessionExpired(call);
       case BUSY -> busy(call, refusal, nowNanos);
       case UNSUPPORTED -> {
-        // A large transaction would send a MiB again and again until its deadline.
-        if (call.refusedAsUnsupported(nowNanos) >= LEVEL_NANOS && isOfLarge(call)) {
-          calls.fail(call, needsLevel());
-        } else {
-          calls.retryLater(call);
-        }
+        call.refused(Code.UNSUPPORTED);
+        calls.retryLater(call);
       }
       case UNAVAILABLE -> {
         call.refusedAsUnavailable(attempt.node(), refusal.getMessage());

@@ -2,7 +2,6 @@ package io.flotilla.client.coordination;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -99,11 +98,6 @@ final class CacheLoader {
     begin();
   }
 
-  /** The failure for a scan without a watch token. */
-  static FlotillaException noWatches() {
-    return new FlotillaException(Code.UNSUPPORTED, "a node's release has no watches");
-  }
-
   private void load() {
     pages.clear();
     read(ByteString.EMPTY);
@@ -117,10 +111,6 @@ final class CacheLoader {
 
   /** Replaces the part of the copy that the page covers. */
   private void take(ByteString after, ScanResponse response) {
-    if (response.getWatchToken().isEmpty()) {
-      end(noWatches());
-      return;
-    }
     ScanPage page = ScanPage.of(response);
     pages.put(after, WatchToken.parse(response.getWatchToken()));
     Map<ByteString, Optional<VersionedValue>> news = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -209,10 +199,6 @@ final class CacheLoader {
   }
 
   private void set(ByteString key, Optional<VersionedValue> row) {
-    // Nodes send these below feature level 5, and would not report their removal after its rise.
-    if (LockKeys.is(key) && !LockKeys.areAskedFor(prefix)) {
-      return;
-    }
     changing = Optional.of(key);
     Optional<VersionedValue> old =
         Optional.ofNullable(

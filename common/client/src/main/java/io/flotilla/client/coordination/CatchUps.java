@@ -131,9 +131,7 @@ final class CatchUps {
     }
 
     private void aim(ScanResponse page, Optional<WatchToken> before) {
-      if (page.getWatchToken().isEmpty()) {
-        fail(CacheLoader.noWatches());
-      } else if (!result.isDone()) {
+      if (!result.isDone()) {
         WatchToken scanned = WatchToken.parse(page.getWatchToken());
         // SAFETY an-undone-cache-is-not-ahead: its watch is about to end, and it will load again
         if (before.flatMap(token -> token.undoneBy(scanned)).isPresent()) {

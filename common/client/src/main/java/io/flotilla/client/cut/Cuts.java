@@ -1,6 +1,5 @@
 package io.flotilla.client.cut;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Endpoints;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.call.Retry;
@@ -36,12 +35,6 @@ import java.util.function.Supplier;
 public final class Cuts {
   /** A silent node is left after this time. */
   private static final long CALL_NANOS = 3_000_000_000L;
-
-  /** A cluster that has just been created or upgraded gets this long to reach its level. */
-  private static final long UNSUPPORTED_NANOS = 3_000_000_000L;
-
-  private static final String OLDER_RELEASE =
-      "cuts need feature level 4, and a node runs an older release; " + FeatureLevel.ADVICE;
 
   private static final int PENDING_MAX = 1_024;
 
@@ -119,7 +112,6 @@ public final class Cuts {
   private final class Taking extends RetriedCall<TakeCutResponse, PinnedCut> {
     private Optional<String> obstacle = Optional.empty();
     private Code code = Code.UNAVAILABLE;
-    private long unsupportedSinceNanos;
 
     Taking(CompletableFuture<PinnedCut> result) {
       super(result);
@@ -129,7 +121,7 @@ public final class Cuts {
     public Next answered(TakeCutResponse response) {
       return switch (response.getOutcome()) {
         case TAKEN -> complete(decode(response));
-        case UNSUPPORTED -> unsupported(response.getReason());
+        case UNSUPPORTED -> fail(Code.UNSUPPORTED, response.getReason());
         case PINS_REFUSED -> fail(Code.BUSY, response.getReason());
         default -> {
           obstacle = Optional.of(response.getReason());
@@ -141,10 +133,7 @@ public final class Cuts {
 
     @Override
     public Next after(String address, RpcFailure failure, Next usual) {
-      boolean hasObstacle = obstacle.isPresent() && code != Code.UNSUPPORTED;
-      if (failure.code() == RpcFailure.Code.UNIMPLEMENTED && !hasObstacle) {
-        return unsupported(obstacle.orElse(OLDER_RELEASE));
-      }
+
       if (failure.code() == RpcFailure.Code.BUSY && obstacle.isEmpty()) {
         code = Code.BUSY;
       }
@@ -158,16 +147,6 @@ public final class Cuts {
           obstacle
               .map("no consistent cut within the timeout: "::concat)
               .orElseGet(() -> "deadline exceeded: " + endpoints.cause()));
-    }
-
-    private Next unsupported(String reason) {
-      if (code != Code.UNSUPPORTED) {
-        code = Code.UNSUPPORTED;
-        unsupportedSinceNanos = loop.nanoTime();
-      }
-      obstacle = Optional.of(reason);
-      boolean isLasting = loop.nanoTime() - unsupportedSinceNanos > UNSUPPORTED_NANOS;
-      return isLasting ? fail(code, reason) : elsewhere();
     }
 
     /** A newer map may have other nodes to ask. */

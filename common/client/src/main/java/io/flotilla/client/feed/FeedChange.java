@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param deadline when the key or its lease was due at the time of the change; empty for never
  * @param isExpired whether it was deleted because its time to live or lease ended
  * @param isRewrite whether nobody wrote the key, and the server has changed only its deadline
- * @param isCreation whether the key was absent before; always false from nodes of release 0.5
+ * @param isCreation whether the key was absent before
  * @param isCollection whether the key now holds a collection of the Redis port
  * @param previous what the key held before; see {@link FeedSpec#withPrevious}
  */
@@ -32,37 +32,6 @@ public record FeedChange(
     boolean isCreation,
     boolean isCollection,
     Previous<ByteString> previous) {
-  /** A change whose previous value was not kept. */
-  public FeedChange(
-      ByteString key,
-      Optional<ByteString> value,
-      long version,
-      Optional<Instant> deadline,
-      boolean isExpired,
-      boolean isRewrite,
-      boolean isCreation,
-      boolean isCollection) {
-    this(
-        key,
-        value,
-        version,
-        deadline,
-        isExpired,
-        isRewrite,
-        isCreation,
-        isCollection,
-        Previous.notKept());
-  }
-
-  /** A change that is neither a rewrite nor known to be a creation. */
-  public FeedChange(
-      ByteString key,
-      Optional<ByteString> value,
-      long version,
-      Optional<Instant> deadline,
-      boolean isExpired) {
-    this(key, value, version, deadline, isExpired, false, false, false);
-  }
 
   /** The change that a message describes. */
   public static FeedChange of(KeyEvent event) {

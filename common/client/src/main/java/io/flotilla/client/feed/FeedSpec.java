@@ -22,11 +22,6 @@ public record FeedSpec(
   private static final Duration INTERVAL_MIN = Duration.ofMillis(1);
   private static final Duration INTERVAL_MAX = Duration.ofDays(1);
 
-  /** A feed without previous values. */
-  public FeedSpec(ByteString prefix, Optional<WatchToken> start, Duration interval) {
-    this(prefix, start, interval, false);
-  }
-
   /** All keys, from now. */
   public static FeedSpec all() {
     return prefix(ByteString.EMPTY);
@@ -34,7 +29,7 @@ public record FeedSpec(
 
   /** The keys that start with {@code prefix}, from now. */
   public static FeedSpec prefix(ByteString prefix) {
-    return new FeedSpec(prefix, Optional.empty(), INTERVAL_DEFAULT);
+    return new FeedSpec(prefix, Optional.empty(), INTERVAL_DEFAULT, false);
   }
 
   /** The same for a prefix in UTF-8. */

@@ -94,11 +94,6 @@ public final class Requests {
         .setIncrement(IncrementRequest.newBuilder().setKey(key).setDelta(delta));
   }
 
-  /** Whether a server before release 0.3.0 would answer with the wrong rows. */
-  public static boolean isRanged(ScanRequest scan) {
-    return scan.getReverse() || !scan.getFrom().isEmpty();
-  }
-
   public static ScanRequest scan(ByteString prefix, int limit, Optional<ByteString> token) {
     return ScanRequest.newBuilder()
         .setPrefix(prefix)

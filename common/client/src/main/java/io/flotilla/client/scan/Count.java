@@ -1,8 +1,6 @@
 package io.flotilla.client.scan;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.List;
@@ -45,13 +43,10 @@ public final class Count extends RangeCall {
   }
 
   private void take(List<Integer> asked, ByteString after, ScanResponse page) {
-    // Older servers send all rows, and those of release 0.1.0 ignore the upper bound.
-    long rows = page.getRowsList().stream().filter(this::isBelowEnd).count();
+    int rows = page.getRowsCount();
     keys += page.getSkipped() + rows;
-    if (page.getMore() && rows == page.getRowsCount()) {
-      count(
-          byOwner(page.getCoveredList()),
-          rows == 0 ? after : page.getRows(page.getRowsCount() - 1).getKey());
+    if (page.getMore()) {
+      count(byOwner(page.getCoveredList()), rows == 0 ? after : page.getRows(rows - 1).getKey());
     } else {
       unfinishedShards -= page.getCoveredCount();
     }
@@ -62,9 +57,5 @@ public final class Count extends RangeCall {
       end();
       result.complete(keys);
     }
-  }
-
-  private boolean isBelowEnd(KeyValue row) {
-    return request.getTo().isEmpty() || KeyOrder.compare(row.getKey(), request.getTo()) < 0;
   }
 }

@@ -8,7 +8,6 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.PendingWork;
-import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -194,12 +193,7 @@ public abstract class RangeCall implements PendingWork.Work {
 
     @Override
     public void answered(Outcome outcome) {
-      if (Requests.isRanged(request) && !outcome.getScan().getRanged()) {
-        fail(
-            new FlotillaException(
-                FlotillaException.Code.UNSUPPORTED,
-                "a node's release cannot scan backward or from a lower bound"));
-      } else if (!isOver) {
+      if (!isOver) {
         // Only an answer that was arriving slowly comes after the deadline. It must not be in vain.
         if (nowNanos() - deadlineNanos >= 0) {
           deadlineNanos = nowNanos() + timeoutNanos;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
-import io.flotilla.client.request.Requests;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
@@ -67,15 +66,13 @@ public final class ScanRows {
   /** Adds one owner's response to a request for {@code limit} rows. */
   void add(ScanResponse response, int limit) {
     positions.add(response.toBuilder().clearRows().build());
-    boolean hasMore = response.getMore();
+
     for (KeyValue row : response.getRowsList()) {
-      if (!request.getTo().isEmpty() && KeyOrder.compare(row.getKey(), request.getTo()) >= 0) {
-        hasMore = false; // Servers of release 0.1.0 ignore the upper bound.
-      } else if (end.isEmpty() || order.compare(row.getKey(), end.get()) <= 0) {
+      if (end.isEmpty() || order.compare(row.getKey(), end.get()) <= 0) {
         rows.put(row.getKey(), row);
       }
     }
-    if (hasMore && response.getRowsCount() > 0) {
+    if (response.getMore() && response.getRowsCount() > 0) {
       ByteString last = response.getRows(response.getRowsCount() - 1).getKey();
       if (limit < request.getLimit() && response.getRowsCount() == limit) {
         fullShares.put(last, response.getCoveredList());
@@ -163,7 +160,9 @@ public final class ScanRows {
    */
   public ScanResponse.Builder message() {
     ScanResponse.Builder response =
-        ScanResponse.newBuilder().setMore(end.isPresent()).setRanged(Requests.isRanged(request));
+        ScanResponse.newBuilder()
+            .setMore(end.isPresent())
+            .setRanged(request.getReverse() || !request.getFrom().isEmpty());
     long room =
         request.hasValueBytes() ? Integer.toUnsignedLong(request.getValueBytes()) : Long.MAX_VALUE;
     long bytes = 0;

@@ -206,7 +206,8 @@ public final class Views {
       TreeMap<Integer, Long> own = new TreeMap<>();
       group.shards().forEach(shard -> own.put(shard, rows.getOrDefault(shard, 0L)));
       NodeAddress keeper = new NodeAddress(group.node(), 0, group.address(), "");
-      groups.put(group.gid(), new GroupBackup(cut.pin(), keeper, group.term(), group.index(), own));
+      groups.put(
+          group.gid(), new GroupBackup(cut.pin(), keeper, group.term(), group.index(), own, false));
     }
     return groups;
   }

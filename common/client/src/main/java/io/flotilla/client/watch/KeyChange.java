@@ -26,26 +26,6 @@ public record KeyChange(
     WatchToken token,
     boolean isCollection,
     Previous<ByteString> previous) {
-  /** A change whose previous value was not kept. */
-  public KeyChange(
-      ByteString key,
-      Optional<ByteString> value,
-      long version,
-      boolean isExpired,
-      WatchToken token,
-      boolean isCollection) {
-    this(key, value, version, isExpired, token, isCollection, Previous.notKept());
-  }
-
-  /** A change that leaves no collection. */
-  public KeyChange(
-      ByteString key,
-      Optional<ByteString> value,
-      long version,
-      boolean isExpired,
-      WatchToken token) {
-    this(key, value, version, isExpired, token, false);
-  }
 
   /** The change that a message describes. */
   @Internal

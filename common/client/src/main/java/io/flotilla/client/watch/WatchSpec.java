@@ -24,20 +24,15 @@ public record WatchSpec(
     OptionalLong version,
     Optional<WatchToken> token,
     boolean hasPrevious) {
-  /** A watch without previous values. */
-  public WatchSpec(
-      ByteString key, boolean isPrefix, OptionalLong version, Optional<WatchToken> token) {
-    this(key, isPrefix, version, token, false);
-  }
 
   /** Watches one key. */
   public static WatchSpec key(ByteString key) {
-    return new WatchSpec(key, false, OptionalLong.empty(), Optional.empty());
+    return new WatchSpec(key, false, OptionalLong.empty(), Optional.empty(), false);
   }
 
   /** Watches all keys that start with {@code prefix}. */
   public static WatchSpec prefix(ByteString prefix) {
-    return new WatchSpec(prefix, true, OptionalLong.empty(), Optional.empty());
+    return new WatchSpec(prefix, true, OptionalLong.empty(), Optional.empty(), false);
   }
 
   /** Watches one key that is text. */

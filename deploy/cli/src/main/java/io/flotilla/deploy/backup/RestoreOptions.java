@@ -1,11 +1,10 @@
 package io.flotilla.deploy.backup;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.restore.RestoreRisk;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.Arguments;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -75,13 +74,6 @@ final class RestoreOptions {
               + " of them.")
   private boolean acceptsEmpty;
 
-  @Option(
-      names = "--force",
-      description =
-          "Deprecated, because it accepts all these risks at once; use the flag that the"
-              + " error message suggests.")
-  private boolean force;
-
   @Option(names = "--no-users", description = "Do not restore users.")
   private boolean isWithoutUsers;
 
@@ -107,23 +99,22 @@ final class RestoreOptions {
       throw CommandFailure.usage("--exact needs --prefix with the key");
     }
     // An unset variable in a script must not widen the restore.
-    if (prefix.filter(String::isEmpty).isPresent() && !force) {
+    if (prefix.filter(String::isEmpty).isPresent()) {
       throw CommandFailure.usage("--prefix is empty; to replace all keys, give only --replace-all");
-    }
-    if (force) {
-      shell.warn(
-          "--force is deprecated, because it accepts an incomplete backup and also"
-              + " overwrites a cluster that holds data; leave it out, and give the flag that the"
-              + " error message suggests");
     }
     String from = prefix.orElse("");
     return new Restore.Options(
-        mode(), bytes(from), bytes(into.orElse(from)), risks(), !isWithoutUsers, isExact);
+        mode(),
+        Arguments.bytes(from),
+        Arguments.bytes(into.orElse(from)),
+        risks(),
+        !isWithoutUsers,
+        isExact);
   }
 
   /** Whether the restore would replace the keys of a prefix, and the user has not allowed that. */
   boolean mustKeepLiveKeys() {
-    return mode() == Restore.Mode.REPLACE && !replaces && !replacesAll && !force;
+    return mode() == Restore.Mode.REPLACE && !replaces && !replacesAll;
   }
 
   /** Whether restored keys take their old places beside keys that stay as they are. */
@@ -132,11 +123,11 @@ final class RestoreOptions {
   }
 
   private void checkAdding() {
-    if (replacesAll || acceptsEmpty || force || (isOnlyMissing && overwrites)) {
+    if (replacesAll || acceptsEmpty || (isOnlyMissing && overwrites)) {
       throw CommandFailure.usage(
           isOnlyMissing
-              ? "--only-missing takes none of --replace-all, --overwrite, --accept-empty and --force"
-              : "--into-prefix takes none of --replace-all, --accept-empty and --force");
+              ? "--only-missing takes none of --replace-all, --overwrite and --accept-empty"
+              : "--into-prefix takes neither --replace-all nor --accept-empty");
     }
     if (into.filter(String::isEmpty).isPresent() || prefix.filter(String::isEmpty).isPresent()) {
       throw CommandFailure.usage("a prefix is empty; leave --prefix out for all keys");
@@ -156,19 +147,15 @@ final class RestoreOptions {
     return prefix.isPresent() || replacesAll ? Restore.Mode.REPLACE : Restore.Mode.CLUSTER;
   }
 
-  private static ByteString bytes(String text) {
-    return ByteString.copyFrom(ByteText.bytes(text));
-  }
-
   private Set<RestoreRisk> risks() {
     Set<RestoreRisk> risks = EnumSet.noneOf(RestoreRisk.class);
-    if (force || acceptsIncomplete) {
+    if (acceptsIncomplete) {
       risks.add(RestoreRisk.INCOMPLETE_BACKUP);
     }
-    if (force || overwrites) {
+    if (overwrites) {
       risks.add(RestoreRisk.OVERWRITE);
     }
-    if (force || acceptsEmpty) {
+    if (acceptsEmpty) {
       risks.add(RestoreRisk.EMPTY_BACKUP);
     }
     if (replacesAll) {

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.bootstrap;
 
 import com.google.common.hash.Hashing;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.Caller.Result;
 import io.flotilla.base.call.InternalApi;
@@ -125,14 +124,6 @@ public final class ClusterBootstrap {
     List<String> clusters =
         hellos(controllers).values().stream().map(HelloResponse::getCluster).distinct().toList();
     return clusters.size() == 1 && !clusters.get(0).isEmpty();
-  }
-
-  /** The highest feature level that all these nodes understand. */
-  public int featureLevel(SortedMap<Integer, String> controllers) {
-    return hellos(controllers).values().stream()
-        .mapToInt(hello -> FeatureLevel.of(hello.getFeatureLevel()))
-        .min()
-        .orElse(FeatureLevel.FIRST);
   }
 
   /** Carries the plan out; the result is the id of the cluster, for printing. */

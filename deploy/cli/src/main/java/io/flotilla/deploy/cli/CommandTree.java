@@ -13,7 +13,6 @@ import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.command.TypedArguments;
 import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.ctl.CtlCommand;
@@ -159,11 +158,14 @@ public final class CommandTree implements Commands {
 
   /** Runs the command that this process was called with. */
   int runTyped(String... decoded) {
-    try {
-      return run(TypedArguments.of(decoded));
-    } catch (CommandFailure lost) {
-      return failed(lost, false);
+    // The JVM replaces each byte that it cannot decode, so that two keys would become one.
+    if (Arrays.stream(decoded).anyMatch(each -> each.contains("\ufffd"))) {
+      return failed(
+          CommandFailure.usage(
+              "an argument is not UTF-8, or the locale is not; write such bytes as \\xHH in 'flotilla shell'"),
+          false);
     }
+    return run(decoded);
   }
 
   /** Runs one command; the result is an exit code. Closes nothing of the shell. */

@@ -171,10 +171,7 @@ public final class ConfigCommand extends FlotillaCommand {
                 () -> CommandFailure.of(Exit.UNKNOWN, "the server has not answered; see its log"));
       } catch (IOException failure) {
         throw CommandFailure.of(
-            Exit.UNAVAILABLE,
-            "cannot reach a server at %s (%s); one of release 0.7.3 or older needs a restart",
-            socket,
-            Reasons.of(failure));
+            Exit.UNAVAILABLE, "cannot reach a server at %s (%s)", socket, Reasons.of(failure));
       }
     }
   }

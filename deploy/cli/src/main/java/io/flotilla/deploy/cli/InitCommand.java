@@ -1,6 +1,5 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
@@ -20,7 +19,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.LeaderZonesOption;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
-import io.flotilla.shardctrler.state.PlacementState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,25 +110,17 @@ final class InitCommand extends TlsCommand {
                   new ClusterBootstrap.Plan(name.orElse(""), named(), shards, replicas)));
       shell().out().flush();
       if (tls().isEnabled()) {
-        createAdmin(bootstrap.featureLevel(named()));
+        createAdmin();
       }
       zones.ifPresent(this::setLeaderZones);
-      if (!isManual && bootstrap.featureLevel(named()) < PlacementState.FEATURE_LEVEL) {
-        shell()
-            .say(
-                "warning: a controller announces feature level 1, so placement is off; create groups with 'ctl join'");
-      } else if (!isManual) {
+      if (!isManual) {
         createGroups();
       }
     }
     return Exit.DONE;
   }
 
-  private void createAdmin(int featureLevel) {
-    if (featureLevel < FeatureLevel.USERS) {
-      shell().say("warning: users need feature level 3, so every certificate has full access");
-      return;
-    }
+  private void createAdmin() {
     String certified = tls().commonName().orElse("");
     String admin =
         CertificateNames.isNode(certified)

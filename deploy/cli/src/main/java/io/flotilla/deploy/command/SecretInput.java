@@ -20,7 +20,6 @@ public final class SecretInput {
   private static final Pattern PADDED = Pattern.compile("^\\h|\\h$");
   private static final Pattern SEVERAL_LINES =
       Pattern.compile("[\\P{Cc}\t]*+[\r\n][\\P{Cc}\t\r\n]*+");
-  private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\0?(?:[^\0]\0){4,}+[^\0]?");
 
   private SecretInput() {}
 
@@ -51,10 +50,6 @@ public final class SecretInput {
   public static ByteString readNew(Shell shell, String option, Path file) {
     ByteString password = read(shell, option, file);
     String text = password.toStringUtf8();
-    if (UNMARKED_UTF_16.matcher(text).matches()) {
-      throw CommandFailure.usage(
-          "the file of %s looks like UTF-16 without a byte order mark; save it as UTF-8", option);
-    }
     if (password.isValidUtf8() && SEVERAL_LINES.matcher(text).matches()) {
       throw CommandFailure.usage(
           "the file of %s has several lines; it must hold only the password", option);

@@ -71,11 +71,11 @@ public record Shell(
     out.println(String.format(Locale.ROOT, format, arguments));
   }
 
-  /** Prints one line to standard error. Quoted arguments keep their original bytes. */
+  /** Prints one line to standard error. */
   @FormatMethod
   public void say(String format, Object... arguments) {
     String line = String.format(Locale.ROOT, format, arguments) + System.lineSeparator();
-    err.writeBytes(ByteText.bytes(line));
+    err.writeBytes(line.getBytes(StandardCharsets.UTF_8));
     err.flush();
   }
 

@@ -92,8 +92,7 @@ final class TlsOptions {
           "TLS needs --ca, --cert and --key, or --ca with --user or --token-file; give %s or %s",
           name, variable);
     }
-    Path file =
-        option.orElseGet(() -> ByteText.path(shell.env().getOrDefault(variable, "").strip()));
+    Path file = option.orElseGet(() -> Path.of(shell.env().getOrDefault(variable, "").strip()));
     // Later messages quote the path, which must not be a pasted key.
     if (file.toString().isEmpty() || file.toString().contains("-----BEGIN")) {
       throw CommandFailure.usage("%s and %s take the path of a file", name, variable);

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.command;
 
 import io.flotilla.base.text.Reasons;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -23,7 +24,17 @@ public final class TypedPath {
             problem -> {
               throw CommandFailure.usage("%s", problem);
             });
-    return ByteText.path(text);
+    try {
+      Path path = Path.of(text);
+      // The JVM resolves relative paths against the decoded name, which is another directory.
+      if (!path.isAbsolute() && System.getProperty("user.dir", "").contains("\ufffd")) {
+        throw CommandFailure.usage(
+            "the working directory's name is not UTF-8; give absolute paths");
+      }
+      return path;
+    } catch (InvalidPathException unfit) {
+      throw CommandFailure.usage("the path is not text in the locale's encoding");
+    }
   }
 
   /** The converter of the parser, which adds the option's name to a refusal. */

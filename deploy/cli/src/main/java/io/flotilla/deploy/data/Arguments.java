@@ -3,17 +3,21 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.text.Reasons;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Parses keys and values from the command line. */
 public final class Arguments {
   private static final String STANDARD_INPUT = "-";
+
+  /** The first unpaired low surrogate. Valid text has none. */
+  private static final int STAND_INS = 0xdc00;
 
   private Arguments() {}
 
@@ -29,9 +33,24 @@ public final class Arguments {
     }
   }
 
-  /** The bytes that were typed. */
+  /** The bytes of an argument, which is UTF-8 with any {@link #standIn}s. */
   public static ByteString bytes(String text) {
-    return ByteString.copyFrom(ByteText.bytes(text));
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
+    text.codePoints()
+        .forEach(
+            point -> {
+              if (point >= STAND_INS && point <= STAND_INS + 0xff) {
+                bytes.write(point);
+              } else {
+                bytes.writeBytes(Character.toString(point).getBytes(StandardCharsets.UTF_8));
+              }
+            });
+    return ByteString.copyFrom(bytes.toByteArray());
+  }
+
+  /** The character that carries a byte of the shell's \xHH through the parser of arguments. */
+  public static char standIn(int unsigned) {
+    return (char) (unsigned < 0x80 ? unsigned : STAND_INS + unsigned);
   }
 
   /** A value: its text, or all of standard input for {@code -}. */

@@ -3,7 +3,6 @@ package io.flotilla.deploy.plan;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
-import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
@@ -76,7 +75,7 @@ public final class PlanFile {
       String file, InputStream in, boolean isForUsersCluster, Consumer<String> warnings)
       throws IOException {
     try {
-      YamlDocument document = new YamlDocument(TextLines.of(in));
+      YamlDocument document = new YamlDocument(in);
       Node root = document.root(NEEDED);
       document.refuseTags();
       if (!(root instanceof MappingNode all)) {

@@ -1,6 +1,5 @@
 package io.flotilla.deploy.playground;
 
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
@@ -113,9 +112,6 @@ public final class PlaygroundCommand extends FlotillaCommand {
       throw CommandFailure.usage("--exit belongs to --demo");
     }
     Path named = dir.orElse(Path.of("")).toAbsolutePath().normalize();
-    if (dir.isPresent() && !ByteText.path(named.toString()).equals(named)) {
-      throw CommandFailure.usage("--dir must be a path in UTF-8: configuration files name it");
-    }
     Layout checked =
         new Layout(
             nodes,

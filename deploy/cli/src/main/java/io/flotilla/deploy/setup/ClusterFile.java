@@ -72,7 +72,7 @@ final class ClusterFile {
       throw CommandFailure.usage("%s: is a directory; give the inventory file", file);
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return new ClusterFile(file, new YamlDocument(TextLines.of(in))).cluster();
+      return new ClusterFile(file, new YamlDocument(in)).cluster();
     } catch (TextException bad) {
       throw refusal(file, bad);
     }

@@ -3,8 +3,8 @@ package io.flotilla.deploy.shell;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.google.common.base.CharMatcher;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.data.Arguments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -27,7 +27,7 @@ final class LineTokenizer {
 
   private LineTokenizer() {}
 
-  /** The words as {@link ByteText}; none for a comment. */
+  /** The words; none for a comment. */
   static List<String> of(String line) {
     if (line.stripLeading().startsWith("#")) {
       return List.of();
@@ -106,7 +106,7 @@ final class LineTokenizer {
 
   private static int escape(String line, int at, StringBuilder word) {
     if (HEX.matcher(line).region(at, line.length()).lookingAt()) {
-      word.append(ByteText.of(HexFormat.of().parseHex(line.substring(at + 1, at + 3))));
+      word.append(Arguments.standIn(HexFormat.fromHexDigits(line, at + 1, at + 3)));
       return at + 3;
     }
     if (at == line.length() || ESCAPABLE.indexOf(line.charAt(at)) < 0) {

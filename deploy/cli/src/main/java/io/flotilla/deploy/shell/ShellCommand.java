@@ -4,7 +4,6 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.DataCommand;
@@ -63,7 +62,7 @@ public final class ShellCommand extends DataCommand {
     }
     Optional<Path> usual =
         Optional.ofNullable(shell().env().get("HOME"))
-            .map(home -> ByteText.path(home).resolve(".flotilla_history"));
+            .map(home -> Path.of(home).resolve(".flotilla_history"));
     new Prompt(shell(), interpreter)
         .run(isWithoutHistory ? Optional.empty() : history.or(() -> usual));
     return Exit.DONE;
@@ -74,7 +73,7 @@ public final class ShellCommand extends DataCommand {
     TextLines lines = TextLines.of(shell().in());
     int exit = Exit.DONE;
     while (exit <= Exit.NO) {
-      Optional<String> line = lines.nextBytes().map(ByteText::of);
+      Optional<String> line = lines.next();
       if (line.isEmpty() || Interpreter.isExit(line.get())) {
         return exit;
       }

@@ -45,7 +45,6 @@ final class TrueWorkTest {
 
   TrueWorkTest() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     SimNode machine = simulation.node("bench");
     seams = scene.cluster().seams(machine, machine.loop("client"), UnaryOperator.identity());
     map = scene.await(scene.operator().admin().query(-1));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -64,7 +65,7 @@ final class BlockingContinuationTest {
               () -> client.get(KEY).join(),
               () -> client.put(KEY, KEY).get(),
               () -> client.get(KEY).thenApply(Optional::isEmpty).join(),
-              () -> client.scan(KEY, 1, Optional.empty()).get(1, TimeUnit.HOURS),
+              () -> client.scan(Range.prefix(KEY).pageSize(1)).get(1, TimeUnit.HOURS),
               () -> client.admin().status().join());
       for (Callable<?> wait : waits) {
         assertThat(catchThrowable(inContinuation(() -> client.get(KEY), wait)::get))

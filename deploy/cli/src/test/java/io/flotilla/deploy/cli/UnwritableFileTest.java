@@ -2,7 +2,7 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.deploy.command.ByteText;
+import io.flotilla.deploy.data.Arguments;
 import io.flotilla.deploy.playground.Ports;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
@@ -44,9 +44,9 @@ final class UnwritableFileTest {
 
   @Test
   void playgroundRefusesADirectoryThatItsConfigurationCannotName() {
-    String dir = temp + "/" + ByteText.of(new byte[] {(byte) 0xff});
+    String dir = temp + "/" + Arguments.standIn(0xff);
     CommandResult.run("playground", "--base-port=" + Ports.base(3), "--dir", dir)
-        .refused("--dir must be a path in UTF-8");
+        .refused("the path is not text");
     assertThat(temp).isEmptyDirectory();
   }
 

@@ -3,7 +3,6 @@ package io.flotilla.deploy.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.playground.SingleNode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This build offers the interfaces of each format's sample, and those of the latest release. */
+/**
+ * This build offers the interfaces of the latest release, except those that the changelog removes.
+ */
 @Tag("process")
 final class InterfaceSamplesTest {
   /** deploy/release copies these lists to deploy/samples/latest. */
@@ -24,27 +25,29 @@ final class InterfaceSamplesTest {
   void everyListedInterfaceIsStillOffered(@TempDir Path temp) throws Exception {
     Map<String, SortedSet<String>> offered;
     try (SingleNode node = SingleNode.withRedis(temp)) {
-      offered = SampleTool.lists(node.endpoint(), node.admin(), Path.of("../.."));
+      offered =
+          Map.of(
+              "java.txt",
+              JavaApi.list(),
+              "commands.txt",
+              CommandApi.commands(),
+              "settings.txt",
+              CommandApi.settings(),
+              "wire.txt",
+              WireApi.list(node.endpoint()),
+              "routes.txt",
+              AdminApi.routes(node.admin()),
+              "metrics.txt",
+              AdminApi.metrics(Path.of("../..")));
     }
     Files.createDirectories(OFFERED);
     List<String> missing = new ArrayList<>();
     for (var list : offered.entrySet()) {
       Files.write(OFFERED.resolve(list.getKey()), list.getValue());
-      for (Path sample : samples()) {
-        Path file = sample.resolve(list.getKey());
-        List<String> promised = Files.readAllLines(file);
-        assertThat(promised).as("%s", file).isNotEmpty();
-        promised.stream()
-            .filter(line -> !list.getValue().contains(line))
-            .forEach(line -> missing.add(file + ": " + line));
-      }
+      Path promised = Path.of("../samples/latest", list.getKey());
+      assertThat(promised).isNotEmptyFile();
+      missing.addAll(JavaApi.missing(promised, list.getValue()));
     }
     assertThat(missing).as("offered by a release and not by this build").isEmpty();
-  }
-
-  private static List<Path> samples() throws IOException {
-    List<Path> samples = new ArrayList<>(ReleaseSamplesTest.samples());
-    samples.add(Path.of("../samples/latest"));
-    return samples;
   }
 }

@@ -10,8 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Lists the public signatures that programs use. */
@@ -55,12 +59,38 @@ final class JavaApi {
   private JavaApi() {}
 
   /**
-   * {@code FILE PACKAGE...} lists these packages in the file. Modules that depend on this one run
-   * it from its source, so this file must need no other.
+   * {@code PROMISED OFFERED PACKAGE...} lists these packages in the second file, and prints the
+   * {@link #missing} lines of the first. Modules that depend on this one run it from its source, so
+   * this file must need no other.
    */
   public static void main(String[] arguments) throws IOException {
-    Files.write(
-        Path.of(arguments[0]), list(List.of(arguments).subList(1, arguments.length), List.of()));
+    SortedSet<String> offered = list(List.of(arguments).subList(2, arguments.length), List.of());
+    Files.write(Path.of(arguments[1]), offered);
+    missing(Path.of(arguments[0]), offered).forEach(System.out::println);
+  }
+
+  /**
+   * The lines of a release's list that are gone, unless a name in the left column of the
+   * changelog's first "Removed" has only words of the line.
+   */
+  static List<String> missing(Path promised, Set<String> offered) throws IOException {
+    Matcher section =
+        Pattern.compile("(?s)\n### Removed\n(.*?)(\n#|$)")
+            .matcher(Files.readString(Path.of("../../CHANGELOG.md")));
+    List<List<String>> removed =
+        Pattern.compile("`([^`]+)`")
+            .matcher(section.find() ? section.group(1).replaceAll("\\|[^|\\n]*\\|(\\n|$)", "") : "")
+            .results()
+            .map(name -> words(name.group(1)))
+            .toList();
+    return Files.readAllLines(promised).stream()
+        .filter(
+            line -> !offered.contains(line) && removed.stream().noneMatch(words(line)::containsAll))
+        .toList();
+  }
+
+  private static List<String> words(String text) {
+    return Pattern.compile("[\\w-]+").matcher(text).results().map(MatchResult::group).toList();
   }
 
   static SortedSet<String> list() throws IOException {
@@ -133,7 +163,7 @@ final class JavaApi {
         declared, declared.replace(method.getDeclaringClass().getName() + "." + name, name));
   }
 
-  /** Compares the name, because this class also runs on releases without the annotation. */
+  /** Compares the name, because the client jar of other modules may be shaded. */
   private static boolean isPromised(AnnotatedElement element) {
     return Arrays.stream(element.getAnnotations())
         .noneMatch(each -> each.annotationType().getName().equals("io.flotilla.client.Internal"));

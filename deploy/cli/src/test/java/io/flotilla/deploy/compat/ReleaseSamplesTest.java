@@ -10,6 +10,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.text.ControlEscapes;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
@@ -102,7 +103,7 @@ final class ReleaseSamplesTest {
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();
       assertThat(node.run("ctl", "upgrade").succeeded().out())
-          .contains("uses feature level " + sample.getFileName());
+          .contains("uses feature level " + FeatureLevel.FLOOR);
       assertThat(node.run("ctl", "upgrade", "finish").succeeded().out())
           .contains("uses feature level " + FeatureLevel.LATEST);
     }
@@ -121,11 +122,10 @@ final class ReleaseSamplesTest {
 
   /** An older sample builds its directories of keys, and a newer one has them in its files. */
   @Test
-  void shortScansAreEqualBeforeAndAfterTheUpgrade() throws IOException {
+  void shortScansAreEqualBeforeAndAfterTheBuilding() throws IOException {
     try (SingleNode node = SingleNode.withRedis(temp)) {
       assertShortScansFindAllKeys(node);
-      node.run("ctl", "upgrade", "finish").succeeded();
-      assertShortScansFindAllKeys(node);
+
       node.awaitDirectoriesOfKeys();
       assertShortScansFindAllKeys(node);
       node.run("ctl", "verify").succeeded();
@@ -144,7 +144,8 @@ final class ReleaseSamplesTest {
     List<ByteString> keys = new ArrayList<>();
     Optional<ByteString> next = Optional.empty();
     do {
-      ScanPage page = client.scan(ByteString.EMPTY, pageRows, next).join();
+      ScanPage page =
+          client.scan(Range.all().pageSize(pageRows).after(next.orElse(ByteString.EMPTY))).join();
       page.rows().forEach(row -> keys.add(row.key()));
       next = page.next();
     } while (next.isPresent());

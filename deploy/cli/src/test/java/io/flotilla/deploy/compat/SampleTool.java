@@ -3,18 +3,14 @@ package io.flotilla.deploy.compat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.SortedSet;
 
 /**
  * The steps of deploy/samples/make that no command offers. The script runs them with the jars of a
@@ -23,34 +19,14 @@ import java.util.SortedSet;
 final class SampleTool {
   private SampleTool() {}
 
-  /**
-   * {@code append ENDPOINT KEY}, {@code state ENDPOINT} or {@code lists ENDPOINT ADMIN CHECKOUT
-   * DIR}.
-   */
+  /** {@code append ENDPOINT KEY} or {@code state ENDPOINT}. */
   public static void main(String[] arguments) throws Exception {
     String endpoint = arguments[1];
     switch (arguments[0]) {
       case "append" -> System.out.println(append(endpoint, arguments[2], openSession(endpoint)));
       case "state" -> state(endpoint).forEach(System.out::println);
-      case "lists" -> {
-        for (var list : lists(endpoint, arguments[2], Path.of(arguments[3])).entrySet()) {
-          Files.write(Path.of(arguments[4], list.getKey()), list.getValue());
-        }
-      }
       default -> throw new IllegalArgumentException(arguments[0]);
     }
-  }
-
-  /** Everything that a release offers to programs, by the name of its file. */
-  static Map<String, SortedSet<String>> lists(String endpoint, String admin, Path checkout)
-      throws Exception {
-    return Map.of(
-        "java.txt", JavaApi.list(),
-        "commands.txt", CommandApi.commands(),
-        "settings.txt", CommandApi.settings(),
-        "wire.txt", WireApi.list(endpoint),
-        "routes.txt", AdminApi.routes(admin),
-        "metrics.txt", AdminApi.metrics(checkout));
   }
 
   /**
@@ -60,7 +36,7 @@ final class SampleTool {
   static List<String> state(String endpoint) {
     try (FlotillaClient client = FlotillaClient.connect(endpoint)) {
       ShardMap map = client.admin().query(-1).join();
-      return client.scan(ByteString.EMPTY, 10_000, Optional.empty()).join().rows().stream()
+      return client.scan(Range.all().pageSize(10_000)).join().rows().stream()
           .filter(row -> !row.key().toStringUtf8().endsWith("/leased"))
           .map(
               row -> {

@@ -56,7 +56,7 @@ final class ConfigReferenceTest {
             "listen.admin=0.0.0.0:9",
             "insecure=yes",
             "feed.previous-values=[a/, '']",
-            "upgrade.feature-level=1");
+            "upgrade.feature-level=7");
     String[] printed =
         ConfigReference.effective(config).entrySet().stream()
             .map(Object::toString)

@@ -159,7 +159,9 @@ final class CallsTest {
   void aWindowWaitsWhereTheClientWouldBeBusy() {
     try (FlotillaClient client =
         FlotillaClient.connect(
-            new ClientConfig(List.of(node.endpoint()), Duration.ofMinutes(1), 16))) {
+            ClientConfig.of(List.of(node.endpoint()))
+                .withDeadline(Duration.ofMinutes(1))
+                .withMaxPending(16))) {
       FlotillaClient window = client.withWindow(16);
       IntStream.range(0, 1_000).parallel().forEach(i -> window.increment("window", 1));
       window.flush().join();

@@ -32,7 +32,6 @@ import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
-import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.shardkv.redis.pages.OrphanPages;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ScanRequest;
@@ -251,16 +250,6 @@ final class CollectionRowsTest {
     assertThat(eval(DIGEST)).isEqualTo(whole);
     assertThat(imported(lines, "--dry-run").succeeded().out()).isEmpty();
     assertThat(claims()).isEmpty();
-  }
-
-  @Test
-  void aFileWithACollectionIsRefusedBelowItsLevel(@TempDir Path folder) throws IOException {
-    byte[] export = run("export").succeeded().out().getBytes(UTF_8);
-    try (SingleNode old = new SingleNode(folder, false, "upgrade:\n  feature-level: 5\n")) {
-      assertThat(old.run(export, "import", "--format", "jsonl", "-").err())
-          .hasLineCount(1)
-          .contains("nothing was imported: the cluster needs feature level 6");
-    }
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DrillCommandTest {
   @TempDir Path temp;
 
-  /** The old distribution is this release, held at the fourth feature level. */
+  /** The old distribution is this release. */
   @Test
   @Tag("process")
   void upgradeWithOneDowngradeLosesNothing() throws IOException {
@@ -34,7 +34,6 @@ final class DrillCommandTest {
             """
             #!/bin/sh
             echo started >>"$0.log"
-            export FLOTILLA_UPGRADE_FEATURE_LEVEL=4
             exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' io.flotilla.deploy.cli.Flotilla "$@"
             """,
             System.getProperty("java.home"),

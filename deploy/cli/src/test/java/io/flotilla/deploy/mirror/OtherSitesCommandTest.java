@@ -236,23 +236,15 @@ final class OtherSitesCommandTest {
   }
 
   @Test
-  void anUpgradeIsFinishedAtTheStandbyFirst() throws Exception {
-    new SingleNode(temp, false, "upgrade:\n  feature-level: " + FeatureLevel.FIFTH + "\n").close();
+  void aStandbyAtALowerLevelIsNamed() throws Exception {
     try (SingleNode east = new SingleNode(temp);
         FlotillaClient client = FlotillaClient.connect(east.endpoint())) {
-      SiteRecord.Builder west = site("west", Relation.STANDBY).setFeatureLevel(FeatureLevel.FOURTH);
-      // As a mirror does, whose record is refused at this level.
-      client.admin().recordSite(west.build()).exceptionally(refused -> null).get();
-      assertThat(east.run("ctl", "upgrade").out())
-          .contains("standby west at " + nowhere + " does not use feature level");
-      CommandResult refused = east.run("ctl", "upgrade", "finish");
-      assertThat(refused.err()).contains("finish its upgrade first", "--before-standbys");
-      assertThat(refused.exit()).isOne();
-      east.run("ctl", "upgrade", "finish", "--before-standbys").succeeded();
-
+      SiteRecord.Builder west =
+          site("west", Relation.STANDBY).setFeatureLevel(FeatureLevel.FLOOR - 1);
       client.admin().recordSite(west.setMomentMs(System.currentTimeMillis()).build()).get();
-      assertThat(east.run("ctl", "health").out())
-          .contains("its promotion could not demote this one");
+      assertThat(east.run("ctl", "upgrade", "finish").err())
+          .contains("standby west at " + nowhere + " does not use feature level");
+      assertThat(east.run("ctl", "health").out()).contains("uses a lower feature level");
     }
   }
 

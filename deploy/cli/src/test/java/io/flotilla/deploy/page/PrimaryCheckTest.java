@@ -36,7 +36,6 @@ final class PrimaryCheckTest {
 
   PrimaryCheckTest() {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
   }
 
   @ParameterizedTest
@@ -70,7 +69,6 @@ final class PrimaryCheckTest {
     SimCluster wide =
         new SimCluster(simulation, ClusterConfig.smallest().with(3, 1).withShards(8), "wide-");
     wide.bootstrap();
-    wide.awaitLatestLevel();
     FlotillaClient client = wide.operator();
     simulation.runFor(10 * SECOND);
     JoinRequest.Builder join = JoinRequest.newBuilder().setHold(true);

@@ -40,8 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cases of the course's labs on three real processes that are really killed, stopped and cut apart,
- * one case after the other on one cluster. All cases are in
- * deploy/cli/src/test/resources/claims.md, in virtual time.
+ * one case after the other on one cluster. The simulator has all cases, in virtual time.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
 @Tag("process")

@@ -3,7 +3,6 @@ package io.flotilla.deploy.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.grpc.GrpcRpc;
@@ -91,7 +90,7 @@ final class SecurePlaygroundTest {
         FlotillaClient.connect(config.withDeadline(Duration.ofMinutes(1)))) {
       client.put(key, key).join();
       new RangeDelete(client, new CompletableFuture<>())
-          .onBehalfOf("user:other", true, FeatureLevel.LATEST)
+          .onBehalfOf("user:other", true)
           .start(Range.prefix(key))
           .join();
     }

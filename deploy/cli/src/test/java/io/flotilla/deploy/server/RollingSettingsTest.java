@@ -50,7 +50,7 @@ final class RollingSettingsTest {
     return switch (key) {
       case NODE_ID -> new Refused(9, "add a new node and drain the old one");
       case NODE_ROLES -> new Refused("controller", "ctl drain 1 --wait");
-      case FEATURE_LEVEL -> new Refused(FeatureLevel.SIXTH - 1, "upgrade.feature-level");
+      case FEATURE_LEVEL -> new Refused(FeatureLevel.FLOOR - 1, "upgrade.feature-level");
       case CLUSTER -> new Rolls("flotilla");
       case NODE_DIR -> new Rolls(dir.resolve("moved" + node));
       // Only one process grows, which saves heap. ServerProcessTest drains a sibling.

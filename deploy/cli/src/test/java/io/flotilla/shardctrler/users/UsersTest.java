@@ -50,7 +50,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -206,8 +205,8 @@ final class UsersTest {
   void aConnectedClientLosesItsRights() {
     try (FlotillaClient client = FlotillaClient.connect(writer("cy"))) {
       client.put(key("cy/k"), key("v")).join();
-      assertThat(client.scan(key("cy/"), 10, Optional.empty()).join().rows()).hasSize(1);
-      assertThat(code(client.scan(key("cy"), 10, Optional.empty())))
+      assertThat(client.scan(Range.prefix(key("cy/")).pageSize(10)).join().rows()).hasSize(1);
+      assertThat(code(client.scan(Range.prefix(key("cy")).pageSize(10))))
           .isEqualTo(Code.PERMISSION_DENIED);
       Range below = Range.all().to("cy/z").after(key("cy/m")).reverse();
       assertThat(code(client.scan(below))).isEqualTo(Code.PERMISSION_DENIED);
@@ -246,7 +245,7 @@ final class UsersTest {
       client.transact(own.read(key("shared/k"))).join();
       assertThat(ask(rpc, "flotilla.v1.Kv/Transact", own.request().toByteString()))
           .isInstanceOf(ByteString.class);
-      assertThat(client.scan(key("tx/"), 10, Optional.empty()).join().rows())
+      assertThat(client.scan(Range.prefix(key("tx/")).pageSize(10)).join().rows())
           .hasSize(8)
           .allMatch(row -> row.value().value().equals(key("vv")));
     }

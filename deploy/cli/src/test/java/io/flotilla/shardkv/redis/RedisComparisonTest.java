@@ -164,7 +164,6 @@ class RedisComparisonTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     RedisLink link = new RedisLink(scene.simulation(), "redis", 1, false);
     CollectionComparison.Server ours =
         requests -> {

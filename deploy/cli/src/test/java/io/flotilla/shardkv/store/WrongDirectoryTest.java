@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.FileDisk;
@@ -61,15 +60,7 @@ final class WrongDirectoryTest {
     Disk disk = FileDisk.open(temp.resolve("node1"));
     KvStore store =
         SortedFileStore.open(
-            new StoreSeams(
-                disk,
-                loop,
-                loop,
-                loop,
-                StoreSizes.DEFAULT,
-                () -> FeatureLevel.LATEST,
-                simulation.meter()),
-            path);
+            new StoreSeams(disk, loop, loop, loop, StoreSizes.DEFAULT, simulation.meter()), path);
     store.remove(DirectoryEntries.NAMESPACE, RowKind.DATA, ByteString.copyFromUtf8(KEY));
     CompletableFuture<Boolean> written = new CompletableFuture<>();
     store.checkpoint(

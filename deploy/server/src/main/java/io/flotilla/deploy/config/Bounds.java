@@ -47,7 +47,7 @@ public record Bounds(String least, String greatest, String advice) {
           case GROUP_SIZE -> new Bounds("1MiB", SIZE_MAX, "; a large size turns it off");
           case FEATURE_LEVEL ->
               new Bounds(
-                  Integer.toString(FeatureLevel.FIRST), Integer.toString(FeatureLevel.LATEST));
+                  Integer.toString(FeatureLevel.FLOOR), Integer.toString(FeatureLevel.LATEST));
           case USERS_STALE_AFTER -> new Bounds("5s", DURATION_MAX);
           default -> null;
         });

@@ -113,7 +113,7 @@ public final class ConfigReference {
             .allMatch(HostPort::isLoopback);
   }
 
-  /** No prefixes look like a missing setting, which is what release 0.8 reports. */
+  /** No prefixes look like a missing setting. */
   private static String prefixes(List<String> prefixes) {
     return prefixes.isEmpty()
         ? ""

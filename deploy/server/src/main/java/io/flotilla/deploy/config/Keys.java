@@ -257,8 +257,8 @@ public enum Keys {
       "upgrade.feature-level",
       Kind.NUMBER,
       Integer.toString(FeatureLevel.LATEST),
-      "Highest feature level that the node announces; a lower value caps a new cluster's"
-          + " level and blocks `ctl upgrade finish`."),
+      "Highest feature level that the node announces, and at least 7; `ctl upgrade finish` cannot"
+          + " go above it."),
   TLS_CERT(
       "tls.cert",
       Kind.TEXT,

@@ -71,15 +71,6 @@ public record NodeSettings(Map<String, String> values) {
         && 3 * other.nanos(Keys.HEARTBEAT) <= 2 * nanos(Keys.ELECTION);
   }
 
-  /**
-   * Whether this node can work with one of release 0.6.1 or older. That one ignores nodes with
-   * another promise, and its leases allow only for ticks as long as its own heartbeat.
-   */
-  public boolean fitsLeasesOfOldRelease(NodeSettings old) {
-    return promiseNanos() == old.promiseNanos()
-        && (promiseNanos() == 0 || nanos(Keys.HEARTBEAT) / 2 <= old.nanos(Keys.HEARTBEAT));
-  }
-
   private long promiseNanos() {
     return Boolean.parseBoolean(get(Keys.LEASE)) ? nanos(Keys.ELECTION) : 0;
   }

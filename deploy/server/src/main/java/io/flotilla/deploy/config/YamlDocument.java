@@ -2,18 +2,20 @@ package io.flotilla.deploy.config;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Iterables;
+import com.google.common.io.CharStreams;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.TextException;
-import io.flotilla.base.text.TextLines;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
@@ -26,22 +28,12 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Parses a file into one YAML tree, with aliases resolved, and explains syntax errors. */
 public final class YamlDocument {
-  private static final int CHARS_MAX = 1 << 20;
-
-  /** YAML reads these as text and fails later, or on another line. */
-  private static final List<Mistake> MISTAKES =
-      List.of(
-          mistake("^\\s*\t", "found a tab; YAML is indented with spaces"),
-          mistake("^[^#'\"]*\u00a0", "found a no-break space; use a plain space"),
-          mistake("^ *[a-z.-]+:\\S", "a space is missing after the colon"),
-          mistake("^ *[a-z.-]+ *=", "found '='; write 'key: value'"),
-          mistake("^ *-[^-\\s]", "a space is missing after the dash"),
-          mistake("^ *```", "a Markdown fence; remove the line"),
-          mistake("^ *(//|;)", "a comment begins with #"));
+  private static final int BYTES_MAX = 1 << 20;
 
   /** Word processors and web pages put these around a value, and YAML keeps them in it. */
   private static final Pattern PASTED =
@@ -54,32 +46,25 @@ public final class YamlDocument {
       Pattern.compile(
           "alias|anchor|tag|escape|block scalar|flow|(entries|keys) are not allowed|'[@`%]");
 
-  private final List<String> lines = new ArrayList<>();
   private final String whole;
-
-  /** The lines, from 0, that continue a quoted or a block value. They may hold any text. */
-  private final BitSet insideValues = new BitSet();
 
   private Optional<TextException> firstTag = Optional.empty();
 
-  public YamlDocument(TextLines text) throws IOException {
-    int chars = 0;
-    for (var line = text.next(); line.isPresent(); line = text.next()) {
-      chars += line.get().length() + 1;
-      if (chars > CHARS_MAX) {
-        throw new TextException(text.line(), "the file is larger than 1 MiB");
-      }
-      OptionalInt control =
-          line.get().codePoints().filter(each -> !StreamReader.isPrintable(each)).findFirst();
-      if (control.isPresent()) {
-        throw new TextException(
-            text.line(),
-            String.format(Locale.ROOT, "found the control character U+%04X", control.getAsInt()));
-      }
-      // YAML allows tabs on a blank line and at a line's end, but the parser refuses some.
-      lines.add(CharMatcher.anyOf(" \t").trimTrailingFrom(line.get()));
+  public YamlDocument(InputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+    if (bytes.length > BYTES_MAX) {
+      throw new TextException(1, "the file is larger than 1 MiB");
     }
-    whole = String.join("\n", lines);
+    try {
+      // YAML allows tabs on a blank line and at a line's end, but the parser refuses some.
+      whole =
+          CharStreams.toString(new UnicodeReader(new ByteArrayInputStream(bytes)))
+              .lines()
+              .map(CharMatcher.anyOf(" \t")::trimTrailingFrom)
+              .collect(Collectors.joining("\n"));
+    } catch (CharacterCodingException malformed) {
+      throw new TextException(1, "the file is not UTF-8: save it as UTF-8 text");
+    }
   }
 
   /** The root of the only document that has content. An empty file lacks what is {@code needed}. */
@@ -116,10 +101,10 @@ public final class YamlDocument {
     return whole.substring(from, end < 0 ? whole.length() : end);
   }
 
-  /** An error at {@code node}, unless a typing mistake up to its line explains it better. */
+  /** An error at {@code node}. */
   @FormatMethod
   public TextException wrong(Node node, String format, Object... arguments) {
-    return wrong(lineOf(node), String.format(Locale.ROOT, format, arguments));
+    return new TextException(lineOf(node), String.format(Locale.ROOT, format, arguments));
   }
 
   /** The value of {@code key} as it was written, whatever type YAML would give it. */
@@ -150,17 +135,6 @@ public final class YamlDocument {
     return node.getStartMark().getLine() + 1;
   }
 
-  private TextException wrong(int line, String reason) {
-    for (int i = 0; i < Math.min(line, lines.size()); i++) {
-      for (Mistake each : MISTAKES) {
-        if (!insideValues.get(i) && each.pattern().matcher(lines.get(i)).find()) {
-          return new TextException(i + 1L, each.cause());
-        }
-      }
-    }
-    return new TextException(line, reason);
-  }
-
   private List<Node> documents() throws TextException {
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
@@ -170,9 +144,16 @@ public final class YamlDocument {
           Iterables.transform(new Yaml(options).parse(new StringReader(whole)), this::noted));
       new Yaml(options).composeAll(new StringReader(whole)).forEach(documents::add);
     } catch (MarkedYAMLException malformed) {
-      throw wrong(
-          malformed.getProblemMark().getLine() + 1,
+      throw new TextException(
+          malformed.getProblemMark().getLine() + 1L,
           "not YAML: " + problem(malformed) + advice(malformed));
+    } catch (ReaderException control) {
+      throw new TextException(
+          1,
+          String.format(
+              Locale.ROOT,
+              "the file has the control character U+%04X: save it as UTF-8 text",
+              control.getCodePoint()));
     } catch (YAMLException beyondLimits) {
       throw new TextException(1, "not YAML: " + beyondLimits.getMessage());
     }
@@ -194,10 +175,6 @@ public final class YamlDocument {
               new TextException(
                   event.getStartMark().getLine() + 1L,
                   "YAML takes a leading ! for a tag, and drops it; " + QUOTE));
-    }
-    if (event instanceof ScalarEvent value && !value.isPlain()) {
-      int first = value.getStartMark().getLine() + 1;
-      insideValues.set(first, Math.max(first, value.getEndMark().getLine()));
     }
     return event;
   }
@@ -222,10 +199,4 @@ public final class YamlDocument {
         ? "; " + QUOTE
         : "";
   }
-
-  private static Mistake mistake(String pattern, String cause) {
-    return new Mistake(Pattern.compile(pattern), cause);
-  }
-
-  private record Mistake(Pattern pattern, String cause) {}
 }

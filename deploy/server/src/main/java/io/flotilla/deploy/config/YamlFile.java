@@ -5,7 +5,6 @@ import static io.flotilla.deploy.config.YamlDocument.isNull;
 
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.text.TextException;
-import io.flotilla.base.text.TextLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ final class YamlFile {
       throw new ConfigException(file + ": is a directory; name the configuration file");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      return new YamlFile(file, new YamlDocument(TextLines.of(in))).settings();
+      return new YamlFile(file, new YamlDocument(in)).settings();
     } catch (TextException bad) {
       throw new ConfigException(file + ":" + bad.line() + ": " + bad.reason());
     } catch (NoSuchFileException missing) {

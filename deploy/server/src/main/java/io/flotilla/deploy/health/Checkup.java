@@ -100,7 +100,7 @@ public final class Checkup implements JsonText {
     problems.addAll(RestartCheck.problems(reports));
     problems.addAll(SettingsComparison.of(reports).problems());
     checkRedundancy();
-    checkOldReleases();
+
     checkQuotas();
     checkBackups();
     controller.ifPresent(this::check);
@@ -229,22 +229,6 @@ public final class Checkup implements JsonText {
                       + " have")
               + " fewer than three replicas",
           "with at least three nodes: flotilla ctl placement enable --replicas 3");
-    }
-  }
-
-  private void checkOldReleases() {
-    List<Integer> old =
-        reports.byNode().values().stream()
-            .filter(node -> !node.hasFitness() && node.getReplicasCount() > 0)
-            .map(NodeHealth::getNode)
-            .toList();
-    if (!old.isEmpty()) {
-      add(
-          Urgency.NOTE,
-          "nodes "
-              + old
-              + " run an older release, so their restarts and the lag of their followers are not checked",
-          "upgrade them");
     }
   }
 

@@ -51,8 +51,7 @@ public record NodeReports(
   }
 
   /**
-   * The other sites in the newest replica of the controller that answers. It is empty if none does,
-   * and below feature level 6.
+   * The other sites in the newest replica of the controller that answers. It is empty if none does.
    */
   public Optional<List<SiteRecord>> sites() {
     return byAddress.values().stream()

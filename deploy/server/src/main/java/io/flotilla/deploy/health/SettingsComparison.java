@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** Where the settings of the nodes differ. Pure. */
 public record SettingsComparison(Map<Integer, NodeSettings> byNode) {
-  /** Compares the shared settings in the reports. Release 0.6.1 reports none. */
+  /** Compares the shared settings in the reports. */
   static SettingsComparison of(NodeReports reports) {
     return new SettingsComparison(
         Maps.transformValues(

@@ -114,13 +114,11 @@ record SiteCheck(
     if (!site.isStandby() || its >= level) {
       return Optional.empty();
     }
-    boolean canFence = its >= FeatureLevel.CLUSTER_ROLES;
+
     return Optional.of(
         new Problem(
-            canFence ? Urgency.NOTE : Urgency.WARNING,
-            site.name()
-                + " uses a lower feature level than this cluster"
-                + (canFence ? "" : ", and its promotion could not demote this one"),
+            its >= FeatureLevel.FLOOR ? Urgency.NOTE : Urgency.WARNING,
+            site.name() + " uses a lower feature level than this cluster",
             "upgrade its nodes, and run: flotilla ctl upgrade finish --endpoints "
                 + site.endpoints()));
   }

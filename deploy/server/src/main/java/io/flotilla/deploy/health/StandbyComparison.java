@@ -33,7 +33,7 @@ public final class StandbyComparison {
   private final long[] counters;
 
   private final BitSet survived = new BitSet();
-  private final boolean hasCounters;
+
   private final long unapplied;
 
   /** The side of the cluster that {@code reports} describe, from the replicas of its data nodes. */
@@ -42,12 +42,9 @@ public final class StandbyComparison {
         nodes.stream().flatMap(node -> node.getReplicasList().stream()).toList();
     this.cluster = reports.cluster();
     this.counters = new long[reports.shardCount()];
-    this.hasCounters =
-        counters.length > 0
-            && replicas.stream()
-                .allMatch(each -> each.getCountersCount() == each.getServingCount());
+
     this.unapplied = unapplied(replicas);
-    for (ReplicaStatus replica : hasCounters ? replicas : List.<ReplicaStatus>of()) {
+    for (ReplicaStatus replica : counters.length > 0 ? replicas : List.<ReplicaStatus>of()) {
       for (int i = 0; i < replica.getServingCount(); i++) {
         int shard = replica.getServing(i);
         counters[shard] = Math.max(counters[shard], replica.getCounters(i));
@@ -125,11 +122,11 @@ public final class StandbyComparison {
     }
     String reached = standby + " has reached " + Instant.ofEpochMilli(state.getCutMs());
     String dryRun = "flotilla ctl promote --dry-run --endpoints " + endpoints;
-    if (!hasCounters) {
+    if (counters.length == 0) {
       return Finding.of(
           Weight.UNKNOWN,
           reached + ", and may be ahead of the surviving replicas",
-          "they cannot be compared while a node runs an older release; see " + dryRun);
+          "no node has a map to compare them by; see " + dryRun);
     }
     long[] its = WatchToken.parse(state.getToken()).positions(cluster, 0, counters.length);
     long onlyThere = surplus(its, counters);

@@ -1,6 +1,5 @@
 package io.flotilla.deploy.monitor;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -78,9 +77,7 @@ record HealthReporter(
                 .filter(each -> !known.replacements().drained().contains(each.node()))
                 .forEach(each -> add(topology, each)));
     state.ifPresent(known -> topology.addAllDrained(known.replacements().drained()));
-    state
-        .filter(known -> known.featureLevel() >= FeatureLevel.SITE_RECORDS)
-        .ifPresent(known -> topology.setSites(known.sites().encode()));
+    state.ifPresent(known -> topology.setSites(known.sites().encode()));
     node.host()
         .status(controller.group())
         .ifPresent(status -> topology.setControllerIndex(status.applied().index()));

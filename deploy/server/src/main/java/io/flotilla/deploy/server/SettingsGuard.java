@@ -78,11 +78,6 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     Map<Integer, NodeSettings> settings = monitor.settings(reports).join();
     for (NodeHealth other : others.values()) {
       NodeSettings its = settings.getOrDefault(other.getNode(), now);
-      if (other.getSettingsCount() == 0 && !now.fitsLeasesOfOldRelease(its)) {
-        throw refusal(
-            "node %d runs release %s, which needs the same raft.lease, raft.election and raft.heartbeat on all nodes; restore them, and upgrade all nodes first",
-            other.getNode(), other.getRelease());
-      }
       if (before.fitsTimingOf(its) && !now.fitsTimingOf(its)) {
         throw refusal(
             "node %d runs with raft.heartbeat %s and raft.election %s, so leaders would"
@@ -93,7 +88,7 @@ record SettingsGuard(ServerConfig config, Tls tls) {
     }
   }
 
-  /** Empty after an upgrade from 0.6.1, and if a crash or a full disk has left the file short. */
+  /** Empty at the first start, and if a crash or a full disk has left the file short. */
   private Optional<NodeSettings> lastRun() {
     try {
       return Optional.of(NodeSettings.parse(Files.readString(file())))

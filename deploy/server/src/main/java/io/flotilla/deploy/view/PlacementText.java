@@ -139,12 +139,10 @@ public final class PlacementText {
   public static void print(PrintStream out, PlacementResponse placement) throws IOException {
     out.println(headline(placement));
     leaderZones(placement.getLeaderZonesList()).ifPresent(out::println);
-    // A controller before release 0.7.0 has neither setting.
-    if (!placement.getFollowLoad().isEmpty()) {
-      long rate = placement.getCopyRate();
-      String limit = rate == 0 ? "unlimited" : Sizes.text(rate) + "/s for each node";
-      out.println("follow load: " + placement.getFollowLoad() + "; copy rate: " + limit);
-    }
+
+    long rate = placement.getCopyRate();
+    String limit = rate == 0 ? "unlimited" : Sizes.text(rate) + "/s for each node";
+    out.println("follow load: " + placement.getFollowLoad() + "; copy rate: " + limit);
     nodes(placement, node -> node.getDraining() ? "draining" : node.getState())
         .print(out, Table.Format.TABLE);
     if (!allSteps(placement).isEmpty()) {

@@ -35,7 +35,6 @@ public final class ReloadTable {
     add(
         process,
         switch (failure.code()) {
-          case UNIMPLEMENTED -> new Outcome("too old", "", "this release needs a restart");
           case UNSENT -> new Outcome("unreachable", "", failure.message());
           case NO_ANSWER, UNKNOWN_OUTCOME -> new Outcome("unknown", "", failure.message());
           default -> new Outcome("refused", "", failure.message());

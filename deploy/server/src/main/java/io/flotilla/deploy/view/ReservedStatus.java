@@ -4,7 +4,6 @@ import static io.flotilla.client.reserve.ClusterRole.STANDBY_MARK;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.reserve.ClusterRole;
@@ -34,8 +33,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   /** Empty if the cluster takes all writes, or does not say. The future never fails. */
   public static CompletableFuture<Optional<ReservedStatus>> ask(
       FlotillaClient client, StatusResponse status) {
-    if (status.getFeatureLevel() < FeatureLevel.RESERVATIONS
-        || status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
+    if (status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return client

@@ -235,7 +235,6 @@ function latency(nodes, kind, share) {
   return [bucket === buckets.length - 1 ? `> ${text(ms / 2)}` : `≤ ${text(ms)}`, ms / 2 > SLOW_MS];
 }
 
-const releaseOf = node => node.release ?? '0.4.0 or older';
 const room = n => n === undefined ? 'unknown' : n < 0 ? `${bytes(-n)} too full` : bytes(n);
 const verdict = (text, isBad) => element('td', text, isBad ? 'warn' : '');
 
@@ -261,7 +260,7 @@ function nodeCells(node, drain) {
     verdict(...latency([node], 'read_buckets', 0.99)), verdict(...latency([node], 'write_buckets', 0.99)),
     verdict(node.lag_seconds === undefined ? 'unknown' : duration(node.lag_seconds), node.lagging),
     `${node.leaders} of ${node.replicas}`, verdict(room(node.headroom_bytes), node.headroom_bytes < 0),
-    node.size_bytes ? bar(node.size_bytes - node.available_bytes, node.size_bytes) : 'unknown', releaseOf(node),
+    node.size_bytes ? bar(node.size_bytes - node.available_bytes, node.size_bytes) : 'unknown', node.release,
   ];
 }
 
@@ -308,7 +307,7 @@ function showResources(resources) {
     ['last backup', backup === undefined ? none : `${duration(backup)} ago`, lacksBackup],
     ['archive', archive === undefined ? none : `${duration(archive)} behind`],
     ['least free for data', room(least), least < 0],
-    ['releases', [...new Set(nodes.map(releaseOf))].sort().join(', ') || 'unknown'],
+    ['releases', [...new Set(nodes.map(node => node.release))].sort().join(', ') || 'unknown'],
   ]);
 }
 

@@ -33,17 +33,6 @@ final class SettingsComparisonTest {
     assertThat(problems(USUAL, new NodeSettings(Map.of()))).isEmpty();
   }
 
-  @Test
-  void anOldReleaseNeedsItsOwnPromiseAndShortTicks() {
-    NodeSettings leases = raft("20ms", "400ms-800ms", true);
-    assertThat(raft("50ms", "1s-2s", false).fitsLeasesOfOldRelease(USUAL)).isTrue();
-    assertThat(raft("40ms", "400ms-2s", true).fitsLeasesOfOldRelease(leases)).isTrue();
-    assertThat(leases.fitsLeasesOfOldRelease(USUAL)).isFalse();
-    assertThat(USUAL.fitsLeasesOfOldRelease(leases)).isFalse();
-    assertThat(raft("20ms", "1s-2s", true).fitsLeasesOfOldRelease(leases)).isFalse();
-    assertThat(raft("100ms", "400ms-800ms", true).fitsLeasesOfOldRelease(leases)).isFalse();
-  }
-
   private static NodeSettings raft(String heartbeat, String election, boolean leases) {
     return new NodeSettings(
         Map.of("raft.heartbeat", heartbeat, "raft.election", election, "raft.lease", "" + leases));

@@ -5,6 +5,7 @@ import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LevelFloor;
 import io.flotilla.copies.ProgressCounter;
 import io.flotilla.copies.ResumeCheck;
 import io.flotilla.copies.archive.Replay;
@@ -41,7 +42,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
 
   /** Takes a backup into {@code target}, which must be empty or absent. */
   public SavedBackup save(Place target, Optional<Place> since) throws IOException {
-    String cluster = seams.await(client.admin().status()).getCluster();
+    String cluster = LevelFloor.require(client, seams).getCluster();
     if (since.isPresent() && !Checksums.isIn(since.get())) {
       throw Checksums.absent(since.get());
     }
@@ -61,7 +62,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
 
   /** Adds a backup to the series below {@code parent}, and then prunes the series. */
   public SavedBackup addTo(Place parent, Optional<Retention> keep) throws IOException {
-    String cluster = seams.await(client.admin().status()).getCluster();
+    String cluster = LevelFloor.require(client, seams).getCluster();
     create(parent.storage());
     try (BackupSeries series = BackupSeries.join(parent, seams)) {
       // The base may be damaged or missing, and pruning must not delete another cluster's backups.
@@ -90,7 +91,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       ProgressCounter progress =
           new ProgressCounter(seams, writer.isIncremental() ? "changes" : "records");
       Manifest.Coverage coverage = new ShardCopier(client, writer, seams, progress, timeout).copy();
-      // A new cluster may reach the level that exports users only while the cut waits for it.
+
       UserList users = SavedUsers.read(client, seams, origin(coverage));
       // The map is read after the cut, so that its epochs bound those of the copied versions.
       ShardMap map = seams.await(client.admin().query(-1));

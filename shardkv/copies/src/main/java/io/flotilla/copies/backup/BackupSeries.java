@@ -41,7 +41,7 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** No backup has this name. */
   static final String PARTIAL = ".flotilla-partial";
 
-  /** Below feature level 4, every backup is marked and is a full copy. */
+  /** While a group is down, every backup is marked and is a full copy. */
   private static final int MARKED_MAX = 3;
 
   private static final String MARKED = "-unresolved";

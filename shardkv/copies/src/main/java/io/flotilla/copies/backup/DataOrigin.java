@@ -24,7 +24,7 @@ record DataOrigin(ReservationResponse first) {
   /** The alert FlotillaStandbyBehind has the same limit. */
   private static final Duration LAG_MAX = Duration.ofMinutes(1);
 
-  /** Empty if shard 0 does not answer in time. Release 0.4.0 tells only admins. */
+  /** Empty if shard 0 does not answer in time. */
   static Optional<DataOrigin> ask(FlotillaClient client, CopySeams seams, Duration patience) {
     return seams.awaitAtMost(
         client

@@ -1,6 +1,5 @@
 package io.flotilla.copies.backup;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -17,13 +16,9 @@ public final class SavedUsers {
 
   /** The users with their hashes. It warns if there may be users that it cannot read. */
   static UserList read(FlotillaClient client, CopySeams seams, DataOrigin origin) {
-    int level = seams.await(client.admin().status()).getFeatureLevel();
-    Optional<UserList> users =
-        level < FeatureLevel.EXTENDED_USERS
-            ? Optional.empty()
-            : export(client, seams).map(origin::users);
-    if (users.isEmpty() && level >= FeatureLevel.USERS && mayHaveUsers(client, seams)) {
-      seams.warn("the users are not saved, because that needs TLS and feature level 4");
+    Optional<UserList> users = export(client, seams).map(origin::users);
+    if (users.isEmpty() && mayHaveUsers(client, seams)) {
+      seams.warn("the users are not saved, because that needs TLS ");
     }
     return users.orElse(UserList.getDefaultInstance());
   }
@@ -50,7 +45,7 @@ public final class SavedUsers {
     }
   }
 
-  /** The users of a cluster at feature level 4, unless the connection has no TLS. */
+  /** The users of a cluster, unless the connection has no TLS. */
   public static Optional<UserList> export(FlotillaClient client, CopySeams seams) {
     try {
       return Optional.of(seams.await(client.admin().exportUsers()));

@@ -1,7 +1,6 @@
 package io.flotilla.copies.collections;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
@@ -32,8 +31,7 @@ public record LiveCollections(FlotillaClient client, CopySeams seams) {
         ScanRequest.newBuilder().setPrefix(prefix).setLimit(KeyLimits.SCAN_ROWS_MAX).build();
     ScanRequest keys = rows.toBuilder().setValueBytes(0).build();
     // A view pauses the writers and needs checkpoints, which is too much for strings alone.
-    if (seams.await(CollectionLevel.of(client)) < FeatureLevel.COLLECTIONS
-        || scan(client::scan, keys, found -> found.stream().noneMatch(KeyValue::getCollection))) {
+    if (scan(client::scan, keys, found -> found.stream().noneMatch(KeyValue::getCollection))) {
       return broken;
     }
     View view = seams.await(client.view());

@@ -39,7 +39,7 @@ public final class Demotion {
   }
 
   static void requirePossible(Site site) {
-    site.requireRoles();
+
     if (site.role() != ClusterRole.PRIMARY && site.role() != ClusterRole.DEMOTED) {
       throw new StandbyRefusal(
           "the cluster %s is %s, and not a primary", site.name(), site.role().words());

@@ -23,11 +23,6 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
         open.put(each.getCluster(), each.getEndpointsList());
       }
     }
-    if (!primary.hasRoles()) {
-      listener.warn(
-          "a promotion below feature level 5 cannot demote the old primary; stop that, and give the applications the new endpoints");
-      return;
-    }
     SiteRegistry.predecessorsOf(primary.link())
         .forEach(record -> open.put(record.getCluster(), record.getEndpointsList()));
     try {

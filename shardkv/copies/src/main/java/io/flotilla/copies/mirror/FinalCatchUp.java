@@ -2,14 +2,9 @@ package io.flotilla.copies.mirror;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.copies.collections.CollectionLevel;
-import io.flotilla.copies.line.JsonLine;
-import io.flotilla.internal.v1.StandbyState;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,12 +25,7 @@ final class FinalCatchUp {
 
   /** Refuses a standby that cannot take the writes, or says why they are lost. Changes nothing. */
   Optional<String> check(Site standby) {
-    return attempt(
-        standby,
-        () -> {
-          standby.requireSpace();
-          requireLevel(standby);
-        });
+    return attempt(standby, standby::requireSpace);
   }
 
   /** Returns why writes are lost, if they are. The standby then needs another writer. */
@@ -83,35 +73,6 @@ final class FinalCatchUp {
             && Demotion.undoOwn(primary, demoter.get(), standby.link(), /* isFenced= */ false)
         ? Demotion.UNDONE
         : Demotion.NOT_UNDONE;
-  }
-
-  private void requireLevel(Site standby) {
-    StandbyState state = standby.state().orElseThrow();
-    if (!state.getPrimary().equals(primary.name())) {
-      return;
-    }
-    int level = standby.link().await(CollectionLevel.of(standby.link().client()));
-    if (level < CollectionLevel.HIGHEST) {
-      // Across a gap, only the copy itself finds the collections.
-      var unused =
-          ClusterConnection.gapOf(
-              () ->
-                  primary
-                      .link()
-                      .changesSince(state.getToken(), changes -> refuseAbove(level, changes)));
-    }
-  }
-
-  private static void refuseAbove(int level, List<FeedChange> changes) {
-    int needed =
-        changes.stream()
-            .map(JsonLine.Change::of)
-            .mapToInt(CollectionLevel::neededBy)
-            .max()
-            .orElse(0);
-    if (needed > level) {
-      throw new StandbyRefusal("it %s", CollectionLevel.tooLowFor(needed));
-    }
   }
 
   /** The primary is demoted only when the standby is close, so that writers wait briefly. */

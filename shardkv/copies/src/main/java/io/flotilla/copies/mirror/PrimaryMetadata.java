@@ -14,14 +14,12 @@ import java.util.stream.Stream;
 /**
  * What the standby needs of the primary beside its keys.
  *
- * @param featureLevel 0 unless the mirror is an admin
  * @param state the primary's own memo, which only an admin may read
  */
 record PrimaryMetadata(
     ShardMap map,
     UserList users,
     ReservationResponse role,
-    int featureLevel,
     Optional<StandbyState> state,
     List<SiteRecord> sites) {
   /** Whether the primary follows another cluster itself. */
@@ -80,12 +78,11 @@ record PrimaryMetadata(
           primary.await(map),
           ofPrimary,
           ifAllowed(role, none),
-          ifAllowed(first, none).getFeatureLevel(),
           StandbyWriter.stateOf(ifAllowed(first, none).getMemo()),
           ifAllowed(sites, List.of()));
     }
 
-    /** Nodes of release 0.4.0 refuse some calls, and so do all nodes if the mirror is no admin. */
+    /** Nodes refuse some calls if the mirror is no admin. */
     private <T> T ifAllowed(CompletableFuture<T> call, T none) {
       return context.source().awaitUnless(failure -> !failure.isTransient(), call).orElse(none);
     }

@@ -122,12 +122,9 @@ final class PrimarySurvey {
       return Optional.of(
           "the primary has handed over to " + successor + ", from which nothing is copied");
     }
-    if (!hasOwnWrites(primary)) {
-      return Optional.of("the primary is " + primary.role().words());
-    }
-    return primary.hasRoles() && standby.hasRoles()
+    return hasOwnWrites(primary)
         ? Optional.empty()
-        : Optional.of("the primary cannot be demoted below feature level 5");
+        : Optional.of("the primary is " + primary.role().words());
   }
 
   /** Repeats a question that has timed out, as long as the cluster answers other calls. */

@@ -7,6 +7,7 @@ import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.copies.LevelFloor;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
@@ -17,6 +18,13 @@ import java.util.stream.IntStream;
 
 /** One cluster of a pair, as an admin has seen it in one look. Immutable. */
 record Site(ClusterConnection link, String name, ReservationSnapshot standing) {
+  Site {
+    if (standing.shards().stream()
+        .anyMatch(shard -> shard.getFeatureLevel() < FeatureLevel.FLOOR)) {
+      throw new StandbyRefusal("%s", LevelFloor.refusal(name));
+    }
+  }
+
   Site again() {
     return new Site(link, name, link.await(link.client().reservations().look()));
   }
@@ -46,20 +54,6 @@ record Site(ClusterConnection link, String name, ReservationSnapshot standing) {
   /** Whether this cluster is a primary that has replaced {@code other}. */
   boolean succeeds(Site other) {
     return standing.succeeds(other.name(), other.lineage());
-  }
-
-  /** Whether it can store a lineage, and be demoted. */
-  boolean hasRoles() {
-    return standing.shards().stream()
-        .anyMatch(shard -> shard.getFeatureLevel() >= FeatureLevel.CLUSTER_ROLES);
-  }
-
-  void requireRoles() {
-    if (!hasRoles()) {
-      throw new StandbyRefusal(
-          "the cluster %s needs feature level %d for this; finish its upgrade first",
-          name(), FeatureLevel.CLUSTER_ROLES);
-    }
   }
 
   /**

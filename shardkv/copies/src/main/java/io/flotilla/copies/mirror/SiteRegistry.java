@@ -41,7 +41,7 @@ final class SiteRegistry {
         .handle((done, failure) -> failure == null);
   }
 
-  /** A cluster that refuses the record, as it does below level 6, must still be opened. */
+  /** A cluster that refuses the record must still be opened. */
   static void recordPredecessor(ClusterConnection successor, String name, List<String> endpoints) {
     SiteRecord record =
         SiteRecord.newBuilder()

@@ -3,7 +3,6 @@ package io.flotilla.copies.mirror;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.View;
@@ -188,7 +187,7 @@ final class StandbyReplicator {
   private CompletableFuture<?> store(List<ReservedRow> rows) {
     if (isCopying()) {
       changes += rows.size();
-      standby.requireLevelFor(rows);
+
       return standby.writer.write(rows);
     }
     stage(rows);
@@ -457,10 +456,7 @@ final class StandbyReplicator {
         .setPrimary(cut.cluster())
         .setPhase(StandbyState.Phase.FOLLOWING)
         .clearEras()
-        .addAllEras(
-            eras.distinct()
-                .limit(facts.featureLevel() >= FeatureLevel.STANDBY_ERAS ? ERAS_MAX : 0)
-                .toList())
+        .addAllEras(eras.distinct().limit(ERAS_MAX).toList())
         .setRelayed(
             facts.state().filter(any -> facts.isStandby()).map(StandbyState::getToken).orElse(""))
         .setToken(cut.token().toString())

@@ -9,7 +9,6 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.internal.v1.StandbyState;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.Purpose;
@@ -67,7 +66,6 @@ final class StandbyWriter {
   private StandbyState state;
   private long lowestCounter;
   private int notes;
-  private int knownLevel;
   private boolean isAssumed;
   private long recordedNanos;
   private int signsOfLife;
@@ -238,24 +236,11 @@ final class StandbyWriter {
 
   /** Adds changes to the open interval. */
   void stage(List<ReservedRow> rows) {
-    requireLevelFor(rows);
+
     showLife();
     rows.forEach(open::add);
     if (open.isFull()) {
       put(open.takeNotes());
-    }
-  }
-
-  /** A node of an older release would store a collection as strings. */
-  void requireLevelFor(List<ReservedRow> rows) {
-    for (ReservedRow row : rows) {
-      int needed = row.getCollection() ? CollectionLevel.neededBy(row.getKey(), row.getValue()) : 0;
-      if (needed > knownLevel) {
-        knownLevel = link.await(CollectionLevel.of(link.client()));
-      }
-      if (needed > knownLevel) {
-        throw new StandbyRefusal("the standby %s", CollectionLevel.tooLowFor(needed));
-      }
     }
   }
 

@@ -101,7 +101,7 @@ public final class SwitchOver {
           "the cluster %s is not a standby of %s; flotilla mirror makes an empty cluster one",
           to.name(), from.name());
     }
-    to.requireRoles();
+
     Demotion.requirePossible(from);
     String successor = from.lineage().getSuccessor();
     // SAFETY one-successor-at-a-time: another standby of this primary may have been promoted

@@ -1,7 +1,6 @@
 package io.flotilla.copies.mirror;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -28,7 +27,7 @@ final class Takeover {
     }
     standby.record(promoted.build());
     recordUnfenced(link, last);
-    link.await(withLineage(standby.site, standby.writer, last).release(0));
+    link.await(standby.writer.with(StandbyWriter.lineageOf(last)).release(0));
   }
 
   /** Ends a promotion that is recorded. Release 0.4.0 records no start, and sets its floor last. */
@@ -36,7 +35,8 @@ final class Takeover {
     StandbyState state = site.promotion().orElseThrow();
     long floor = state.getStart().isEmpty() ? floor(state, site.link().seams()) : 0;
     recordUnfenced(site.link(), state);
-    site.link().await(withLineage(site, site.nextWriter(isBrief), state).releaseRest(floor));
+    site.link()
+        .await(site.nextWriter(isBrief).with(StandbyWriter.lineageOf(state)).releaseRest(floor));
   }
 
   /** The records come before the first write, so that no kill hides a second primary. */
@@ -46,10 +46,6 @@ final class Takeover {
         .forEach(
             old ->
                 SiteRegistry.recordPredecessor(promoted, old.getCluster(), old.getEndpointsList()));
-  }
-
-  private static ReservedWriter withLineage(Site site, ReservedWriter writer, StandbyState state) {
-    return site.hasRoles() ? writer.with(StandbyWriter.lineageOf(state)) : writer;
   }
 
   static long floor(StandbyState state, CopySeams seams) {

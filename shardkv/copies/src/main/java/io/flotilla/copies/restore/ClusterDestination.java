@@ -41,7 +41,7 @@ final class ClusterDestination implements Destination {
   /** Marks the reservation, so that the same restore can be repeated and no other is mixed in. */
   private final ByteString name;
 
-  private final Optional<String> whyNotReserved;
+  private final boolean isAdmin;
   private Optional<ReservedWriter> writer = Optional.empty();
   private Optional<RestoredParts> parts = Optional.empty();
   private boolean mayBeReserved;
@@ -62,7 +62,7 @@ final class ClusterDestination implements Destination {
     this.replay = replay;
     this.name =
         ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
-    this.whyNotReserved = new Reserving(client, seams).obstacle();
+    this.isAdmin = new Reserving(client, seams).isAllowed();
     look();
   }
 
@@ -70,18 +70,17 @@ final class ClusterDestination implements Destination {
   public void begin() {
     // The check of a large backup takes minutes, in which the cluster may have changed.
     Optional<ReservationSnapshot> standing = look();
-    whyNotReserved.ifPresent(
-        why ->
-            seams.warn(
-                why
-                    + ", so other writers are not kept out, versions and fencing tokens of the old"
-                    + " cluster may be issued again, and no users are restored"));
-    if (standing.isPresent()) {
-      if (!isServingSource(standing.get())) {
-        reserve(standing.get());
-      }
-      beginUsers();
+    if (standing.isEmpty()) {
+      seams.warn(
+          Reserving.NO_ADMIN
+              + ", so other writers are not kept out, versions and fencing tokens of the old"
+              + " cluster may be issued again, and no users are restored");
+      return;
     }
+    if (!isServingSource(standing.get())) {
+      reserve(standing.get());
+    }
+    beginUsers();
   }
 
   @Override
@@ -133,21 +132,16 @@ final class ClusterDestination implements Destination {
 
   /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
   private Optional<ReservationSnapshot> look() {
-    if (whyNotReserved.isEmpty()) {
+    if (isAdmin) {
       ReservationSnapshot standing = seams.await(client.reservations().look());
       requireFit(standing);
       return Optional.of(standing);
     }
-    if (!options.accepts(RestoreRisk.OVERWRITE)
-        && whyNotReserved.get().equals(Reserving.NO_ADMIN)) {
+    if (!options.accepts(RestoreRisk.OVERWRITE)) {
       throw CopyFailure.refused(
           "%s, so the restore could neither keep clients out, nor raise the versions, nor bring"
               + " back the users; log in as an admin, or give --overwrite to write only the keys",
           Reserving.NO_ADMIN);
-    }
-    if (!options.accepts(RestoreRisk.OVERWRITE)
-        && !seams.await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
-      throw holdsData();
     }
     return Optional.empty();
   }

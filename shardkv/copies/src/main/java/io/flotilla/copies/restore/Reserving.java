@@ -1,31 +1,25 @@
 package io.flotilla.copies.restore;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.v1.Purpose;
-import java.util.Optional;
 
 /** Reserves a cluster for a restore. */
 record Reserving(FlotillaClient client, CopySeams seams) {
   static final String NO_ADMIN = "you are not an admin of the cluster";
 
-  /** Why this caller cannot reserve the cluster; empty if it can. */
-  Optional<String> obstacle() {
+  boolean isAllowed() {
     try {
-      if (seams.await(client.admin().status()).getFeatureLevel() < FeatureLevel.RESERVATIONS) {
-        return Optional.of("the cluster is below feature level 4");
-      }
       seams.await(client.reservations().first());
-      return Optional.empty();
+      return true;
     } catch (FlotillaException refused) {
       if (refused.code() != FlotillaException.Code.PERMISSION_DENIED) {
         throw refused;
       }
-      return Optional.of(NO_ADMIN);
+      return false;
     }
   }
 

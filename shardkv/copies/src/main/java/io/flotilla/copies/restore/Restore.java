@@ -15,6 +15,7 @@ import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.LevelFloor;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.ProgressCounter;
 import io.flotilla.copies.Workers;
@@ -23,7 +24,6 @@ import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.BackupIndex;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.SavedBackup;
-import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Place;
@@ -209,6 +209,7 @@ public final class Restore {
       throw CopyFailure.refused(
           "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
+    LevelFloor.requireIfVisible(client, seams);
     if (options.mode() != Mode.CLUSTER) {
       requirePrimary();
     }
@@ -220,7 +221,7 @@ public final class Restore {
                 client, seams, clock, writer, options, backup, collections, preview.get())
             : real;
     check(backup);
-    requireLevel(backup, sequel);
+
     collections.check(backup, sequel);
     Sequel changes = reduced(backup, sequel, real);
     seams.say(
@@ -339,11 +340,10 @@ public final class Restore {
   private Destination replacing(SavedBackup backup) {
     SurplusKeys surplus = new SurplusKeys(client, seams, options.target(), backup, collections);
     if (options.accepts(RestoreRisk.OUTAGE) && options.prefix().isEmpty()) {
-      Optional<String> obstacle = new Reserving(client, seams).obstacle();
-      if (obstacle.isEmpty()) {
+      if (new Reserving(client, seams).isAllowed()) {
         return new ClosedDestination(client, seams, surplus, writer.salt());
       }
-      seams.warn(obstacle.get() + ", so clients are not kept out");
+      seams.warn(Reserving.NO_ADMIN + ", so clients are not kept out");
     }
     return new PrefixDestination(client, seams, writer, surplus);
   }
@@ -371,23 +371,6 @@ public final class Restore {
     } catch (DamagedFile damage) {
       throw CopyFailure.refused("%s; nothing was restored", Reasons.of(damage));
     }
-  }
-
-  /** A node of an older release would store a collection as strings. */
-  private void requireLevel(SavedBackup backup, Sequel sequel) throws IOException {
-    int level = seams.await(CollectionLevel.of(client));
-    if (level >= CollectionLevel.HIGHEST) {
-      return;
-    }
-    JsonLine.Sink refusing =
-        saved -> {
-          int needed = CollectionLevel.neededBy(saved);
-          if (needed > level && options.chooses(saved.key())) {
-            throw CopyFailure.refused(
-                "nothing was restored: the cluster %s", CollectionLevel.tooLowFor(needed));
-          }
-        };
-    whole(backup, sequel).write(refusing);
   }
 
   static Sequel whole(SavedBackup backup, Sequel sequel) {

@@ -8,6 +8,7 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.watch.Previous;
 import io.flotilla.copies.DirectSeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.storage.DamagedFile;
@@ -80,7 +81,11 @@ final class FakeCluster implements Archiver.Source {
               Optional.of(ByteString.copyFromUtf8("ü\n" + log.size())).filter(value -> isPut),
               log.size() + 1,
               Optional.of(now.plusSeconds(5)).filter(deadline -> isPut && random.nextBoolean()),
-              false));
+              false,
+              false,
+              false,
+              false,
+              Previous.notKept()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.redis;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.TransactionLimits;
@@ -57,16 +56,10 @@ public final class Failures {
     return new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  public static Reply tooManyKeys(int keysMax) {
-    int level =
-        keysMax < TransactionLimits.KEYS_MAX
-            ? FeatureLevel.WIDE_TRANSACTIONS
-            : FeatureLevel.LARGE_TRANSACTIONS;
-    String until =
-        keysMax < TransactionLimits.TOTAL_KEYS_MAX
-            ? " below feature level " + level + "; " + FeatureLevel.ADVICE
-            : "";
+  public static Reply tooManyKeys() {
     return Refusal.KEYS.error(
-        "an atomic command or a transaction has at most " + keysMax + " keys" + until);
+        "an atomic command or a transaction has at most "
+            + TransactionLimits.TOTAL_KEYS_MAX
+            + " keys");
   }
 }

@@ -295,7 +295,7 @@ public sealed interface KvCommand {
    * dated, it also starts those provisional TTLs again that would start in the future.
    *
    * @param rowsMax bounds the work
-   * @param marksRewrites whether those keys keep their written versions; from feature level 6
+   * @param marksRewrites whether those keys keep their written versions; false only in old logs
    */
   record Reap(long now, int rowsMax, List<Integer> shards, boolean marksRewrites)
       implements KvCommand {

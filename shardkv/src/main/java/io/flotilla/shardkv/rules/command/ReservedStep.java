@@ -41,7 +41,7 @@ public sealed interface ReservedStep {
   /**
    * Ends some leases. Their keys stay until the deadlines that the leases had.
    *
-   * @param marksRewrites whether the keys keep their written versions; from feature level 6
+   * @param marksRewrites whether the keys keep their written versions; false only in old logs
    */
   record EndLeases(boolean marksRewrites) implements ReservedStep {}
 

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.RpcFailure;
@@ -11,7 +10,6 @@ import io.flotilla.client.RangeDelete;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
-import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
@@ -39,11 +37,7 @@ final class PlainDeleteRange {
   }
 
   private void delete(DeleteRangeRequest request, Reply<DeleteRangeResponse> reply) {
-    if (nodeState.level() < FeatureLevel.RANGE_DELETES) {
-      reply.fail(
-          UnaryCalls.failure(
-              Refusals.unsupported(FeatureLevel.RANGE_DELETES, nodeState.level()).getRefusal()));
-    } else if (running >= RUNNING_MAX) {
+    if (running >= RUNNING_MAX) {
       reply.fail(RpcFailure.Code.BUSY, "too many range deletes run on this node");
     } else {
       run(request, Intake.deadline(0, reply.call().remainingNanos()), reply);
@@ -56,7 +50,7 @@ final class PlainDeleteRange {
     RangeDelete delete =
         new RangeDelete(client, deleted)
             .withId(++begun)
-            .onBehalfOf(reply.call().access().name(), false, nodeState.level());
+            .onBehalfOf(reply.call().access().name(), false);
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));
     var unused =

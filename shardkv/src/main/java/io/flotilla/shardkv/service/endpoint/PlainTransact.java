@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.rpc.CallerMemory;
@@ -13,9 +12,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
-import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.RequestChecks;
-import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
@@ -60,13 +57,8 @@ final class PlainTransact {
   }
 
   private void transact(TransactRequest request, Reply<TransactResponse> reply) {
-    int level =
-        nodeState.level() < FeatureLevel.LARGE_TRANSACTIONS && TransactionLimits.isLarge(request)
-            ? FeatureLevel.LARGE_TRANSACTIONS
-            : TransactionIntake.levelOf(request);
-    if (nodeState.level() < level) {
-      reply.fail(UnaryCalls.failure(Refusals.unsupported(level, nodeState.level()).getRefusal()));
-    } else if (running >= RUNNING_MAX) {
+
+    if (running >= RUNNING_MAX) {
       reply.fail(RpcFailure.Code.BUSY, "too many transactions run on this node");
     } else {
       run(request, Math.max(1, Math.min(reply.call().remainingNanos(), CALL_NANOS_MAX)), reply);

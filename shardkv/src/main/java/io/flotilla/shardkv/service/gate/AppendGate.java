@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.gate;
 
 import com.google.common.collect.Iterables;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.transaction.ExtendedValues;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.rules.LockIndex;
@@ -22,7 +21,6 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactionOutcome;
 import io.flotilla.v1.Write;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 
 /**
  * Keeps a transaction out of the log if its appends would store too much. Owned by the loop.
@@ -45,11 +43,9 @@ public final class AppendGate {
   private static final int INLINE_BYTES_MAX = 1 << 20;
 
   private final Admission admission;
-  private final IntSupplier level;
 
-  public AppendGate(Admission admission, IntSupplier level) {
+  public AppendGate(Admission admission) {
     this.admission = admission;
-    this.level = level;
   }
 
   /** Returns true if the write may go on. Otherwise it was refused, or is admitted again later. */
@@ -137,9 +133,7 @@ public final class AppendGate {
     if (operation.wasCounted() && !group.machine().serves(decide.part())) {
       return decide.aborted();
     }
-    return level.getAsInt() >= FeatureLevel.LARGE_TRANSACTIONS && hasLargeLocks(group, decide)
-        ? decide.large()
-        : decide;
+    return hasLargeLocks(group, decide) ? decide.large() : decide;
   }
 
   /** A client need not report what its prepares have counted, so each shard may be at its limit. */
@@ -181,6 +175,6 @@ public final class AppendGate {
   }
 
   private Part partOf(Operation request) {
-    return TransactionIntake.part(request, TimeBounds.UNKNOWN, level.getAsInt());
+    return TransactionIntake.part(request, TimeBounds.UNKNOWN);
   }
 }

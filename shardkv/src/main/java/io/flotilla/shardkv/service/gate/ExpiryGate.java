@@ -44,7 +44,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +57,7 @@ public final class ExpiryGate {
 
   private final EventLoop loop;
   private final GroupTime time;
-  private final IntSupplier level;
+
   private final Meter meter;
   private final Admission admission;
   private final WaitQueue waits;
@@ -69,12 +68,11 @@ public final class ExpiryGate {
   public ExpiryGate(
       EventLoop loop,
       GroupTime time,
-      IntSupplier level,
       Meter meter,
       WaitQueue waits,
       Traffic traffic,
       Admission admission) {
-    this.level = level;
+
     this.loop = loop;
     this.time = time;
     this.meter = meter;
@@ -85,7 +83,7 @@ public final class ExpiryGate {
 
   public void opened(OpenGroup group) {
     int gid = group.raft().id().gid();
-    GroupClock clock = new GroupClock(loop, group.raft(), time, level);
+    GroupClock clock = new GroupClock(loop, group.raft(), time);
     clock.follow(group.machine());
     clocks.put(gid, clock);
     reapers.put(gid, new Reaper(loop, group.raft(), group.machine(), clock, turns, meter));
@@ -109,7 +107,7 @@ public final class ExpiryGate {
   /** A call may outlive its replica. It then gets a clock that is used once. */
   public GroupClock clock(OpenGroup group) {
     GroupClock clock = clocks.get(group.raft().id().gid());
-    return clock != null ? clock : new GroupClock(loop, group.raft(), time, level);
+    return clock != null ? clock : new GroupClock(loop, group.raft(), time);
   }
 
   /** The group's time. If it is empty, the call waits and is admitted again. */
@@ -130,7 +128,7 @@ public final class ExpiryGate {
         () -> admission.admit(operation, true));
   }
 
-  /** The command as the cluster's feature level lets it go into the log. */
+  /** The command as it goes into the log. */
   public KvCommand dated(OpenGroup group, TimeBounds now, KvCommand command) {
     return clock(group).dated(now, command);
   }
@@ -144,12 +142,9 @@ public final class ExpiryGate {
     if (request.hasPut() || request.hasReservedStep()) {
       return NO_TIME; // A plain put replaces its key, due or not.
     }
-    boolean isTimed = Intake.isTimed(request);
-    if (!isTimed && !clock(group).dates() && !reapAhead(group, operation)) {
-      return Optional.empty();
-    }
+
     Optional<TimeBounds> now = NO_TIME;
-    if (isTimed || TransactionIntake.isTimed(request) || operation.needsTime()) {
+    if (Intake.isTimed(request) || TransactionIntake.isTimed(request) || operation.needsTime()) {
       now =
           timeFor(group, operation)
               .map(known -> clock(group).forTtl(known, () -> longestTtlMillis(group, request)));
@@ -199,30 +194,6 @@ public final class ExpiryGate {
     }
   }
 
-  /**
-   * Proposes the removal of keys that may be due, ahead of a command that cannot be dated.
-   *
-   * @return false if the call waits and is admitted again
-   */
-  private boolean reapAhead(OpenGroup group, PendingOperation operation) {
-    for (ByteString key : keysOf(operation.request())) {
-      int shard = KeySlot.shard(key, operation.request().getShardCount());
-      ShardTime shardTime = group.machine().shard(shard).tally().time();
-      if (shardTime.hasDeadlines()) {
-        Optional<TimeBounds> now = timeFor(group, operation);
-        if (now.isEmpty()) {
-          return false;
-        }
-        // SAFETY writes-see-no-due-key: the reaper may be behind
-        if (shardTime.nextDue() <= now.get().earliest()) {
-          KvCommand reap = new KvCommand.ReapKey(now.get().earliest(), shard, key);
-          group.propose(reap, result -> {});
-        }
-      }
-    }
-    return true;
-  }
-
   private boolean mayLock(OpenGroup group, PendingOperation operation, TimeBounds now) {
     try {
       boolean isOverdue = holdsBackAgain(group, operation.request(), now);
@@ -250,7 +221,7 @@ public final class ExpiryGate {
     if (locks.isEmpty() || group.machine().shard(shard).tally().time().nextDue() > now.earliest()) {
       return false;
     }
-    KvCommand.Prepare prepare = TransactionIntake.prepare(request, now, level.getAsInt());
+    KvCommand.Prepare prepare = TransactionIntake.prepare(request, now);
     if (locks.get(prepare.lock()).isPresent()) {
       return false;
     }
@@ -261,23 +232,6 @@ public final class ExpiryGate {
     deadlines.addLeases(prepare.part());
     deadlines.addRanges(prepare.part());
     return deadlines.anyHeldBack(now.earliest());
-  }
-
-  /**
-   * Whether an undated command would call a lease expired that a lock holds back. Once the feature
-   * level has risen, its owner could still renew it.
-   */
-  public boolean missesHeldLease(OpenGroup group, Part part, TimeBounds now) {
-    if (clock(group).dates()) {
-      return false;
-    }
-    try {
-      Deadlines deadlines = new Deadlines(group.machine());
-      deadlines.addLeases(part);
-      return deadlines.anyHeldBack(now.earliest());
-    } catch (StoreDamage damage) {
-      return true;
-    }
   }
 
   /** The time until the first key expires that {@code claims} write; empty if none has a limit. */
@@ -468,8 +422,7 @@ public final class ExpiryGate {
         deadlines.addKey(shard, key);
       }
     }
-    deadlines.addRanges(
-        TransactionIntake.part(operation.request(), TimeBounds.UNKNOWN, level.getAsInt()));
+    deadlines.addRanges(TransactionIntake.part(operation.request(), TimeBounds.UNKNOWN));
     return deadlines.isEmpty() || isCurrent(group, operation, deadlines);
   }
 

@@ -3,7 +3,6 @@
  * order.
  *
  * <pre>
- * LevelGate             refuses calls above the feature level
  * ShardGate             checks ownership, and holds calls during a move
  * AppendGate            refuses transactions whose appends would store too much
  * WriteThrottle         slows writes that outpace a copy or the files

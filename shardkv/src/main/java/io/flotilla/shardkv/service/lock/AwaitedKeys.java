@@ -58,13 +58,9 @@ final class AwaitedKeys {
     return claims;
   }
 
-  /**
-   * The keys and prefixes on which a get asks this group for priority.
-   *
-   * @param isList whether its list of keys counts
-   */
-  static List<Part.Claim> ofPriority(OpenGroup group, Operation get, boolean isList) {
-    if (!isList) {
+  /** The keys and prefixes on which a get asks this group for priority. */
+  static List<Part.Claim> ofPriority(OpenGroup group, Operation get) {
+    if (get.getPriorityKeysCount() == 0) {
       return List.of(ofPriority(get, get.getGet().getKey(), get.getPriorityOnPrefix()));
     }
     return get.getPriorityKeysList().stream()

@@ -162,13 +162,12 @@ public final class LockQueues {
 
   /**
    * Takes, extends or ends the priorities of a get. Returns true if the get may be read. Otherwise
-   * it was answered, or is admitted again later.
-   *
-   * @param isList whether its list of keys counts. Such a get reads nothing
+   * it was answered, or is admitted again later. A get with a list of keys reads nothing.
    */
-  public boolean passGet(OpenGroup group, PendingOperation operation, boolean isList) {
+  public boolean passGet(OpenGroup group, PendingOperation operation) {
     Operation request = operation.request();
-    List<Part.Claim> claims = AwaitedKeys.ofPriority(group, request, isList);
+    boolean isList = request.getPriorityKeysCount() > 0;
+    List<Part.Claim> claims = AwaitedKeys.ofPriority(group, request);
     if (request.getPriorityMillis() == 0) {
       claims.forEach(claim -> priorities.end(claim.key().bytes(), request.getPriority()));
     } else if (request.getPriorityMillis() == TransactionLimits.PRIORITY_EXTENSION) {

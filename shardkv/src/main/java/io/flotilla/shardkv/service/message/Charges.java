@@ -19,7 +19,7 @@ import java.util.Set;
  */
 public final class Charges {
   /** A step for each shard, and as many retries. It is more if there are over 1,024 shards. */
-  private static final int OWED_STEPS_MAX = 2 * TransactionLimits.KEYS_MAX;
+  private static final int OWED_STEPS_MAX = 2 * TransactionLimits.BATCH_KEYS;
 
   private static final int BEGUN_TRIES_MAX = 64;
 

@@ -119,7 +119,7 @@ public final class Intake {
   }
 
   private static boolean hasValidPriorityKeys(Operation operation) {
-    return operation.getPriorityKeysCount() <= TransactionLimits.KEYS_MAX
+    return operation.getPriorityKeysCount() <= TransactionLimits.BATCH_KEYS
         && operation.getPriorityKeysList().stream()
             .map(PriorityKey::getKey)
             .allMatch(KeyLimits::isKey);

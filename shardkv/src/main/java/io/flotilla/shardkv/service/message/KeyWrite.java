@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.state.TimeBounds;
@@ -17,7 +16,6 @@ import java.util.function.Predicate;
  * All that a node needs to know about one kind of write to a key. {@link OperationTable} lists
  * them.
  *
- * @param level the lowest {@link FeatureLevel} at which every replica can apply it
  * @param key selects the shard, and needs the right to write
  * @param expiry the requested lifetime, whose lease needs that right too
  * @param addsData whether it is refused above a disk's quota
@@ -28,7 +26,6 @@ import java.util.function.Predicate;
  * @param response converts those two answers
  */
 public record KeyWrite(
-    int level,
     Function<Operation, ByteString> key,
     Function<Operation, Expiry> expiry,
     Predicate<Operation> addsData,

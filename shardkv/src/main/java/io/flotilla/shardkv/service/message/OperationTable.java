@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.ExpiryRequests;
 import io.flotilla.shardkv.rules.command.Answer;
@@ -47,7 +46,6 @@ public final class OperationTable {
 
   private static final KeyWrite PUT =
       new KeyWrite(
-          FeatureLevel.FIRST,
           call -> call.getPut().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -60,7 +58,6 @@ public final class OperationTable {
 
   private static final KeyWrite APPEND =
       new KeyWrite(
-          FeatureLevel.FIRST,
           call -> call.getAppend().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -73,7 +70,6 @@ public final class OperationTable {
 
   private static final KeyWrite DELETE =
       new KeyWrite(
-          FeatureLevel.FIRST,
           call -> call.getDelete().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> false,
@@ -86,7 +82,6 @@ public final class OperationTable {
 
   private static final KeyWrite COMPARE_AND_SET =
       new KeyWrite(
-          FeatureLevel.FIRST,
           call -> call.getCompareAndSet().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -100,7 +95,6 @@ public final class OperationTable {
 
   private static final KeyWrite PUT_IF_VERSION =
       new KeyWrite(
-          FeatureLevel.FIRST,
           call -> call.getPutIfVersion().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -116,7 +110,6 @@ public final class OperationTable {
 
   private static final KeyWrite DELETE_IF_VERSION =
       new KeyWrite(
-          FeatureLevel.CONDITIONAL_DELETES,
           call -> call.getDeleteIfVersion().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> false,
@@ -130,7 +123,6 @@ public final class OperationTable {
 
   private static final KeyWrite INCREMENT =
       new KeyWrite(
-          FeatureLevel.INCREMENTS,
           call -> call.getIncrement().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> true,
@@ -143,7 +135,6 @@ public final class OperationTable {
 
   private static final KeyWrite PUT_WITH =
       new KeyWrite(
-          FeatureLevel.EXPIRY,
           call -> call.getPutWith().getKey(),
           call -> call.getPutWith().getExpiry(),
           /* addsData= */ call -> true,
@@ -156,7 +147,6 @@ public final class OperationTable {
 
   private static final KeyWrite PUT_KEEPING =
       new KeyWrite(
-          FeatureLevel.KEPT_LIFETIMES,
           PUT_WITH.key(),
           PUT_WITH.expiry(),
           PUT_WITH.addsData(),
@@ -170,7 +160,6 @@ public final class OperationTable {
   /** A touch can free space by giving a key a deadline. */
   private static final KeyWrite TOUCH =
       new KeyWrite(
-          FeatureLevel.EXPIRY,
           call -> call.getTouch().getKey(),
           call -> call.getTouch().getExpiry(),
           /* addsData= */ call -> false,
@@ -182,7 +171,6 @@ public final class OperationTable {
 
   private static final KeyWrite LEASE =
       new KeyWrite(
-          FeatureLevel.EXPIRY,
           call -> call.getLease().getKey(),
           call -> Expiry.getDefaultInstance(),
           /* addsData= */ call -> call.getLease().hasGrantTtlMs(),

@@ -25,14 +25,14 @@ public final class RangeSteps {
         : RangeRequests.problemOf(request);
   }
 
-  /** The command for a valid step, at the feature level that proposals may use. */
-  public static KvCommand.DeleteRange command(Operation operation, int level) {
+  /** The command for a valid step. */
+  public static KvCommand.DeleteRange command(Operation operation) {
     DeleteRangeRequest request = operation.getDeleteRange();
     int asked = request.getStep().getKeysMax();
     return new KvCommand.DeleteRange(
         operation.getShard(),
         TransactionIntake.id(operation.getOp()),
-        KeyRange.of(request.getPrefix(), request.getFrom(), request.getTo(), level),
+        KeyRange.of(request.getPrefix(), request.getFrom(), request.getTo()),
         asked > 0 ? Math.min(asked, Limits.RANGE_ROWS_MAX) : Limits.RANGE_ROWS_MAX,
         request.getStep().getCeiling(),
         request.getStep().getIfUnchanged());

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service.message;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.command.KvResult;
@@ -68,17 +67,6 @@ public final class Refusals {
 
   public static Outcome invalid(String message) {
     return of(Refusal.Code.INVALID_ARGUMENT, message);
-  }
-
-  public static Outcome unsupported(int needed, int level) {
-    return of(
-        Refusal.Code.UNSUPPORTED,
-        "the request needs feature level "
-            + needed
-            + ", and the cluster uses "
-            + level
-            + "; "
-            + FeatureLevel.ADVICE);
   }
 
   static Outcome leaseExpired() {

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service.message;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ReservedCodec;
@@ -11,10 +10,7 @@ import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
-import io.flotilla.v1.ReservedRow;
-import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.ReservedStepResponse;
 import java.util.Optional;
 
@@ -36,24 +32,12 @@ public final class ReservedCalls {
         : Optional.of("a key does not belong to shard " + shard);
   }
 
-  /** The command for a valid step, at the feature level that proposals may use. */
-  public static KvCommand command(Operation operation, int level) {
+  /** The command for a valid step. */
+  public static KvCommand command(Operation operation) {
     Operation.Builder logged = operation.toBuilder();
-    // An older replica would store no written version.
-    logged.getReservedStepBuilder().setMarksRewrites(level >= FeatureLevel.WRITTEN_VERSIONS);
-    return ReservedCodec.command(logged.build()).orElseThrow();
-  }
 
-  /** The lowest feature level at which a step is admitted. */
-  public static int levelOf(ReservedStepRequest step) {
-    if (step.getWrite().getRowsList().stream().anyMatch(ReservedRow::getCollection)) {
-      return FeatureLevel.COLLECTIONS;
-    }
-    return step.hasLineage()
-            || step.hasEndLeases()
-            || step.getReserve().getPurpose() == Purpose.DEMOTED
-        ? FeatureLevel.CLUSTER_ROLES
-        : FeatureLevel.RESERVATIONS;
+    logged.getReservedStepBuilder().setMarksRewrites(true);
+    return ReservedCodec.command(logged.build()).orElseThrow();
   }
 
   /** The answer for a shard that {@code machine} serves. */

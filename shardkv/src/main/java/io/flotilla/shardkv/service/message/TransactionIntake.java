@@ -2,7 +2,6 @@ package io.flotilla.shardkv.service.message;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.SumBounds;
@@ -56,47 +55,6 @@ public final class TransactionIntake {
     return false;
   }
 
-  /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
-  public static int levelOf(TransactRequest request) {
-    // SAFETY large-transactions-wait-for-the-level: an older replica would resolve other locks
-    if (request.getIsOfLarge()) {
-      return FeatureLevel.LARGE_TRANSACTIONS;
-    }
-    if (Iterables.any(request.getThenList(), WriteOptions::hasAny)) {
-      return FeatureLevel.WRITE_OPTIONS;
-    }
-    if (Iterables.any(request.getThenList(), Write::getCollection)
-        || Iterables.any(request.getOtherwiseList(), Write::getCollection)) {
-      return FeatureLevel.COLLECTIONS;
-    }
-    if (TransactionLimits.isWide(request)) {
-      return FeatureLevel.WIDE_TRANSACTIONS;
-    }
-    if (Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
-        || Iterables.any(request.getOtherwiseList(), TransactionIntake::keepsLifetime)) {
-      return FeatureLevel.KEPT_LIFETIMES;
-    }
-    boolean isExtended =
-        request.hasOp()
-            || Iterables.any(request.getComparesList(), Compare::hasRange)
-            || Iterables.any(request.getThenList(), Write::hasIncrement)
-            || Iterables.any(request.getOtherwiseList(), Write::hasIncrement)
-            || TransactionLimits.bytes(request) > TransactionLimits.BYTES_MAX;
-    return isExtended ? FeatureLevel.EXTENDED_TRANSACTIONS : FeatureLevel.TRANSACTIONS;
-  }
-
-  /** The same for a call that this class {@link #covers}. */
-  public static int levelOf(Operation operation) {
-    int level = levelOf(request(operation));
-    if (operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_MAX
-        || TransactionLimits.isOfNode(request(operation))) {
-      return Math.max(level, FeatureLevel.NODE_WIDE_CALLS);
-    }
-    return operation.getDecide().getParticipantsCount() > TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX
-        ? Math.max(level, FeatureLevel.WIDE_TRANSACTIONS)
-        : level;
-  }
-
   public static boolean covers(Operation operation) {
     return operation.hasDecide() || operation.hasPrepare() || operation.hasLook();
   }
@@ -143,7 +101,7 @@ public final class TransactionIntake {
       return Optional.of("hold_millis is 1 to " + holdMax);
     }
     int portionMax = prepare.getPart().getIsOfLarge() ? Limits.PORTION_MAX : 0;
-    // SAFETY portions-wait-for-the-level: only the mark of a large transaction makes them wait
+
     if (prepare.getPortion() < 0 || prepare.getPortion() > portionMax) {
       return Optional.of("portion is at most " + portionMax);
     }
@@ -173,14 +131,14 @@ public final class TransactionIntake {
         : Optional.of("the participants are out of range");
   }
 
-  public static KvCommand.Prepare prepare(Operation operation, TimeBounds now, int level) {
+  public static KvCommand.Prepare prepare(Operation operation, TimeBounds now) {
     PrepareRequest prepare = operation.getPrepare();
     return new KvCommand.Prepare(
         operation.getShard(),
         prepare.getHome(),
         id(prepare.getTransaction()),
         prepare.getHoldMillis(),
-        part(operation, now, level),
+        part(operation, now),
         prepare.getPortion());
   }
 
@@ -191,8 +149,7 @@ public final class TransactionIntake {
         operation.getShard(), TransactionId.of(prepare.getHome(), id(prepare.getTransaction())));
   }
 
-  public static KvCommand.Decide decide(
-      Operation operation, boolean mayWait, TimeBounds now, int level) {
+  public static KvCommand.Decide decide(Operation operation, boolean mayWait, TimeBounds now) {
     DecideRequest decide = operation.getDecide();
     OpId id = id(operation.getOp());
     boolean isPreparedId =
@@ -208,7 +165,7 @@ public final class TransactionIntake {
         new KvCommand.Decide(
             operation.getShard(),
             id,
-            part(operation, now, level),
+            part(operation, now),
             decide.getReadVersionsList(),
             Branch.ofCode(decide.getVotesValue()).orElseThrow(),
             map(
@@ -222,15 +179,14 @@ public final class TransactionIntake {
         : command;
   }
 
-  /** {@code level} is the feature level that proposals may use. */
-  public static Part part(Operation operation, TimeBounds now, int level) {
+  public static Part part(Operation operation, TimeBounds now) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
     List<Part.Compare> compares = new ArrayList<>();
     List<Part.Span> spans = new ArrayList<>(0);
     for (Compare compare : part.getComparesList()) {
       if (compare.hasRange()) {
-        spans.add(span(compare.getKey(), compare.getRange(), shards, level));
+        spans.add(span(compare.getKey(), compare.getRange(), shards));
       } else {
         compares.add(compare(compare, shards));
       }
@@ -267,8 +223,8 @@ public final class TransactionIntake {
     }
   }
 
-  private static Part.Span span(ByteString prefix, RangeState state, int shards, int level) {
-    KeyRange range = KeyRange.of(prefix, state.getFrom(), state.getTo(), level);
+  private static Part.Span span(ByteString prefix, RangeState state, int shards) {
+    KeyRange range = KeyRange.of(prefix, state.getFrom(), state.getTo());
     return new Part.Span(key(prefix, shards), range, state.getCount(), state.getNewest());
   }
 

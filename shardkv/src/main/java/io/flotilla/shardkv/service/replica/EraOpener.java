@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.replica;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.RaftGroup.ProposeCallback;
@@ -10,7 +9,6 @@ import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,19 +16,19 @@ import java.util.random.RandomGenerator;
  * idle group logs nothing. Owned by the loop.
  */
 public final class EraOpener {
-  private final IntSupplier level;
+
   private final RandomGenerator random;
   private long openedTerm;
 
   /** {@code random} must differ between two starts from the same disk. */
-  public EraOpener(IntSupplier level, RandomGenerator random) {
-    this.level = level;
+  public EraOpener(RandomGenerator random) {
+
     this.random = random;
   }
 
   void propose(RaftGroup<KvResult> raft, ByteString command, ProposeCallback<KvResult> callback) {
-    // SAFETY eras-wait-for-the-level: an older replica would stop at the command
-    if (raft.term() != openedTerm && level.getAsInt() >= FeatureLevel.ERAS) {
+
+    if (raft.term() != openedTerm) {
       KvCommand begin = new KvCommand.BeginEra(random.nextInt(1, Integer.MAX_VALUE));
       List<ProposeResult<KvResult>> results = new ArrayList<>();
       raft.propose(KvCommandCodec.encode(begin), results::add);

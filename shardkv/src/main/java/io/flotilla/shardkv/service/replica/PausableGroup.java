@@ -115,7 +115,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
 
   /**
    * The same for a prepare, which may share its entry with others. The same task must call {@link
-   * #flush}. Needs feature level 7.
+   * #flush}.
    */
   public void proposeShared(
       PendingOperation operation, ByteString prepare, ProposeCallback<KvResult> callback) {

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service.gate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.ShardMap;
@@ -47,9 +46,7 @@ final class ExpiryGateTest {
   private final Simulation simulation = new Simulation(1);
   private final SimEventLoop loop = simulation.node("node").loop("main");
   private long millis = 1_000;
-  private int level = FeatureLevel.THIRD;
-  private final Operations operations =
-      LoneOperations.on(loop, Meter.NONE, () -> level, () -> millis, () -> 0);
+  private final Operations operations = LoneOperations.on(loop, Meter.NONE, () -> millis, () -> 0);
   private final SoloGroup group = new SoloGroup(1, loop);
 
   @BeforeEach
@@ -84,7 +81,7 @@ final class ExpiryGateTest {
 
   @Test
   void writeThatIsProposedBeforeALifetimeIsAppliedFindsTheKeyAbsent() {
-    level = FeatureLevel.FOURTH;
+
     millis += 61_000;
     call(Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(KEY)));
     simulation.runFor(2_000 * MILLI);
@@ -158,11 +155,10 @@ final class ExpiryGateTest {
   }
 
   @Test
-  void countLeavesOutTheKeyOfALockFromAnOlderLevel() {
+  void countLeavesOutTheKeyOfALock() {
     ByteString lock = LockKeys.prefixOf("job").concat(ByteString.copyFromUtf8("7"));
     call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(lock)));
-    assertThat(count(ScanRequest.newBuilder())).isEqualTo(2);
-    level = FeatureLevel.FIFTH;
+
     assertThat(count(ScanRequest.newBuilder())).isEqualTo(1);
   }
 
@@ -251,9 +247,7 @@ final class ExpiryGateTest {
                     Operation.newBuilder()
                         .setIncrement(IncrementRequest.newBuilder().setKey(KEY).setTtlMs(0)))))
         .allMatch(outcome -> outcome.getRefusal().getCode() == Refusal.Code.INVALID_ARGUMENT);
-    level--;
-    assertThat(put(Expiry.newBuilder().setTtlMs(1)).getRefusal().getCode())
-        .isEqualTo(Refusal.Code.UNSUPPORTED);
+
     assertThat(group.proposals).isEqualTo(before);
   }
 

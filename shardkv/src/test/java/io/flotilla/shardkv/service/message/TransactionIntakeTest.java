@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.rules.command.Part;
@@ -17,13 +16,10 @@ import org.junit.jupiter.api.Test;
 final class TransactionIntakeTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
-  /** A node of the release before could not decode a compare of a sum. */
   @Test
   void onlyAnIncrementWithBoundsBecomesACompare() {
-    assertThat(partOf(Transaction.increment(KEY, 1), FeatureLevel.FIFTH).compares()).isEmpty();
-    assertThat(
-            partOf(Transaction.increment(KEY, 1, SumBounds.atMost(9)), FeatureLevel.SIXTH)
-                .compares())
+    assertThat(partOf(Transaction.increment(KEY, 1)).compares()).isEmpty();
+    assertThat(partOf(Transaction.increment(KEY, 1, SumBounds.atMost(9))).compares())
         .singleElement()
         .isInstanceOf(Part.SumWithin.class);
   }
@@ -43,10 +39,10 @@ final class TransactionIntakeTest {
     assertThat(TransactionIntake.problemOf(call.build()).orElse("")).startsWith("portion is at");
   }
 
-  private static Part partOf(Write write, int level) {
+  private static Part partOf(Write write) {
     DecideRequest.Builder decide =
         DecideRequest.newBuilder().setPart(Transaction.always().then(write).request());
     Operation operation = Operation.newBuilder().setShardCount(1).setDecide(decide).build();
-    return TransactionIntake.part(operation, TimeBounds.UNKNOWN, level);
+    return TransactionIntake.part(operation, TimeBounds.UNKNOWN);
   }
 }

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.checkpoint.CheckpointDirectory;
@@ -19,7 +18,6 @@ import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableEntry;
-import io.flotilla.shardkv.store.table.TableFormat;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,9 +87,7 @@ final class CompactionScheduler {
     if (swept > 0 || !MergeRules.mayReserve(manifest.layers().size())) {
       return;
     }
-    boolean hasOldTables =
-        format() != TableFormat.PAIRS
-            && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
+    boolean hasOldTables = !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
     boolean takesAll = merges.isEmpty() && (hasOldTables || (free > 1 && isWorn()));
     if (takesAll) {
       seams.meter().count("flotilla_store_read_merges_total", hasOldTables ? 0 : 1);
@@ -109,7 +105,7 @@ final class CompactionScheduler {
     List<LayerEntry> layers = files.newest().manifest().layers();
     return layers.size() > 1
         && MergeRules.mayReserve(layers.size())
-        && MergeRules.spaceNeeded(layers, stepTableBytes()) <= seams.space().spareBytes();
+        && MergeRules.spaceNeeded(layers, seams.sizes().fileBytes()) <= seams.space().spareBytes();
   }
 
   /** Starts a merge of all layers. No checkpoint, merge or sweep may be running. */
@@ -121,11 +117,6 @@ final class CompactionScheduler {
     Merge merge = new Merge(inputs, then);
     merges.add(merge);
     merge.step(Optional.empty());
-  }
-
-  /** The old manifest cannot say that a part of a table is gone, so its merges have one step. */
-  private long stepTableBytes() {
-    return format() == TableFormat.PAIRS ? Long.MAX_VALUE : seams.sizes().fileBytes();
   }
 
   /** Counts the {@link MergeRules#waste} of a read. */
@@ -158,7 +149,8 @@ final class CompactionScheduler {
             });
     seams
         .fileLoop()
-        .execute(new Sweeper(seams, directory, layers, format(), restores, writing)::run);
+        .execute(
+            new Sweeper(seams, directory, layers, seams.sizes().format(), restores, writing)::run);
   }
 
   /** Whether a merge or sweep is running. */
@@ -182,16 +174,6 @@ final class CompactionScheduler {
         .orElse(Math.max(0, layers.size() - swept));
   }
 
-  /** A node learns the level only some time after its start, but its tables may prove it. */
-  private TableFormat format() {
-    boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.COMPRESSION;
-    // SAFETY blocks-need-their-level: an older node could not read a snapshot of these tables
-    if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
-      return TableFormat.PAIRS;
-    }
-    return seams.sizes().format();
-  }
-
   private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {
     List<Layer> all = files.newest().layers();
     boolean isOldest = all.isEmpty() || inputs.contains(all.get(all.size() - 1));
@@ -205,7 +187,7 @@ final class CompactionScheduler {
         inputs,
         isOldest,
         seams.sizes().fileBytes(),
-        format(),
+        seams.sizes().format(),
         ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()),
         owners);
   }
@@ -228,7 +210,7 @@ final class CompactionScheduler {
 
     void step(Optional<Namespace> first) {
       LayerWriter.Sources sources = sources(new Overlay(seams.memory()), inputs);
-      long tableBytes = stepTableBytes();
+      long tableBytes = seams.sizes().fileBytes();
       MergeRules.Step step =
           MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
       next = step.next();

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /**
  * Completes a {@link KeyDirectory} in the background. It reads the keys in the files a slice at a
  * time, and puts their entries as a write would. Each checkpoint records how far it has come. It
- * waits while the feature level, the memory or the disk does not allow that. On the group's loop.
+ * waits while the memory or the disk does not allow that. On the group's loop.
  */
 final class DirectoryBuilder {
   private static final int SLICE_KEYS = 512;
@@ -103,7 +103,7 @@ final class DirectoryBuilder {
           CheckpointDone.of(() -> rest(0), failure -> rest(LONG_REST_NANOS)))) {
         rest(REST_NANOS);
       }
-    } else if (!directory.isAllowed() || seams.memory().pressure() > 0) {
+    } else if (seams.memory().pressure() > 0) {
       rest(REST_NANOS);
     } else {
       RowKey from = directory.next();

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
@@ -75,7 +74,7 @@ final class KeyDirectory {
 
   /** Takes the directory of a checkpoint that was just opened or restored. */
   void opened() {
-    // SAFETY stored-directories-are-kept: a node replays writes before it learns the level
+    // SAFETY stored-directories-are-kept: replayed writes would get no entries
     if (files.newest().directory().rows() > 0) {
       enter(Stage.UNREAD);
     } else {
@@ -92,11 +91,6 @@ final class KeyDirectory {
     return stage == Stage.COMPLETE;
   }
 
-  /** An older node would drop the namespace, and its scans need the prefix filters. */
-  boolean isAllowed() {
-    return seams.level().getAsInt() >= FeatureLevel.KEY_DIRECTORY;
-  }
-
   /** Tells later, on any loop, whether the present stage has lasted until then. */
   BooleanSupplier lasts() {
     long seen = changes.get();
@@ -106,7 +100,7 @@ final class KeyDirectory {
   /** A row is being put. A store that begins with a directory never has to build one. */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row) {
     if (stage == Stage.EMPTY) {
-      enter(isAllowed() ? Stage.COMPLETE : Stage.ABSENT);
+      enter(Stage.COMPLETE);
       isMarkDue = true;
     }
     if (row.isTombstone()) {
@@ -215,6 +209,5 @@ final class KeyDirectory {
     stage = entered;
     next = FIRST_ROW;
     changes.incrementAndGet();
-    files.filterPrefixes(!isComplete());
   }
 }

@@ -295,21 +295,6 @@ final class OnDiskRows {
     return true;
   }
 
-  /** Those of {@code namespaces} that may have data keys with the prefix in {@link #newest}. */
-  List<Namespace> having(List<Namespace> namespaces, ByteString prefix) {
-    List<Namespace> having = new ArrayList<>();
-    if (newest.layers().isEmpty()) {
-      return having;
-    }
-    for (Namespace namespace : namespaces) {
-      if (!newest.rulesOut(namespace, prefix)) {
-        having.add(namespace);
-      }
-    }
-    seams.meter().count("flotilla_store_filtered_shards_total", namespaces.size() - having.size());
-    return having;
-  }
-
   /** The checkpoint that new reads use. */
   Checkpoint newest() {
     return newest;
@@ -334,11 +319,6 @@ final class OnDiskRows {
     return LayerEntry.visible(newest.manifest().layers()).stream()
         .filter(entry -> !DirectoryEntries.areIn(entry.namespace()))
         .toList();
-  }
-
-  /** Sets whether the filters of new tables hold prefixes. */
-  void filterPrefixes(boolean isOn) {
-    directory.filterPrefixes(isOn);
   }
 
   /** Bytes of all current or pinned files. */

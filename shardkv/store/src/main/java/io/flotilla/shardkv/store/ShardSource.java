@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
-import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKey;
@@ -32,7 +31,7 @@ final class ShardSource implements PageSource {
     this.files = files;
     this.view = files.newest();
     this.namespaces = namespaces;
-    this.inFiles = files.having(namespaces, KeyPrefixes.of(query.range()));
+    this.inFiles = view.layers().isEmpty() ? List.of() : namespaces;
     this.query = query;
   }
 

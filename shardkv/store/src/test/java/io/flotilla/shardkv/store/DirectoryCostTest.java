@@ -1,7 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.base.FeatureLevel.SEVENTH;
-import static io.flotilla.base.FeatureLevel.SIXTH;
 import static io.flotilla.shardkv.store.ScannedStore.key;
 import static io.flotilla.shardkv.store.ScannedStore.tenFrom;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
@@ -33,7 +31,7 @@ final class DirectoryCostTest {
   @ParameterizedTest
   @CsvSource({"256, 10000", "4096, 10000", "256, 100000", "4096, 100000"})
   void aScanReadsTwoBlocksOfEachLayerAndOneForEachRow(int shards, int keys) throws Exception {
-    ScannedStore scene = new ScannedStore(1, SEVENTH, shards, StoreSizes.DEFAULT);
+    ScannedStore scene = new ScannedStore(1, /* hasDirectory= */ true, shards, StoreSizes.DEFAULT);
     IntStream.range(0, keys).filter(key -> key % 9 != 0).forEach(scene::put);
     scene.checkpoint();
     IntStream.range(0, keys).filter(key -> key % 9 == 0).forEach(scene::put);
@@ -57,7 +55,7 @@ final class DirectoryCostTest {
 
   @Test
   void aLongPageWalksTheShards() throws Exception {
-    ScannedStore scene = new ScannedStore(1, SEVENTH, 8, StoreSizes.DEFAULT);
+    ScannedStore scene = new ScannedStore(1, /* hasDirectory= */ true, 8, StoreSizes.DEFAULT);
     scene.fill(2_000);
     long before = scene.seams.cache().lookups();
     PageQuery query = new PageQuery(ScannedStore.ALL, 1_000, 1 << 20, 0);
@@ -70,12 +68,12 @@ final class DirectoryCostTest {
   @ValueSource(ints = {8_000, 80_000})
   void theHeapDoesNotGrowWithTheKeys(int keys) throws Exception {
     StoreSizes sizes = new StoreSizes(256 << 10, 64 << 10, 0);
-    ScannedStore scene = new ScannedStore(1, SIXTH, 8, sizes);
+    ScannedStore scene = new ScannedStore(1, /* hasDirectory= */ false, 8, sizes);
     scene.fill(keys);
     scene.compare(scene.shards, 0, Direction.FORWARD);
     long filterBytes = scene.seams.cache().filterBytes();
 
-    scene.world.level = SEVENTH;
+    scene.spareBytes = Long.MAX_VALUE;
     LongSummaryStatistics held = new LongSummaryStatistics();
     scene.await(
         () -> {
@@ -96,8 +94,8 @@ final class DirectoryCostTest {
   void theFilesGrowByTheKeys(int shared, int random, int valueBytes, double timesMax)
       throws Exception {
     List<Long> sizes = new ArrayList<>();
-    for (int level : List.of(SIXTH, SEVENTH)) {
-      ScannedStore scene = new ScannedStore(1, level, 20, StoreSizes.DEFAULT);
+    for (boolean hasDirectory : List.of(false, true)) {
+      ScannedStore scene = new ScannedStore(1, hasDirectory, 20, StoreSizes.DEFAULT);
       ByteString start = bytes("k".repeat(shared));
       for (int row = 0; row < 20_000; row++) {
         scene.store.put(

@@ -1,21 +1,16 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.base.FeatureLevel.SEVENTH;
-import static io.flotilla.base.FeatureLevel.SIXTH;
 import static io.flotilla.shardkv.store.ScannedStore.SECOND;
 import static io.flotilla.shardkv.store.ScannedStore.key;
 import static io.flotilla.shardkv.store.ScannedStore.tenFrom;
-import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static io.flotilla.shardkv.store.row.Direction.BACKWARD;
 import static io.flotilla.shardkv.store.row.Direction.FORWARD;
 import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
-import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +23,8 @@ final class KeyDirectoryTest {
   /** The entries of a few thousand keys fill this memory several times. */
   private static final StoreSizes SMALL = new StoreSizes(256 << 10, 64 << 10, 0);
 
-  private static ScannedStore filled(int level, int keys) throws Exception {
-    ScannedStore scene = new ScannedStore(1, level, 8, SMALL);
+  private static ScannedStore filled(boolean hasDirectory, int keys) throws Exception {
+    ScannedStore scene = new ScannedStore(1, hasDirectory, 8, SMALL);
     scene.fill(keys);
     return scene;
   }
@@ -39,14 +34,15 @@ final class KeyDirectoryTest {
   @Tag("seeds")
   void anOldStoreScansEquallyBeforeDuringAndAfterTheBuildingWithKills(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
-    ScannedStore scene = new ScannedStore(seed, SIXTH, 8, SMALL.warmAfter(seed % 2 * 1_000_000));
+    ScannedStore scene =
+        new ScannedStore(seed, /* hasDirectory= */ false, 8, SMALL.warmAfter(seed % 2 * 1_000_000));
     scene.fill(12_000);
     for (int step = 0; step < 50; step++) {
       disturb(scene, random);
     }
     assertThat(scene.filedEntries()).isZero();
 
-    scene.world.level = SEVENTH;
+    scene.spareBytes = Long.MAX_VALUE;
     int killsInBetween = 0;
     for (int step = 0; step < 600; step++) {
       if (step % 12 == 0) {
@@ -87,9 +83,8 @@ final class KeyDirectoryTest {
 
   @Test
   void anIdleStoreBuildsWithinItsMemoryOnceItHasTheSpace() throws Exception {
-    ScannedStore scene = filled(SIXTH, 8_000);
-    scene.seams.space().spareBytesFrom(() -> 500_000);
-    scene.world.level = SEVENTH;
+    ScannedStore scene = filled(/* hasDirectory= */ false, 8_000);
+    scene.spareBytes = 500_000;
     scene.world.simulation.runFor(30 * SECOND);
     assertThat(scene.filedEntries()).isZero();
     assertThat(scene.missing()).isOne();
@@ -106,7 +101,7 @@ final class KeyDirectoryTest {
 
   @Test
   void aClosedStoreMissesNoDirectory() throws Exception {
-    ScannedStore scene = filled(SIXTH, 10);
+    ScannedStore scene = filled(/* hasDirectory= */ false, 10);
     scene.store.close();
     assertThat(scene.missing()).isZero();
     scene.world.simulation.runFor(30 * SECOND);
@@ -115,19 +110,19 @@ final class KeyDirectoryTest {
 
   @Test
   void theBuilderWritesNoRowUnderAnOldPosition() throws Exception {
-    ScannedStore scene = filled(SIXTH, 100);
+    ScannedStore scene = filled(/* hasDirectory= */ false, 100);
     scene.put(100);
-    scene.world.level = SEVENTH;
-    scene.world.simulation.runFor(5 * SECOND);
+    scene.spareBytes = Long.MAX_VALUE;
+    scene.world.simulation.runFor(15 * SECOND);
     scene.kill(false);
     assertThat(scene.store.get(scene.shardOf(100), DATA, key(100))).isEmpty();
   }
 
   @Test
   void aRowThatAnEarlierCheckpointLeavesInMemoryIsListed() throws Exception {
-    ScannedStore scene = filled(SIXTH, 100);
+    ScannedStore scene = filled(/* hasDirectory= */ false, 100);
     scene.kill(false);
-    scene.world.level = SEVENTH;
+    scene.spareBytes = Long.MAX_VALUE;
     scene.put(100);
     scene.beginCheckpoint();
     scene.put(101);
@@ -139,8 +134,8 @@ final class KeyDirectoryTest {
 
   @Test
   void aShardThatReturnsDuringTheBuildingKeepsItsEntries() throws Exception {
-    ScannedStore scene = filled(SIXTH, 100);
-    scene.world.level = SEVENTH;
+    ScannedStore scene = filled(/* hasDirectory= */ false, 100);
+    scene.spareBytes = Long.MAX_VALUE;
     scene.await(() -> scene.store.checkpointsBegun() == 1);
     scene.leaveAndReturn(3);
     scene.world.simulation.runFor(5 * SECOND);
@@ -151,8 +146,8 @@ final class KeyDirectoryTest {
 
   @Test
   void aSliceThatACheckpointHasOvertakenIsReadAgain() throws Exception {
-    ScannedStore scene = filled(SIXTH, 100);
-    scene.world.level = SEVENTH;
+    ScannedStore scene = filled(/* hasDirectory= */ false, 100);
+    scene.spareBytes = Long.MAX_VALUE;
     scene.await(() -> scene.store.checkpointsBegun() == 1);
     scene.world.node.occupy(scene.world.readLoop, 3 * SECOND);
     scene.world.simulation.runFor(SECOND);
@@ -164,9 +159,9 @@ final class KeyDirectoryTest {
   }
 
   @Test
-  void writesBeforeTheLevelIsKnownAreListed() throws Exception {
-    ScannedStore scene = filled(SEVENTH, 100);
-    scene.world.level = FeatureLevel.FIRST;
+  void writesBeforeTheMarkIsReadAreListed() throws Exception {
+    ScannedStore scene = filled(/* hasDirectory= */ true, 100);
+
     scene.kill(false);
     scene.put(100);
     scene.checkpoint();
@@ -176,8 +171,8 @@ final class KeyDirectoryTest {
 
   @Test
   void aSnapshotWithoutADirectoryGetsOne() throws Exception {
-    ScannedStore sender = filled(SIXTH, 200);
-    ScannedStore scene = filled(SEVENTH, 10);
+    ScannedStore sender = filled(/* hasDirectory= */ false, 200);
+    ScannedStore scene = filled(/* hasDirectory= */ true, 10);
     assertThat(StoreWorld.send(sender.store, scene.store, 50_000)).isTrue();
     scene.store.restored();
     scene.rows.putAll(sender.rows);
@@ -188,7 +183,7 @@ final class KeyDirectoryTest {
 
   @Test
   void pagesShowTheNewestRowsOfTheAskedShards() throws Exception {
-    ScannedStore scene = filled(SEVENTH, 100);
+    ScannedStore scene = filled(/* hasDirectory= */ true, 100);
     IntStream.range(90, 120).forEach(scene::put);
     scene.remove(92);
     scene.compareAll();
@@ -196,21 +191,8 @@ final class KeyDirectoryTest {
   }
 
   @Test
-  void theFiltersOfTheBuildingHideNoPrefix() throws Exception {
-    ScannedStore scene = filled(SIXTH, 10);
-    scene.world.level = SEVENTH;
-    scene.await(() -> scene.store.checkpointsBegun() == 1);
-    // The rows and the entries then share a table.
-    IntStream.range(0, 10).forEach(scene::put);
-    scene.world.simulation.runFor(5 * SECOND);
-    scene.checkpoint();
-    PageQuery query = new PageQuery(KeyRange.ofPrefix(bytes("key/")), 10, 1 << 20, 0);
-    assertThat(scene.page(scene.shards, query, () -> {}).rows()).hasSize(10);
-  }
-
-  @Test
   void aWrongDirectoryIsLeftAtOnceAndRebuilt() throws Exception {
-    ScannedStore scene = filled(SEVENTH, 100);
+    ScannedStore scene = filled(/* hasDirectory= */ true, 100);
     scene.store.remove(DirectoryEntries.NAMESPACE, DATA, key(5));
     scene.checkpoint();
     PinnedRows.Page right = scene.expected(scene.shards, 0, FORWARD);
@@ -227,7 +209,7 @@ final class KeyDirectoryTest {
 
   @Test
   void aPageDoesNotWaitForADirectory() throws Exception {
-    ScannedStore scene = filled(SIXTH, 10);
+    ScannedStore scene = filled(/* hasDirectory= */ false, 10);
     scene.world.simulation.at(SECOND / 20, "the limit", () -> fail("the page has not ended"));
 
     scene.compare(scene.shards, 0, FORWARD);
@@ -236,7 +218,7 @@ final class KeyDirectoryTest {
   @Test
   void aPageOutlivesItsDirectory() throws Exception {
     // Among many hidden entries, the page would give up for their cost.
-    ScannedStore scene = filled(SEVENTH, 10);
+    ScannedStore scene = filled(/* hasDirectory= */ true, 10);
     scene.store.remove(DirectoryEntries.NAMESPACE, DATA, key(5));
     assertThat(scene.page(scene.shards, tenFrom(0, FORWARD), scene::areListed))
         .isEqualTo(scene.expected(scene.shards, 0, FORWARD));
@@ -244,7 +226,7 @@ final class KeyDirectoryTest {
 
   @Test
   void theEntriesOfShardsThatHaveLeftGoWithTheirRows() throws Exception {
-    ScannedStore scene = filled(SEVENTH, 800);
+    ScannedStore scene = filled(/* hasDirectory= */ true, 800);
     scene.shards.subList(2, 8).forEach(scene.store::dropNamespace);
     scene.compare(scene.shards.subList(0, 2), 0, FORWARD);
     scene.checkpoint();
@@ -254,11 +236,11 @@ final class KeyDirectoryTest {
 
   @Test
   void aViewFromBeforeTheBuildingWalksTheShards() throws Exception {
-    ScannedStore scene = filled(SIXTH, 100);
+    ScannedStore scene = filled(/* hasDirectory= */ false, 100);
     PinnedRows.Page right = scene.expected(scene.shards, 0, FORWARD);
     try (PinnedRows view = scene.store.pin()) {
       assertThat(view.page(scene.shards, tenFrom(0, FORWARD))).isEqualTo(right);
-      scene.world.level = SEVENTH;
+      scene.spareBytes = Long.MAX_VALUE;
       scene.await(() -> scene.built() == 1);
       assertThat(view.page(scene.shards, tenFrom(0, FORWARD))).isEqualTo(right);
     }
@@ -266,7 +248,7 @@ final class KeyDirectoryTest {
 
   @Test
   void aDirectoryStaysWhileOtherMergesHoldTheSpace() throws Exception {
-    ScannedStore scene = new ScannedStore(1, SEVENTH, 32, SMALL);
+    ScannedStore scene = new ScannedStore(1, /* hasDirectory= */ true, 32, SMALL);
     scene.fill(20_000);
     IntStream.range(0, 20_000).forEach(scene::put);
     scene.checkpoint();
@@ -285,7 +267,7 @@ final class KeyDirectoryTest {
 
   @Test
   void aDirectoryThatHasNoSpaceForItsMergeGivesWay() throws Exception {
-    ScannedStore scene = new ScannedStore(1, SEVENTH, 32, SMALL);
+    ScannedStore scene = new ScannedStore(1, /* hasDirectory= */ true, 32, SMALL);
     scene.fill(20_000);
     IntStream.range(0, 20_000).forEach(scene::put);
     scene.checkpoint();

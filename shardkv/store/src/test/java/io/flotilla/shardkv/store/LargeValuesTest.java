@@ -5,7 +5,6 @@ import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
 import io.flotilla.shardkv.store.resources.StoreSizes;
@@ -52,18 +51,6 @@ final class LargeValuesTest {
       checkpoint();
     }
     assertThat(valuesFiles()).hasSizeLessThan(15);
-    assertReopensAsTheModel();
-  }
-
-  @Test
-  void belowTheirLevelAndAtTheUpgradeTheyAreCopied() throws Exception {
-    world.level = FeatureLevel.THIRD;
-    fill(4);
-    assertThat(world.disk().written()).isGreaterThan(4 * ROUND_BYTES * 3 / 2);
-    List<String> old = valuesFiles();
-    world.level = FeatureLevel.FOURTH;
-    checkpoint();
-    assertThat(valuesFiles()).doesNotContainAnyElementsOf(old);
     assertReopensAsTheModel();
   }
 

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.shardkv.store.resources.StoreSeams;
@@ -67,7 +66,6 @@ final class MergeCostTest {
             world.fileLoop,
             world.readLoop,
             StoreSizes.DEFAULT.compressing(false),
-            () -> FeatureLevel.LATEST,
             Meter.NONE),
         "store");
   }

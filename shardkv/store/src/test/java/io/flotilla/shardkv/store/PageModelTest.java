@@ -3,9 +3,9 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -92,13 +92,28 @@ final class PageModelTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6", "2, 6", "3, 6", "4, 6", "5, 6", "6, 6", "1, 7", "2, 7", "3, 7", "4, 7"})
+  @CsvSource({
+    "1, false",
+    "2, false",
+    "3, false",
+    "4, false",
+    "5, false",
+    "6, false",
+    "1, true",
+    "2, true",
+    "3, true",
+    "4, true"
+  })
   @Tag("slow")
-  void everyPageReflectsOneMoment(long seed, int level) throws Exception {
+  void everyPageReflectsOneMoment(long seed, boolean hasDirectory) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     StoreWorld world = new StoreWorld(seed);
-    world.level = level;
-    SortedFileStore store = StoreScript.open(world, "s");
+    StoreSeams seams = world.seams(StoreScript.SIZES);
+    SortedFileStore store = SortedFileStore.open(seams, "s");
+    if (!hasDirectory) {
+      seams.space().spareBytesFrom(() -> 0);
+      ScannedStore.loseDirectory(world, store);
+    }
     for (int step = 1; step <= STEPS; step++) {
       int dice = random.nextInt(1_000);
       if (dice < 600) {
@@ -122,12 +137,7 @@ final class PageModelTest {
     assertThat(rows).isGreaterThan(5 * answers);
     assertThat(later).as("answered after a change").isGreaterThan(300);
     assertThat(omitted).isGreaterThan(1_000);
-    long filtered = world.simulation.meter().counted("flotilla_store_filtered_shards_total");
-    if (level < FeatureLevel.SEVENTH) {
-      assertThat(filtered).isGreaterThan(50);
-    } else {
-      assertThat(filtered).isZero();
-    }
+
     store.close();
   }
 

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
@@ -34,7 +33,6 @@ final class RealDiskStoreTest extends KvStoreContract {
             world.fileLoop,
             world.readLoop,
             StoreSizes.DEFAULT,
-            () -> FeatureLevel.LATEST,
             Meter.NONE),
         "groups/" + name);
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -20,8 +19,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sample is exact if its blocks suffice, and otherwise close at a fixed cost. */
 final class SampleTest {
@@ -29,13 +26,12 @@ final class SampleTest {
 
   private final StoreWorld world = new StoreWorld(1);
 
-  @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.LATEST})
+  @Test
   @Tag("slow")
-  void enoughBlocksGiveEachLiveRowOnce(int level) throws Exception {
-    world.level = level;
+  void enoughBlocksGiveEachLiveRowOnce() throws Exception {
+
     SortedFileStore store = StoreScript.open(world, "s");
-    SplittableRandom random = new SplittableRandom(level);
+    SplittableRandom random = new SplittableRandom(7);
     Map<String, Double> model = new TreeMap<>();
     for (int round = 1; round <= 6; round++) {
       for (int i = 0; i < 6_000 / round / round; i++) {

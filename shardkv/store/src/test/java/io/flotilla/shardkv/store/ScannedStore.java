@@ -16,6 +16,7 @@ import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,22 +35,40 @@ final class ScannedStore {
   final TreeMap<Integer, Row> rows = new TreeMap<>();
   StoreSeams seams;
   SortedFileStore store;
+
+  /** What the disk has to spare for a directory of keys. */
+  long spareBytes = Long.MAX_VALUE;
+
   private final StoreSizes sizes;
   private final Map<Long, State> states = new TreeMap<>();
   private long index;
 
   private record State(List<Namespace> shards, Map<Integer, Row> rows) {}
 
-  ScannedStore(long seed, int level, int shardCount, StoreSizes sizes) throws Exception {
+  ScannedStore(long seed, boolean hasDirectory, int shardCount, StoreSizes sizes) throws Exception {
     this.world = new StoreWorld(seed);
     this.sizes = sizes;
-    world.level = level;
+
     IntStream.range(0, shardCount).forEach(shard -> shards.add(new Namespace(shard, 1)));
     open();
+    if (!hasDirectory) {
+      spareBytes = 0;
+      loseDirectory(world, store);
+    }
+  }
+
+  /** A store drops a directory that lacks a key, and builds the next when it has the space. */
+  static void loseDirectory(StoreWorld world, KvStore store) {
+    Namespace other = new Namespace(0, 0);
+    store.put(other, RowKind.SESSION, key(0), Row.of(key(0), 0));
+    store.checkDirectory(List.of(new RowKey(other, DATA, key(0))), (count, areListed) -> {});
+    store.dropNamespace(other);
+    world.simulation.runFor(SECOND);
   }
 
   private void open() throws Exception {
     seams = world.seams(sizes);
+    seams.space().spareBytesFrom(() -> spareBytes);
     store = SortedFileStore.open(seams, "s");
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
 import com.sun.management.ThreadMXBean;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -42,7 +41,7 @@ final class ShortPageTest {
   ShortPageTest() throws Exception {
     scene =
         new ScannedStore(
-            1, FeatureLevel.LATEST, SHARDS, StoreSizes.DEFAULT.warmAfter(COLD_LOOKUPS));
+            1, /* hasDirectory= */ true, SHARDS, StoreSizes.DEFAULT.warmAfter(COLD_LOOKUPS));
     shards = ImmutableSet.copyOf(scene.shards);
     scene.fill(KEYS);
     IntStream.range(0, KEYS).filter(key -> key % 9 == 0).forEach(scene::put);

@@ -129,7 +129,7 @@ public final class StoreScript {
 
   private boolean restore(KvStore store, long index) throws Exception {
     StoreWorld elsewhere = new StoreWorld(1);
-    elsewhere.level = world.level;
+
     SortedFileStore leader = open(elsewhere, "leader");
     fill(leader, ONE, 50);
     fill(leader, TWO, 50);

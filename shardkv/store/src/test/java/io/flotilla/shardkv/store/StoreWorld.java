@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
@@ -21,6 +21,10 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -28,8 +32,6 @@ import java.util.TreeMap;
 
 /** One simulated node with the two loops of a store, and what tests do with stores. */
 public final class StoreWorld {
-  /** The feature level of the cluster. */
-  public int level = FeatureLevel.LATEST;
 
   private final SplittableRandom random = new SplittableRandom(1);
 
@@ -55,7 +57,25 @@ public final class StoreWorld {
 
   /** The seams for a store on this node. */
   public StoreSeams seams(StoreSizes sizes) {
-    return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, () -> level, simulation.meter());
+    return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, simulation.meter());
+  }
+
+  /** The files of a checkpoint in {@code src/test/resources}, which has two layers. */
+  public static final List<String> GOLDEN_FILES =
+      List.of("MANIFEST", "sorted-1.sdb", "values-1.dat", "sorted-2.sdb");
+
+  /** Puts that checkpoint, as a release of this format wrote it, into the directory "s". */
+  public void install(int format) throws IOException, DiskException {
+    disk().createDirectories("s");
+    for (String name : GOLDEN_FILES) {
+      try (DiskFile file = disk().create("s/" + name)) {
+        file.write(0, ByteBuffer.wrap(Files.readAllBytes(golden(format).resolve(name))));
+      }
+    }
+  }
+
+  public static Path golden(int format) {
+    return Path.of("src/test/resources/checkpoint-" + format);
   }
 
   /** Runs all pending work. */

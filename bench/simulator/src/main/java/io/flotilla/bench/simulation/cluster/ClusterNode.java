@@ -85,7 +85,7 @@ public final class ClusterNode {
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
   private CutRounds.Interceptor cutInterceptor = (request, deliver) -> deliver.accept(request);
   private final List<String> placementSteps = new ArrayList<>();
-  private int featureLevel;
+
   private final List<String> lines = new ArrayList<>();
 
   ClusterNode(
@@ -287,11 +287,6 @@ public final class ClusterNode {
     return cutInterceptor;
   }
 
-  /** The highest feature level that it has announced since its last start. */
-  public int featureLevel() {
-    return featureLevel;
-  }
-
   /** The steps of automatic placement that it has begun. */
   public List<String> placementSteps() {
     return placementSteps;
@@ -417,7 +412,7 @@ public final class ClusterNode {
             config.wal());
     // The settings may advertise another address than the one on which the node listens.
     NodeConfig nodeConfig = settings.apply(listening.withStableAfter(STABLE_AFTER_NANOS));
-    featureLevel = nodeConfig.featureLevel();
+
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(
             (rpc, loop) ->

@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.cluster;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.ReconnectingRpc;
 import io.flotilla.base.rpc.Rpc;
@@ -43,7 +42,7 @@ public final class SimCluster {
   private final FramedBatches frames = new FramedBatches();
   private final List<ClusterNode> nodes = new ArrayList<>();
   private final FlotillaClient operator;
-  private boolean hasReachedLatestLevel;
+
   private boolean hasZones;
 
   public SimCluster(Simulation simulation, ClusterConfig config) {
@@ -194,45 +193,6 @@ public final class SimCluster {
     if (config.groups() > 0) {
       joinFirstGroups();
     }
-  }
-
-  /** Runs until every node admits the calls of the newest feature level. */
-  public void awaitLatestLevel() {
-    awaitLevel(FeatureLevel.LATEST);
-  }
-
-  /** Does what an operator does when all nodes run the new release. */
-  public void finishUpgrade() {
-    long endNanos = simulation.now() + BOOTSTRAP_NANOS_MAX;
-    CompletableFuture<?> finished;
-    do {
-      Check.that(simulation.now() < endNanos, "feature levels: the upgrade cannot be finished");
-      finished = operator.admin().finishUpgrade();
-      await("the end of the upgrade", finished::isDone);
-    } while (finished.isCompletedExceptionally());
-    awaitLatestLevel();
-  }
-
-  public void awaitLevel(int level) {
-    await(
-        "feature level " + level,
-        () ->
-            nodes.stream()
-                .flatMap(node -> node.state().stream())
-                .allMatch(nodeState -> nodeState.level() == level));
-  }
-
-  /** Whether this is, or once was, asked while all nodes ran at the newest feature level. */
-  public boolean hasReachedLatestLevel() {
-    hasReachedLatestLevel =
-        hasReachedLatestLevel
-            || nodes.stream()
-                .allMatch(
-                    node ->
-                        node.state()
-                            .filter(found -> found.level() == FeatureLevel.LATEST)
-                            .isPresent());
-    return hasReachedLatestLevel;
   }
 
   /** The id that the cluster got at its birth. */

@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.copies;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.bench.simulation.workload.LooplessStore;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -25,20 +26,23 @@ import java.util.function.Supplier;
 
 /**
  * A store whose calls have ended when they return, because their process waits in virtual time. So
- * the blocking calls of the library run on it without ever blocking a thread. A function of {@code
- * atomically} runs as it does on any store that the library does not know.
+ * the blocking calls of the library run on it without ever blocking a thread.
  */
-public record AwaitingStore(KeyValueStore store, SimProcess process) implements KeyValueStore {
+public record AwaitingStore(KeyValueStore store, SimProcess process) implements LooplessStore {
   private <T> CompletableFuture<T> ended(CompletableFuture<T> call) {
     process.await(call.handle((result, failure) -> true));
     return call;
   }
 
-  /** The number would ask the client for its runner, which runs functions on the client's loop. */
+  @Override
+  public Object identity() {
+    return process;
+  }
+
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
-    return ended(store.call(key, () -> request.get().clearCall(), result));
+    return ended(store.call(key, request, result));
   }
 
   @Override

@@ -59,7 +59,7 @@ public final class SimStandby {
     }
   }
 
-  /** Returns when the standby is at the newest feature level. */
+  /** Returns when the standby serves. */
   public SimStandby(SimCluster primary, ClusterConfig config) {
     this(primary, config, "standby-");
   }
@@ -70,7 +70,6 @@ public final class SimStandby {
     this.site = site;
     this.standby = new SimCluster(primary.simulation(), config, site);
     standby.bootstrap();
-    standby.awaitLatestLevel();
   }
 
   public SimCluster cluster() {

@@ -121,7 +121,6 @@ public final class RequiredProgress {
     this.client = cluster.client("demanding", Duration.ofNanos(recoveryNanos + REST_NANOS));
     this.plain = simulation.network().rpc(simulation.node("demanding without a library"));
     this.keys = keyOfEachGroup(map(), "~progress/");
-    cluster.awaitLatestLevel();
     read(insist("a watch opens", 0, () -> client.watch(WatchSpec.key(WATCHED))));
     abandonLocks();
     if (areClocksRight) {

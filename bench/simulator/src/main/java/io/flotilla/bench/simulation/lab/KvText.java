@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.lab;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
@@ -39,14 +38,7 @@ final class KvText implements LabMachine {
     SimNode idle = new Simulation(1).node("S");
     EventLoop loop = idle.loop("main");
     StoreSeams seams =
-        new StoreSeams(
-            idle.disk(),
-            loop,
-            loop,
-            loop,
-            StoreSizes.DEFAULT,
-            () -> FeatureLevel.LATEST,
-            Meter.NONE);
+        new StoreSeams(idle.disk(), loop, loop, loop, StoreSizes.DEFAULT, Meter.NONE);
     try {
       machine = new KvMachine(GROUP, SortedFileStore.open(seams, "group"), MoveSizes.DEFAULT);
     } catch (DiskException | StoreDamage e) {

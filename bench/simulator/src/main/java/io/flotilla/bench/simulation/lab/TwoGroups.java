@@ -76,7 +76,6 @@ final class TwoGroups {
     scene.cluster().bootstrap();
     join(1, List.of(4, 5, 6));
     join(2, List.of(7, 8, 9));
-    scene.cluster().awaitLatestLevel();
     client = scene.cluster().client("client", settings(), tap::around);
     scene.await(append("x"));
     restartClock();

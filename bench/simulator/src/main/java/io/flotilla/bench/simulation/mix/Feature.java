@@ -21,7 +21,7 @@ public enum Feature {
   PLACEMENT(20),
   WRONG_CLOCK(30),
   SESSION_EXPIRY(25),
-  OLD_LEVEL(15),
+
   TIGHT_LIMITS(30),
   QUOTA(25),
   COMPACTIONS(15),

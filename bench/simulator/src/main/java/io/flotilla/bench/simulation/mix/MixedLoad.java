@@ -123,11 +123,6 @@ public final class MixedLoad {
     return history;
   }
 
-  /** Whether the rules of the latest feature level hold for a call that begins now. */
-  public boolean isAtLatestLevel() {
-    return cluster.hasReachedLatestLevel();
-  }
-
   private void send(Operation operation, Consumer<Operation> send) {
     if (operation.getDecide().getParticipantsCount() > 0 && random.nextInt(SLOW_DECIDE_OF) == 0) {
       simulation.at(
@@ -150,7 +145,7 @@ public final class MixedLoad {
   private void call(MixedClient client, ByteString key) {
     long number = history.size() + 1L;
     Message request = offered.get(random.nextInt(offered.size())).on(key, number);
-    Exchange call = new Exchange(number, client.name(), request, ledger.now(), isAtLatestLevel());
+    Exchange call = new Exchange(number, client.name(), request, ledger.now());
     history.add(call);
     var unused =
         client

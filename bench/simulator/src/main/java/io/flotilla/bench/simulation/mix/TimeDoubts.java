@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
@@ -294,8 +293,8 @@ public final class TimeDoubts implements Judge {
     }
 
     private void failed(Wait wait) {
-      int level = node.state().map(NodeState::level).orElse(0);
-      allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.PROVISIONAL_DEADLINES);
+
+      allowances.clocks().missed(cluster.trueMillis());
       waitEnds(wait.holdsUp(localMillis()));
       wait.failed(localMillis());
     }

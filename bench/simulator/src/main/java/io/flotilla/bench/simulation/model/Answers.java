@@ -92,7 +92,7 @@ final class Answers {
           Operation request =
               Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(key)).build();
           String client = "a scan of " + scan.client();
-          Exchange get = new Exchange(scan.number, client, request, scan.begin, scan.isExpiryExact);
+          Exchange get = new Exchange(scan.number, client, request, scan.begin);
           get.answered(Outcome.newBuilder().setGet(Execution.get(row)).build(), scan.end);
           gets.add(get);
         });

@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.model;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /**
@@ -32,12 +31,8 @@ public final class ClockDoubts {
     }
   }
 
-  /**
-   * A node has found a voter's clock unreachable.
-   *
-   * @param isProvisional whether its feature level has provisional deadlines
-   */
-  private record Absence(long fromMillis, long toMillis, boolean isProvisional) {}
+  /** A node has found a voter's clock unreachable. */
+  private record Absence(long fromMillis, long toMillis) {}
 
   private final List<Span> readings = new ArrayList<>();
   private final List<Span> errors = new ArrayList<>();
@@ -52,15 +47,15 @@ public final class ClockDoubts {
   }
 
   /** A node has failed to read another's clock. */
-  public void missed(long millis, boolean isProvisional) {
+  public void missed(long millis) {
     long from = millis;
     if (!absences.isEmpty()) {
       Absence last = absences.get(absences.size() - 1);
-      if (last.toMillis >= millis && last.isProvisional == isProvisional) {
+      if (last.toMillis >= millis) {
         from = absences.remove(absences.size() - 1).fromMillis;
       }
     }
-    absences.add(new Absence(from, millis + READING_MILLIS, isProvisional));
+    absences.add(new Absence(from, millis + READING_MILLIS));
   }
 
   /** A wall clock is wrong by {@code errorMillis} during this time. */
@@ -88,7 +83,7 @@ public final class ClockDoubts {
 
   /** Whether a wrong clock may have given a TTL a provisional deadline. */
   public boolean hadDispute() {
-    return disputed(0, Long.MAX_VALUE, Absence::isProvisional) > AGREEMENT_MILLIS;
+    return disputed(0, Long.MAX_VALUE) > AGREEMENT_MILLIS;
   }
 
   /** No provisional TTL starts after this time. Only a calm cluster owes that. */
@@ -116,12 +111,7 @@ public final class ClockDoubts {
 
   /** The doubt between these times, with the error of a clock that no majority has outvoted. */
   long whole(long fromMillis, long toMillis) {
-    return usual(fromMillis, toMillis) + disputed(fromMillis, toMillis, any -> true);
-  }
-
-  /** The doubt that a TTL keeps if it starts between these times and is not provisional. */
-  long lasting(long fromMillis, long toMillis) {
-    return usual(fromMillis, toMillis) + uncorrected(fromMillis, toMillis);
+    return usual(fromMillis, toMillis) + disputed(fromMillis, toMillis);
   }
 
   /** "A TTL can start late, and its end can be seen late, by the time that a reading takes." */
@@ -134,12 +124,10 @@ public final class ClockDoubts {
 
   /** The latest time to which a dispute between these times can have put off a start. */
   long putOff(long startMillis, long fromMillis, long toMillis) {
-    long error = disputed(fromMillis, toMillis, any -> true);
+    long error = disputed(fromMillis, toMillis);
     return error == 0
         ? startMillis
-        : Math.max(
-            startMillis + uncorrected(fromMillis, toMillis),
-            Math.min(startMillis + error, restartedByMillis()));
+        : Math.max(startMillis, Math.min(startMillis + error, restartedByMillis()));
   }
 
   /** The largest error of a wall clock between these times. */
@@ -152,21 +140,16 @@ public final class ClockDoubts {
     return within(jumps, fromMillis, toMillis).sum();
   }
 
-  /** Below level 5, they "stay late by the error of the clock" (allowances.md). */
-  private long uncorrected(long fromMillis, long toMillis) {
-    return disputed(fromMillis, toMillis, absence -> !absence.isProvisional);
-  }
-
   /**
    * If "one is wrong, and another replica is unreachable", keys expire "late by up to the error".
    */
-  private long disputed(long fromMillis, long toMillis, Predicate<Absence> counts) {
+  private long disputed(long fromMillis, long toMillis) {
     long most = 0;
     for (Span error : errors) {
       for (Absence absence : absences) {
         long from = Math.max(fromMillis, absence.fromMillis);
         long to = Math.min(toMillis, absence.toMillis);
-        if (from <= to && error.overlaps(from, to) && counts.test(absence)) {
+        if (from <= to && error.overlaps(from, to)) {
           most = Math.max(most, error.millis);
         }
       }

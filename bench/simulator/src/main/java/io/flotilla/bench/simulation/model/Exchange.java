@@ -21,9 +21,6 @@ public final class Exchange {
   final Message request;
   final Moment begin;
 
-  /** Below feature level 4, a write may act on a due key, and a lease may end for some only. */
-  final boolean isExpiryExact;
-
   /** The ids under which its client has prepared it. */
   final Set<TransactionId> tries = new TreeSet<>();
 
@@ -35,13 +32,11 @@ public final class Exchange {
   Optional<Message> answer = Optional.empty();
   private Optional<Code> refusal = Optional.empty();
 
-  public Exchange(
-      long number, String client, Message request, Moment begin, boolean isExpiryExact) {
+  public Exchange(long number, String client, Message request, Moment begin) {
     this.number = number;
     this.client = client;
     this.request = request;
     this.begin = begin;
-    this.isExpiryExact = isExpiryExact;
   }
 
   public void prepared(TransactionId id) {

@@ -60,9 +60,8 @@ final class LeaseBook {
     }
 
     private boolean isInGrace(long millis) {
-      return grant.isExpiryExact
-          && allowances.isInGrace(
-              key, ttlMillis, at -> grant.end.millis() <= at && !mayBeDueBy(at), millis);
+      return allowances.isInGrace(
+          key, ttlMillis, at -> grant.end.millis() <= at && !mayBeDueBy(at), millis);
     }
   }
 
@@ -161,7 +160,7 @@ final class LeaseBook {
     Life life = life(id);
     long begin = call.begin.millis();
     for (Exchange other : life.sawEnded) {
-      if (other.isExpiryExact && other.end.millis() < fromMillis) {
+      if (other.end.millis() < fromMillis) {
         return Optional.of("a lease ends for all or for nobody: it had ended for " + other);
       }
     }
@@ -170,7 +169,7 @@ final class LeaseBook {
         start + life.ttlMillis + allowances.lateness(begin, toMillis) < begin
             && !allowances.isHeld(
                 key -> KeySlot.slot(key) == id.slot(), call, fromMillis, toMillis);
-    return isLate && call.isExpiryExact
+    return isLate
         ? Optional.of(
             "late expiry: lease "
                 + id.lease()

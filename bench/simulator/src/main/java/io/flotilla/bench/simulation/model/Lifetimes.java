@@ -34,9 +34,8 @@ final class Lifetimes {
     }
     long start = given.expiresAt() - asked.getTtlMs();
     long begin = call.begin.millis();
-    // Below level 4, the TTL of a transaction may start as late as its decision arrives.
-    long end = call.isExpiryExact ? Math.min(call.end.millis(), change.millis()) : change.millis();
-    long doubt = given.isProvisional() ? clocks.whole(begin, end) : clocks.lasting(begin, end);
+    long end = Math.min(call.end.millis(), change.millis());
+    long doubt = given.isProvisional() ? clocks.whole(begin, end) : clocks.usual(begin, end);
     boolean fits =
         given.lease() == 0
             && (!given.isProvisional() || given.provisionalTtl() == asked.getTtlMs())
@@ -119,8 +118,7 @@ final class Lifetimes {
             ? Math.min(lifetime.expiresAt(), clocks.restartedByMillis() + lifetime.provisionalTtl())
             : lifetime.expiresAt();
     boolean isLate =
-        call.isExpiryExact
-            && lifetime.isLimited()
+        lifetime.isLimited()
             && deadline < begin
             && deadline + allowances.lateness(begin, toMillis) < begin
             && !(passesLocks && allowances.isHeld(key::equals, call, fromMillis, toMillis));

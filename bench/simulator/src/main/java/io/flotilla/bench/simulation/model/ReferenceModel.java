@@ -107,7 +107,7 @@ public final class ReferenceModel {
 
   /** Throws if a row is left that had to be gone when {@code since} began. */
   public void requireReaped(Moment since, Moment now) {
-    Exchange look = new Exchange(0, "the judge", Operation.getDefaultInstance(), since, true);
+    Exchange look = new Exchange(0, "the judge", Operation.getDefaultInstance(), since);
     for (ByteString key : copy.keys()) {
       Optional<String> reason =
           copy.latest(key)

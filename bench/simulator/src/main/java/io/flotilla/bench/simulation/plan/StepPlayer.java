@@ -92,7 +92,6 @@ final class StepPlayer {
 
   void createCluster() {
     scene.cluster().bootstrap();
-    scene.cluster().awaitLatestLevel();
     ask(() -> admin.join(JoinRequest.newBuilder().addAllGroups(setup.groups()).build()));
     writeData();
     resize(ResizeRequest.newBuilder().setEnableReplicas(setup.replicas()));

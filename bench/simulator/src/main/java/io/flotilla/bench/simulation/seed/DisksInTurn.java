@@ -38,7 +38,6 @@ final class DisksInTurn {
 
   private void play() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.load();
     List<ClusterNode> left = new ArrayList<>(scene.cluster().nodes());
     while (!left.isEmpty()) {

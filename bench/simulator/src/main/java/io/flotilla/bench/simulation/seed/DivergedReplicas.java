@@ -51,7 +51,6 @@ final class DivergedReplicas {
 
   private void play() {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     await(client.append(KEY, MORE));
     await(client.append(KEY, MORE));
     simulation.runFor(SECOND + random.nextLong(5 * SECOND));

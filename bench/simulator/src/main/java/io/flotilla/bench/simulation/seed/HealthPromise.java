@@ -116,7 +116,6 @@ final class HealthPromise {
       simulation.network().zones().separate("a", "b", random.nextLong(20, 150) * MILLI);
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     simulation.runFor(RETURN_NANOS);
     keys = RequiredProgress.keyOfEachGroup(cluster.knownMap().orElseThrow(), "health/");
     switch (random.nextInt(4)) {

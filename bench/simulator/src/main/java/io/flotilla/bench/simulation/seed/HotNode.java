@@ -89,7 +89,6 @@ public final class HotNode {
                 .withShards(Integer.highestOneBit(16 * nodes))
                 .with(ControllerConfig.DEFAULT.with(settings)));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     enable();
     until(WAIT_NANOS_MAX, "placement is balanced", () -> await(admin().placement()).getBalanced());
     this.load = new TagLoad(cluster, 0);

@@ -83,7 +83,6 @@ final class RedisPipelines {
       node.restart();
     }
     scene.beginWithGroups(List.of(1, 2), List.of(1, 2, 3));
-    scene.cluster().awaitLatestLevel();
     List<RedisLink> links =
         IntStream.rangeClosed(1, 3)
             .mapToObj(node -> new RedisLink(scene.simulation(), "redis" + node, node, false))

@@ -75,7 +75,6 @@ final class RefusedAttempts {
 
   private void play() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     for (int number = 0; number < CLIENTS; number++) {
       String name = "caller " + number;
       call(scene.cluster().client(name, DEADLINE, this::fickle), name, CALLS_EACH);

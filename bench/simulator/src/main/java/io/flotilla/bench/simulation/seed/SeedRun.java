@@ -300,8 +300,7 @@ public final class SeedRun {
     }
     cluster.bootstrap();
     run.liveness.await(BOOTSTRAP_NANOS_MAX);
-    cluster.awaitLevel(
-        cluster.nodes().stream().mapToInt(ClusterNode::featureLevel).min().orElseThrow());
+
     activities.values().forEach(activity -> activity.prepare(run));
   }
 

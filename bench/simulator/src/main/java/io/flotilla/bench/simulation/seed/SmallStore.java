@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.seed;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
@@ -15,8 +14,10 @@ import io.flotilla.shardkv.store.PinnedRows;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.resources.StoreSizes;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimNode;
@@ -30,8 +31,8 @@ import java.util.stream.IntStream;
 
 /**
  * One store with tiny limits, which must answer like a sorted map. Its checkpoints queue up, lack
- * space and fail, it is swept and sent as a snapshot, and its process dies. Every second one begins
- * without a directory of keys.
+ * space and fail, it is swept and sent as a snapshot, and its process dies. Every second one is
+ * without a directory of keys for a while.
  */
 public final class SmallStore {
   private static final int STEPS = 3_000;
@@ -45,8 +46,9 @@ public final class SmallStore {
   private final SimNode node;
   private final StoreSizes sizes;
   private final int keys;
-  private final int lastLevel;
-  private int level;
+
+  /** What the disk has to spare for a directory of keys. */
+  private long spareBytes = Long.MAX_VALUE;
 
   /** The rows of each checkpoint that has begun. */
   private final TreeMap<Long, Map<RowKey, Row>> begun = new TreeMap<>();
@@ -65,8 +67,7 @@ public final class SmallStore {
         new StoreSizes(1 << 30, 16 << (10 + 2 * random.nextInt(4)), random.nextInt(3) * 4_096L)
             .warmAfter(random.nextBoolean() ? 4 : 1 << 14);
     this.keys = 64 << random.nextInt(4);
-    this.lastLevel = random.nextInt(5) == 0 ? 3 : FeatureLevel.LATEST;
-    this.level = seed % 2 == 0 ? Math.min(lastLevel, FeatureLevel.SIXTH) : lastLevel;
+
     this.store = SortedFileStore.open(seams(node), "store");
     this.rows = new StoreRows(store, new TreeMap<>(), keys, random);
     begun.put(0L, rows.copy());
@@ -77,8 +78,10 @@ public final class SmallStore {
     try {
       SmallStore scene = new SmallStore(seed);
       for (int step = 0; step < STEPS; step++) {
-        if (step == STEPS / 4) {
-          scene.level = scene.lastLevel;
+        if (seed % 2 == 0 && step == STEPS / 20) {
+          scene.loseDirectory();
+        } else if (step == STEPS / 4) {
+          scene.spareBytes = Long.MAX_VALUE;
         }
         scene.step();
       }
@@ -89,14 +92,24 @@ public final class SmallStore {
   }
 
   private StoreSeams seams(SimNode host) {
-    return new StoreSeams(
-        host.disk(),
-        host.loop("group"),
-        host.loop("files"),
-        host.loop("reads"),
-        sizes,
-        () -> level,
-        simulation.meter());
+    StoreSeams seams =
+        new StoreSeams(
+            host.disk(),
+            host.loop("group"),
+            host.loop("files"),
+            host.loop("reads"),
+            sizes,
+            simulation.meter());
+    seams.space().spareBytesFrom(() -> spareBytes);
+    return seams;
+  }
+
+  /** A store drops a directory that lacks a key, and builds the next when it has the space. */
+  private void loseDirectory() {
+    spareBytes = 0;
+    store.checkDirectory(
+        List.of(new RowKey(new Namespace(0, 0), RowKind.DATA, ByteString.copyFromUtf8("unlisted"))),
+        (count, areListed) -> {});
   }
 
   private void step() throws DiskException, StoreDamage {

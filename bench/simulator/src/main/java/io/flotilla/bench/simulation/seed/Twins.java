@@ -61,7 +61,6 @@ public final class Twins {
     this.real = cluster.nodes().get(node - 1);
     this.machine = simulation.node("other");
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     await(cluster.operator().put(KEY, KEY));
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
@@ -96,6 +97,6 @@ public final class LibraryApi implements ClientApi {
   @Override
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
-    return client.scan(prefix, limit, token);
+    return client.scan(Range.prefix(prefix).pageSize(limit).after(token.orElse(ByteString.EMPTY)));
   }
 }

@@ -228,7 +228,7 @@ final class ListCalls {
     int limit = keys.names().size();
     return new Call(
         store
-            .scan(copyFromUtf8(keys.prefix), limit, Optional.empty())
+            .scan(Range.prefix(copyFromUtf8(keys.prefix)).pageSize(limit))
             .thenApply(page -> PageRead.of(keys.names(), keys.prefix, "", limit, page))
             .thenApply(rows -> rows.stream().map(row -> read(row.key(), row.value())).toList()),
         List.of());

@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * The calls of a program without our library, behind the library's interface. Each is one unary
  * call to a random node, and is tried once.
  */
-public final class PlainStore implements KeyValueStore {
+public final class PlainStore implements LooplessStore {
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
   /** One in this many operations that have a method of their own goes through Execute. */
@@ -69,6 +69,11 @@ public final class PlainStore implements KeyValueStore {
     this.cluster = cluster;
     this.caller = Caller.direct(wrapper.apply(cluster.simulation().network().rpc(machine)));
     this.random = machine.random("node to ask");
+  }
+
+  @Override
+  public Object identity() {
+    return this;
   }
 
   @Override

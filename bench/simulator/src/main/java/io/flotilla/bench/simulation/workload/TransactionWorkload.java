@@ -140,7 +140,6 @@ public final class TransactionWorkload {
 
   /** On a healthy cluster: conflicting calls must all be answered. Then reads all keys at once. */
   public void finish() {
-    cluster.awaitLatestLevel();
     TransactionClient last = addClient("txn-last", Duration.ofSeconds(20), rpc -> rpc);
     for (int round = 0; round < CALM_ROUNDS; round++) {
       ViewLoss loss = new ViewLoss(cluster);

@@ -46,14 +46,6 @@ final class ClusterChoiceTest {
   }
 
   @Test
-  void newClientsChooseThePrimaryOfAReleaseWithoutTheCallForTheRole() {
-    sites.await(a.operator().put("k", "a"));
-    sites.lacksRoleCall = true;
-    assertNewClientsRead("a");
-    assertThat(sites.await(sites.client(a, at(b, a)).get("k"))).contains("a");
-  }
-
-  @Test
   void aClientLeavesADeadPrimaryAndNeverGoesBack() {
     FlotillaClient client = sites.client(a, at(a, b));
     sites.await(client.put("k", "1"));

@@ -160,7 +160,6 @@ final class SilentConnectionTest {
     cluster.nodes().forEach(node -> node.process().crash(false));
     cluster.nodes().forEach(ClusterNode::restart);
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     cluster.operator().close();
     return cluster.client(machine.name(), Duration.ofSeconds(10), Proxy::new);
   }

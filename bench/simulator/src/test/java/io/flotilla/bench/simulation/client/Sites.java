@@ -80,7 +80,6 @@ final class Sites {
         new SimCluster(
             simulation, ClusterConfig.smallest().with(nodes, 2).withShards(shards), site + "-");
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     return cluster;
   }
 

@@ -54,7 +54,6 @@ final class ThinLinkTest {
   ThinLinkTest() {
     cluster.nodes().forEach(node -> node.keepHistoryInMemory(16 << 20));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.wal.WalConfig;
@@ -68,7 +69,12 @@ final class LargestRowsTest {
     List<ScanPage.Row> found = new ArrayList<>();
     Optional<ByteString> token = Optional.empty();
     do {
-      ScanPage page = await(client.scan(ByteString.copyFromUtf8(tag), ROWS, token));
+      ScanPage page =
+          await(
+              client.scan(
+                  Range.prefix(ByteString.copyFromUtf8(tag))
+                      .pageSize(ROWS)
+                      .after(token.orElse(ByteString.EMPTY))));
       found.addAll(page.rows());
       token = page.next();
     } while (token.isPresent());

@@ -166,7 +166,7 @@ final class ReferenceModelTest {
     allowances.clocks().wrong(millis, millis, 2 * TTL);
     refuses("late expiry");
 
-    allowances.clocks().missed(millis, true);
+    allowances.clocks().missed(millis);
     accepts();
   }
 
@@ -281,7 +281,7 @@ final class ReferenceModelTest {
 
   private void dispute() {
     allowances.clocks().wrong(millis, millis, HOUR);
-    allowances.clocks().missed(millis, true);
+    allowances.clocks().missed(millis);
   }
 
   private void isSeenAMinuteLaterOnlyWithoutCalm(ByteString key) {
@@ -304,7 +304,7 @@ final class ReferenceModelTest {
   }
 
   private Exchange begin(Message request) {
-    calls.add(new Exchange(calls.size() + 1, "client", request, ledger.now(), true));
+    calls.add(new Exchange(calls.size() + 1, "client", request, ledger.now()));
     return calls.get(calls.size() - 1);
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -250,35 +249,6 @@ final class RestoredDiskTest {
 
     put("newer");
     assertNoAlarm();
-  }
-
-  @ParameterizedTest(name = "{0} starts old")
-  @ValueSource(ints = {0, 2})
-  void besideNodesOfTheFirstReleaseTheLeadersHeartbeatRevealsACopy(int starts) {
-    simulation = new Simulation(1);
-    cluster = new SimCluster(simulation, ClusterConfig.smallest());
-    for (int id : List.of(1, 3)) {
-      node(id).configure(config -> config.withFeatureLevel(FeatureLevel.FIRST));
-    }
-    stopAll();
-
-    cluster.nodes().forEach(ClusterNode::restart);
-    cluster.bootstrap();
-    writeFirstValue();
-    DiskImage copy = node(2).process().disk().image();
-    for (int start = 0; start < starts; start++) {
-      restart(2);
-    }
-    assertNoAlarm();
-    transferLeadership(1);
-    put("new");
-    pass(SECOND / 20);
-    node(2).process().crash(false);
-
-    startOn(2, copy);
-
-    assertThat(get()).isEqualTo("new");
-    awaitRefusal(2);
   }
 
   /**

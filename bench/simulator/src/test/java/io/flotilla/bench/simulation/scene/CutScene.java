@@ -23,9 +23,7 @@ public final class CutScene {
   public final Scene scene = world.scene;
   public final FlotillaClient client = world.client;
 
-  public CutScene() {
-    scene.cluster().awaitLatestLevel();
-  }
+  public CutScene() {}
 
   /** Asks for a cut, and returns when {@code round} has reached the leader of {@code gid}. */
   public <T> Stopped<T> stop(Round round, int gid, Supplier<CompletableFuture<T>> ask) {

@@ -71,7 +71,6 @@ public final class FarCluster {
                 MoveSizes.DEFAULT,
                 StoreSizes.DEFAULT));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     client = cluster.client("client", Duration.ofSeconds(10));
     admin = cluster.operator().admin();
     join(groups);

@@ -59,7 +59,6 @@ public final class LargeValues {
       node.restart();
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     simulation.runFor(5 * SECOND);
     client = cluster.client("client", Duration.ofMinutes(2));
   }

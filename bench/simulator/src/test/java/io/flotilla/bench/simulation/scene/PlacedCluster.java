@@ -2,13 +2,13 @@ package io.flotilla.bench.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.AdminClient;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
@@ -52,9 +52,7 @@ public final class PlacedCluster {
                 base.store()));
     admin = scene.operator().admin();
     scene.cluster().bootstrap();
-    scene.until(
-        "the feature level has risen",
-        () -> state().featureLevel() >= PlacementState.FEATURE_LEVEL);
+    scene.until("the feature level has risen", () -> state().featureLevel() >= FeatureLevel.FLOOR);
     for (int node = 4; node <= 6; node++) {
       scene.node(node).crash(true);
       scene.wipe(node);

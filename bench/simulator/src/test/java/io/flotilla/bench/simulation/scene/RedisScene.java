@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.scene;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
@@ -75,13 +74,7 @@ public final class RedisScene {
       node.restart();
     }
     scene.begin();
-    scene
-        .cluster()
-        .awaitLevel(
-            scene.cluster().nodes().stream()
-                .mapToInt(ClusterNode::featureLevel)
-                .min()
-                .orElseThrow());
+
     library = scene.client("library", Duration.ofSeconds(10));
   }
 
@@ -168,7 +161,6 @@ public final class RedisScene {
       Store.Node node =
           new Store.Node(
               scene::shards,
-              () -> FeatureLevel.LATEST,
               scene.cluster()::trueMillis,
               random,
               new HotKeys(loop),

@@ -105,8 +105,7 @@ public final class EventsCommand extends ListingCommand {
 
   private List<JournalEntry> entries(NodeReports reports, Map<Integer, JournalContent> journals) {
     if (journals.isEmpty()) {
-      throw CommandFailure.of(
-          Exit.UNAVAILABLE, "no reachable node keeps this list; it needs release 0.5.0");
+      throw CommandFailure.of(Exit.UNAVAILABLE, "no reachable node keeps this list");
     }
     reports
         .byNode()

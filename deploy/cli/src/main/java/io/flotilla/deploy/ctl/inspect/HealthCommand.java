@@ -1,6 +1,5 @@
 package io.flotilla.deploy.ctl.inspect;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.ClientConfig;
@@ -82,12 +81,8 @@ public final class HealthCommand extends ListingCommand {
         client.withDeadline(serves ? timeout() : MonitorClient.TIMEOUT).reservations().first();
     Optional<Checkup.Controller> controller =
         health.hasController() ? askController(client) : Optional.empty();
-    boolean hasNoRoles =
-        controller
-            .filter(got -> got.status().getFeatureLevel() < FeatureLevel.RESERVATIONS)
-            .isPresent();
-    Optional<ReservationResponse> own =
-        hasNoRoles ? Optional.of(ReservationResponse.getDefaultInstance()) : answerOf(role);
+
+    Optional<ReservationResponse> own = answerOf(role);
     List<SiteRecord> records = Checkup.notes(reports, controller);
     Map<String, List<String>> partners =
         own.map(known -> partners(known, records)).orElseGet(TreeMap::new);

@@ -6,11 +6,11 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.Arguments;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.shardkv.usage.UsageSurvey;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class UsageCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    ByteString start = ByteString.copyFrom(ByteText.bytes(prefix));
+    ByteString start = Arguments.bytes(prefix);
     check(start);
     try (GrpcRpc rpc = openRpc()) {
       UsageSurvey survey =

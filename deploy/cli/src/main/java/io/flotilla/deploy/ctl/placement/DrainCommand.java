@@ -4,7 +4,6 @@ import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Reasons;
-import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.MapWatch;
@@ -14,7 +13,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.maintenance.StopCalls;
 import io.flotilla.internal.v1.DescribeNodeResponse;
-import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
@@ -24,7 +22,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,7 +76,7 @@ public final class DrainCommand extends WaitingCommand {
     if (undo) {
       undo(client, request);
     } else {
-      long version = versionOf(await(send(client.admin(), request)));
+      long version = versionOf(await(client.admin().resize(request)));
       announce(client);
       changedReplicas(client, version, "replicas moved", () -> left(client));
       if (isWaiting()) {
@@ -92,7 +89,7 @@ public final class DrainCommand extends WaitingCommand {
   /** A cancelled copy may be gone at once, so the count includes those that have ended. */
   private void undo(FlotillaClient client, ResizeRequest request) {
     List<Long> earlier = isWaiting() ? withdrawn(await(client.admin().moves(true))) : List.of();
-    long version = versionOf(await(send(client.admin(), request)));
+    long version = versionOf(await(client.admin().resize(request)));
     nodes.forEach(node -> shell().say("node %d may hold replicas again", node));
     List<Long> cancelled = new ArrayList<>();
     if (isWaiting()) {
@@ -114,14 +111,6 @@ public final class DrainCommand extends WaitingCommand {
         .filter(each -> each.getReason().equals(WITHDRAWN))
         .map(ReplacementMessage::getId)
         .toList();
-  }
-
-  /** Nodes before release 0.7.0 know only the calls for one node. */
-  private CompletableFuture<ChangeResponse> send(AdminClient admin, ResizeRequest request) {
-    if (nodes.size() != 1) {
-      return admin.resize(request);
-    }
-    return undo ? admin.undrain(nodes.get(0)) : admin.drain(nodes.get(0));
   }
 
   /** The drain has begun, so the command must not fail for want of its plan. */

@@ -6,7 +6,6 @@ import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.WaitOption;
 import io.flotilla.v1.ResizeRequest;
-import io.flotilla.v1.SetPlacementRequest;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -41,13 +40,7 @@ final class EnablePlacementCommand extends NestedCommand {
     if (dryRun.previews(request, admin, shell())) {
       return;
     }
-    // Nodes before release 0.7.0 know only this call.
-    await(
-        admin.setPlacement(
-            SetPlacementRequest.newBuilder()
-                .setEnabled(true)
-                .setReplicas(replicas.orElse(0))
-                .build()));
+    await(admin.resize(request));
     BalanceWait.afterChange(shell(), admin, wait);
   }
 }

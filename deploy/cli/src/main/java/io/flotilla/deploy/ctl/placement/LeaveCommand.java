@@ -21,12 +21,6 @@ public final class LeaveCommand extends WaitingCommand {
       description = "Allow removing the last group, which deletes all keys in the cluster.")
   private boolean discardsData;
 
-  @Option(
-      names = "--force",
-      description =
-          "Deprecated; like --discard-all-data, it deletes all keys if this is the last group.")
-  private boolean force;
-
   @Parameters(paramLabel = "GID")
   private int gid;
 
@@ -36,15 +30,8 @@ public final class LeaveCommand extends WaitingCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    if (force) {
-      shell().warn("--force is deprecated; it discards all data if this is the last group");
-    }
     LeaveRequest request =
-        LeaveRequest.newBuilder()
-            .addGids(gid)
-            .setHold(hold)
-            .setForce(discardsData || force)
-            .build();
+        LeaveRequest.newBuilder().addGids(gid).setHold(hold).setForce(discardsData).build();
     long version = await(client.admin().leave(request)).getVersion();
     // The group's nodes must run until it is out of the map: they still have to acknowledge moves.
     return changed(client, version, map -> hold || !map.groups().containsKey(gid));

@@ -10,11 +10,11 @@ import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.blocking.Tuple;
 import io.flotilla.deploy.command.ByteEscapes;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.Arguments;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.StatusResponse;
@@ -111,6 +111,6 @@ public final class LocateCommand extends ListingCommand {
   }
 
   private static ByteString bytesOf(String typed) {
-    return ByteString.copyFrom(ByteText.bytes(typed));
+    return Arguments.bytes(typed);
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Secrets;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
@@ -12,6 +11,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.SecretInput;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.Arguments;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserChange;
@@ -180,7 +180,7 @@ public final class UserCommand extends FlotillaCommand {
       change
           .getGrantBuilder()
           .setRole(Grant.Role.valueOf(role.name()))
-          .setPrefix(ByteString.copyFrom(ByteText.bytes(prefix)));
+          .setPrefix(Arguments.bytes(prefix));
       return "granted " + role.name().toLowerCase(Locale.ROOT) + " to " + name;
     }
   }
@@ -196,7 +196,7 @@ public final class UserCommand extends FlotillaCommand {
 
     @Override
     String prepare(UserChange.Builder change) {
-      change.setRevoke(ByteString.copyFrom(ByteText.bytes(prefix)));
+      change.setRevoke(Arguments.bytes(prefix));
       return "revoked the grant of " + name;
     }
   }

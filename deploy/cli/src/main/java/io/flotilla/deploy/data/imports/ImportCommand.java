@@ -21,6 +21,7 @@ import io.flotilla.deploy.data.imports.redis.RedisImport;
 import io.flotilla.deploy.data.imports.redis.SourceOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,7 @@ public final class ImportCommand extends DataCommand {
         return replay(
             client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
       }
-      checked.collections.requireLevel(client);
+
       checked.collections.nameMissingHeads(shell()::warn);
       RecordReader records =
           checked.expired.filter(new CountedRecords(reread(file, input), checked.records));
@@ -206,6 +207,10 @@ public final class ImportCommand extends DataCommand {
               : Optional.empty();
       throw CommandFailure.usage(
           "%s:%d: %s; nothing was imported", file, bad.line(), advice.orElse(bad.reason()));
+    } catch (CharacterCodingException malformed) {
+      throw CommandFailure.usage(
+          "%s: is not all in the encoding that its byte order mark or --encoding names; nothing was imported",
+          file);
     }
   }
 

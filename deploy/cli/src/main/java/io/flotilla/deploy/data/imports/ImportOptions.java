@@ -7,9 +7,15 @@ import io.flotilla.deploy.data.imports.RowLayout.Cells;
 import io.flotilla.deploy.data.imports.RowLayout.Header;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
 import picocli.CommandLine.Option;
 
 /** The options that say how an import file is written. */
@@ -117,8 +123,26 @@ final class ImportOptions {
         : new RowReader(lines, layout(file), unsettled);
   }
 
+  /** Reads the encoding that a byte order mark declares, else the named one, else any bytes. */
   TextLines lines(InputStream in) throws IOException {
-    return TextLines.of(in, charset());
+    BOMInputStream text =
+        BOMInputStream.builder()
+            .setInputStream(in)
+            .setByteOrderMarks(
+                ByteOrderMark.UTF_8,
+                ByteOrderMark.UTF_16LE,
+                ByteOrderMark.UTF_16BE,
+                ByteOrderMark.UTF_32LE,
+                ByteOrderMark.UTF_32BE)
+            .get();
+    Optional<Charset> declared =
+        Optional.ofNullable(text.getBOMCharsetName()).map(Charset::forName).or(this::charset);
+    if (declared.isEmpty()) {
+      return TextLines.of(text);
+    }
+    Reader decoded = new InputStreamReader(text, declared.get().newDecoder());
+    return TextLines.of(
+        ReaderInputStream.builder().setReader(decoded).setCharset(StandardCharsets.UTF_8).get());
   }
 
   boolean isJson(InputFile file) {

@@ -5,13 +5,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.TextException;
-import io.flotilla.client.FlotillaClient;
-import io.flotilla.copies.collections.CollectionLevel;
 import io.flotilla.copies.collections.PageWalk;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
 import io.flotilla.shardkv.redis.pages.Head;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import java.util.LinkedHashMap;
@@ -29,11 +24,10 @@ final class ImportedCollections {
   private final Set<ByteString> paged = new LinkedHashSet<>();
 
   private final PageWalk walk = PageWalk.ofChanges();
-  private int neededLevel;
 
   /** Takes an expired record as a delete, so that its pages need not be there. */
   void add(JsonLine.Change record, long line) throws TextException {
-    neededLevel = Math.max(neededLevel, CollectionLevel.neededBy(record));
+
     heads.remove(record.key());
     walk.write(record);
     if (!PageKey.is(record.key())) {
@@ -72,13 +66,6 @@ final class ImportedCollections {
           "the collection "
               + KeyText.quoted(key)
               + " is left out, because the file has only its pages; the file may be cut off");
-    }
-  }
-
-  void requireLevel(FlotillaClient client) {
-    if (neededLevel > 0 && Await.end(CollectionLevel.of(client)) < neededLevel) {
-      throw CommandFailure.of(
-          Exit.NO, "nothing was imported: the cluster %s", CollectionLevel.tooLowFor(neededLevel));
     }
   }
 }

@@ -166,7 +166,7 @@ final class LostWritesReplay {
               .mapToLong(write -> STEP_BYTES + 2L * write.getKey().size() + write.getPut().size())
               .sum();
       if (all.isEmpty()
-          || keys + writes.size() > TransactionLimits.KEYS_MAX
+          || keys + writes.size() > TransactionLimits.BATCH_KEYS
           || bytes + more > TransactionLimits.BYTES_MAX) {
         batch = new ArrayList<>();
         all.add(batch);

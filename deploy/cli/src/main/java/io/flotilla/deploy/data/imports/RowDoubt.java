@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /** A valid row of TSV or CSV that the user may have meant differently, and how to settle that. */
 enum RowDoubt {
   ENCODING("not UTF-8; give --encoding, as in --encoding windows-1252, or --as-written"),
+  ZERO_BYTE(
+      "has a zero byte; unpack the file, give --encoding, as in --encoding UTF-16LE, or --as-written"),
   HEADER("looks like a header; give --header to skip it, or --no-header to store it"),
   TITLE("has no value and may be a title; give --header to skip it, or --no-header to store it"),
   LATER_HEADER("looks like another header; remove it, or give --as-written to store it"),

@@ -54,6 +54,9 @@ final class RowReader implements RecordReader {
           continue;
         }
         line = lines.line();
+        if (rest.indexOf(0) >= 0) {
+          doubts.accept(RowDoubt.ZERO_BYTE, line);
+        }
         if (isCsv() && isFirstRow && findSeparator()) {
           continue;
         }
@@ -247,6 +250,9 @@ final class RowReader implements RecordReader {
   }
 
   private String hint(String text) {
+    if (text.indexOf(0) >= 0 || !bytes(text).isValidUtf8()) {
+      return " (it is not UTF-8 text; unpack it, or give --encoding)";
+    }
     if (followsQuotedCell) {
       return " (if the quoted cell above continues here, give --quoted)";
     }

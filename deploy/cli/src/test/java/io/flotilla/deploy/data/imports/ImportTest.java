@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -244,15 +241,6 @@ final class ImportTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
-  void fileNameMayHoldAnyBytes() throws IOException {
-    String name = temp + "/" + ByteText.of(new byte[] {(byte) 0xff}) + ".tsv";
-    Files.writeString(ByteText.path(name), TSV);
-    node.run("import", name).succeeded();
-    assertThat(exported()).isEqualTo(JSONL);
-  }
-
-  @Test
   void lineBreakInAFieldNameStaysInOneMessageLine() {
     node.run("{\"a\\nb\":1}".getBytes(UTF_8), "import", "--format", "jsonl", "-")
         .refused("unknown field 'a<U+000A>b'");
@@ -274,6 +262,6 @@ final class ImportTest {
   }
 
   private static List<ScanPage.Row> page() {
-    return client.scan(ByteString.EMPTY, 100, Optional.empty()).join().rows();
+    return client.scan(Range.all().pageSize(100)).join().rows();
   }
 }

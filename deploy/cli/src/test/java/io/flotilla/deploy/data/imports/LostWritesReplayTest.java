@@ -190,17 +190,17 @@ final class LostWritesReplayTest {
   @Test
   void aLargeReplaySaysThatItIsNotAtomicAndARepeatFinishesIt() throws IOException {
     StringBuilder file = new StringBuilder(HEADER);
-    for (int i = 0; i <= TransactionLimits.KEYS_MAX; i++) {
+    for (int i = 0; i <= TransactionLimits.BATCH_KEYS; i++) {
       file.append("{'key':'z" + i + "','value':'lost','expect':null}\n");
     }
     assertThat(run(file.toString(), "--dry-run").succeeded().err())
         .contains("needs 2 transactions");
     LostWritesReplay replay = checked(file.toString(), OnConflict.REFUSE);
-    client.put("z" + TransactionLimits.KEYS_MAX, "meanwhile").join();
+    client.put("z" + TransactionLimits.BATCH_KEYS, "meanwhile").join();
 
     assertThatThrownBy(replay::write).hasMessageContaining("1024 keys were written before that");
 
-    client.delete("z" + TransactionLimits.KEYS_MAX).join();
+    client.delete("z" + TransactionLimits.BATCH_KEYS).join();
     assertThat(run(file.toString()).succeeded().err()).contains("replayed 1 key; 1024 had");
   }
 

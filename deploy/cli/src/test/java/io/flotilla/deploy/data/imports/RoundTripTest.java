@@ -8,23 +8,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.cli.CommandTree;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.Arguments;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +76,7 @@ final class RoundTripTest {
   @BeforeEach
   void clear() {
     client
-        .scan(ByteString.EMPTY, 100, Optional.empty())
+        .scan(Range.all().pageSize(100))
         .join()
         .rows()
         .forEach(row -> client.delete(row.key()).join());
@@ -178,7 +181,13 @@ final class RoundTripTest {
   @Test
   void terminatedKeysReachDeleteMany() {
     ODD.forEach(each -> put(each, ""));
-    String keys = ByteText.of(output(Destination.OTHER, "", "scan", "--keys-only", "--null"));
+    String keys =
+        new String(
+                output(Destination.OTHER, "", "scan", "--keys-only", "--null"),
+                StandardCharsets.ISO_8859_1)
+            .chars()
+            .mapToObj(each -> String.valueOf(Arguments.standIn(each)))
+            .collect(Collectors.joining());
     Stream<String> command =
         Stream.concat(Stream.of("delete-many", "--"), Stream.of(keys.split("\0")));
     assertThat(node.run(command.toArray(String[]::new)).out()).isEqualTo(ODD.size() + "\n");

@@ -252,8 +252,8 @@ final class Eval {
 
   private void reach(ByteString key, Access.Role role) {
     undeclared.add(key);
-    if (declared.size() + undeclared.size() > attempt.keysMax()) {
-      throw new CommandError(Failures.tooManyKeys(attempt.keysMax()));
+    if (declared.size() + undeclared.size() > TransactionLimits.TOTAL_KEYS_MAX) {
+      throw new CommandError(Failures.tooManyKeys());
     }
     attempt.use(new ScriptAttempt.Use(key, role));
   }

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  */
 final class CommitEnd {
   /**
-   * A full disk, a quota, a standby, an old feature level and the limits of a transaction refuse
-   * only some commands. None of these codes leaves an outcome open.
+   * A full disk, a quota, a standby and the limits of a transaction refuse only some commands. None
+   * of these codes leaves an outcome open.
    */
   private static final List<Code> REFUSALS_OF_SOME =
       List.of(Code.NO_SPACE, Code.RESERVED, Code.UNSUPPORTED, Code.INVALID_ARGUMENT);

@@ -74,7 +74,7 @@ final class CommitJobs {
 
   /** The keys for a priority, which covers only the first ones if there are very many. */
   List<ByteString> contendedKeys() {
-    boolean hasTooMany = keys.size() > TransactionLimits.KEYS_MAX;
+    boolean hasTooMany = keys.size() > TransactionLimits.BATCH_KEYS;
     return hasTooMany ? Stream.concat(lost.stream(), keys.stream()).toList() : keys;
   }
 

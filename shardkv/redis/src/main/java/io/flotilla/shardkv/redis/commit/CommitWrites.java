@@ -1,12 +1,10 @@
 package io.flotilla.shardkv.redis.commit;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.client.handoff.Futures;
@@ -95,7 +93,7 @@ record CommitWrites(
 
   private void publish(Draft draft, KeyPriorities priorities) {
     List<Compare> compares = comparesOf(draft);
-    List<Write> writes = draft.writes(store.level());
+    List<Write> writes = draft.writes();
 
     // SAFETY redis-unconfirmed-rows-are-checked: a replaced leader would give an old value
     if (writes.isEmpty() && reads.isUnconfirmed()) {
@@ -222,11 +220,6 @@ record CommitWrites(
   }
 
   private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {
-    if (store.level() < FeatureLevel.LARGE_TRANSACTIONS
-        && TransactionLimits.isLarge(transaction.request())) {
-      // The client would wait for the level until the command's time is over.
-      return CompletableFuture.failedFuture(Requests.invalid(TransactionLimits.NEEDS_LEVEL));
-    }
     FlotillaClient client = jobs.inTime().client();
     Optional<WatchedKeys> absent = jobs.first().absent().filter(any -> writes);
     // SAFETY redis-absent-keys-are-checked-under-lock: one could come and go before the commit

@@ -61,8 +61,8 @@ record Draft(Rows rows, List<Reply> replies, PagePlan plan) {
   }
 
   /** The writes of its last or only transaction. */
-  List<Write> writes(int level) {
-    List<Write> writes = new RowWrites(rows).all(level, plan);
+  List<Write> writes() {
+    List<Write> writes = new RowWrites(rows).all(plan);
     writes.addAll(plan.writes);
     return writes;
   }

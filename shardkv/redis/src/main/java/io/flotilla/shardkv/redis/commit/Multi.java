@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.commit;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.Failures;
@@ -69,12 +70,12 @@ public final class Multi {
   private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
   private final Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Set<ByteString> sources = new LinkedHashSet<>();
-  private final int keysMax;
+
   private long bytes;
   private boolean isSpoiled;
 
-  public Multi(Set<ByteString> watched, int keysMax) {
-    this.keysMax = keysMax;
+  public Multi(Set<ByteString> watched) {
+
     keys.addAll(watched);
   }
 
@@ -106,9 +107,9 @@ public final class Multi {
     if (request.keyword(0).startsWith("evalsha") && !sources.add(request.word(1))) {
       bytes -= request.word(1).size();
     }
-    if (keys.size() > keysMax) {
+    if (keys.size() > TransactionLimits.TOTAL_KEYS_MAX) {
       spoil();
-      return Failures.tooManyKeys(keysMax);
+      return Failures.tooManyKeys();
     }
     if (bytes > BYTES_MAX) {
       spoil();

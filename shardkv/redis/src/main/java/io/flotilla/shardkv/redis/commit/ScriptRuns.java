@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.commit;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.shardkv.redis.rows.ScriptAttempt;
@@ -31,7 +32,7 @@ final class ScriptRuns {
   private final CommitReads reads;
   private final CommitEnd end;
   private final Job.Caller caller;
-  private final int keysMax;
+
   private final ScriptAttempt.Scope scope;
 
   private final Listings listings = new Listings();
@@ -50,11 +51,10 @@ final class ScriptRuns {
     this.reads = reads;
     this.end = end;
     this.caller = jobs.first().caller();
-    this.keysMax = store.scriptKeysMax();
+
     this.scope =
         new ScriptAttempt.Scope(
             lanes.programs,
-            keysMax,
             store.node().random().nextLong(),
             jobs.all.size() > 1,
             jobs.sharedPrefixes(),
@@ -99,10 +99,11 @@ final class ScriptRuns {
   private void follow(Draft draft, Consumer<Draft> then, Runnable onSlow) {
     ScriptAttempt attempt = draft.attempt();
     jobs.learnKeys(attempt);
-    if (attempt.mustBeAlone() || (jobs.all.size() > 1 && jobs.keys().size() > keysMax)) {
+    if (attempt.mustBeAlone()
+        || (jobs.all.size() > 1 && jobs.keys().size() > TransactionLimits.TOTAL_KEYS_MAX)) {
       end.handBack();
-    } else if (jobs.keys().size() > keysMax) {
-      end.answer(List.of(Failures.tooManyKeys(keysMax)));
+    } else if (jobs.keys().size() > TransactionLimits.TOTAL_KEYS_MAX) {
+      end.answer(List.of(Failures.tooManyKeys()));
     } else if (draft.rows().lacksRows()) {
       reads.addRows(
           Stream.concat(jobs.keys().stream(), takeGuesses(attempt)), () -> draft(then, onSlow));
@@ -144,7 +145,8 @@ final class ScriptRuns {
   private ScriptAttempt newAttempt() {
     int guessesMax =
         Math.min(
-            FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed, keysMax - chargedUses);
+            FIRST_GUESSES * jobs.all.size() + 2 * chargedUses - guessed,
+            TransactionLimits.TOTAL_KEYS_MAX - chargedUses);
     return new ScriptAttempt(scope, lane, guessesMax);
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.BlockedCommand;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
@@ -110,7 +111,7 @@ final class ConnectionState implements DataConnection {
           caller.memory(),
           done,
           reply -> new LargeDelete(store, rule, request, caller, reply).start(keys));
-    } else if (keys.size() <= store.keysMax()) {
+    } else if (keys.size() <= TransactionLimits.TOTAL_KEYS_MAX) {
       long deadline = store.newDeadlineNanos();
       Job job =
           new Job(
@@ -128,7 +129,7 @@ final class ConnectionState implements DataConnection {
         order.add(job);
       }
     } else {
-      done.accept(Failures.tooManyKeys(store.keysMax()));
+      done.accept(Failures.tooManyKeys());
     }
   }
 
@@ -182,7 +183,7 @@ final class ConnectionState implements DataConnection {
     if (isQueuing()) {
       return Reply.error("MULTI calls can not be nested");
     }
-    multi = Optional.of(new Multi(watched.keys(), store.keysMax()));
+    multi = Optional.of(new Multi(watched.keys()));
     return Reply.OK;
   }
 
@@ -191,9 +192,9 @@ final class ConnectionState implements DataConnection {
     if (isQueuing()) {
       done.accept(Reply.error("WATCH inside MULTI is not allowed"));
     } else if (Stream.concat(current.keys().stream(), keys.stream()).distinct().count()
-        > store.keysMax()) {
+        > TransactionLimits.TOTAL_KEYS_MAX) {
       current.spoil();
-      done.accept(Failures.tooManyKeys(store.keysMax()));
+      done.accept(Failures.tooManyKeys());
     } else {
       List<ByteString> added = current.add(keys);
       // It runs alone, because a watched key may guard other keys that are read after it.

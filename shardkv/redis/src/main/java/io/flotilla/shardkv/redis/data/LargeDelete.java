@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  * leave them serving old values. Owned by the loop.
  */
 final class LargeDelete {
-  /** So many keys fit a transaction at any feature level. */
-  private static final int SURE_KEYS = TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+  /** So many keys always fit a transaction. */
+  private static final int SURE_KEYS = 128;
 
   private final Store store;
   private final Rule rule;
@@ -61,7 +61,7 @@ final class LargeDelete {
       return;
     }
     List<ByteString> keys = portions.remove();
-    if (keys.size() > store.keysMax()) {
+    if (keys.size() > TransactionLimits.TOTAL_KEYS_MAX) {
       halve(keys);
       return;
     }

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.commit.Commit;
 import io.flotilla.shardkv.redis.commit.Job;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -24,8 +23,8 @@ final class PipelineOrder implements CommandOrder {
   /** A width of one key doubles in four batches, so contended keys waste few attempts. */
   private static final double GROWTH = 1.25;
 
-  /** Every feature level takes a transaction of this many keys. */
-  private static final int WIDTH_MAX = TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
+  /** A wider transaction conflicts too often. */
+  private static final int WIDTH_MAX = 128;
 
   /** Fewer scripts of one queue do better in a batch with their other neighbours. */
   private static final int SERIES_MIN = 4;

@@ -99,7 +99,7 @@ final class Flush {
         new RangeDelete(store.client(), store.loop().newFuture())
             .withId(store.node().random().nextLong() | 1)
             .includingBusyKeys(keys)
-            .onBehalfOf(access.name(), true, store.level())
+            .onBehalfOf(access.name(), true)
             .start(range),
         count -> {
           deleted += count;

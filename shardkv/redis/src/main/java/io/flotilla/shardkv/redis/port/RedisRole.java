@@ -190,7 +190,6 @@ public final class RedisRole implements NodeRole {
     Store.Node surroundings =
         new Store.Node(
             () -> map.get().map(ShardMap::shardCount).orElse(0),
-            nodeState::level,
             clock::millis,
             seams.random(),
             nodeState.stats().hotKeys(),

@@ -22,7 +22,6 @@ public final class KnownPages {
 
   final PageCache cache;
   final WorkLimit workLimit;
-  final int level;
 
   /** The source of stamps, ids and the choices of commands. No two attempts may share it. */
   public final long seed;
@@ -31,10 +30,10 @@ public final class KnownPages {
   private final Set<Name> damaged = new LinkedHashSet<>();
   private int rounds;
 
-  public KnownPages(PageCache cache, WorkLimit workLimit, int level, long seed) {
+  public KnownPages(PageCache cache, WorkLimit workLimit, long seed) {
     this.cache = cache;
-    this.workLimit = workLimit.at(level);
-    this.level = level;
+    this.workLimit = workLimit;
+
     this.seed = seed;
   }
 

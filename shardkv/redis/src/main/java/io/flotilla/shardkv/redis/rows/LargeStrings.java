@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.pages.Element;
@@ -31,25 +30,20 @@ public final class LargeStrings {
     this.collections = collections;
   }
 
-  /** Refuses a string that no feature level takes. */
+  /** Refuses a string that is too long even for a collection. */
   public static void checkLength(long bytes) {
     if (bytes > BYTES_MAX) {
-      throw tooLong(BYTES_MAX, "");
+      throw tooLong(BYTES_MAX);
     }
   }
 
-  static CommandError tooLong(int bytesMax, String advice) {
+  static CommandError tooLong(int bytesMax) {
     return CommandError.of(
-        Refusal.BYTES, "string exceeds maximum allowed size (" + bytesMax + " bytes)" + advice);
+        Refusal.BYTES, "string exceeds maximum allowed size (" + bytesMax + " bytes)");
   }
 
   boolean fitsRow(ByteString value) {
-    return value.size()
-        <= (areAllowed() ? ROW_PAGES * known.cache.pageBytes() : KeyLimits.VALUE_BYTES_MAX);
-  }
-
-  private boolean areAllowed() {
-    return known.level >= FeatureLevel.LARGE_STRINGS;
+    return value.size() <= ROW_PAGES * known.cache.pageBytes();
   }
 
   long length(ByteString key) {
@@ -74,10 +68,6 @@ public final class LargeStrings {
   }
 
   private void write(ByteString key, OpenCollection string, ByteString value) {
-    // SAFETY redis-large-strings-need-their-level: an older node would call the key damaged
-    if (!areAllowed()) {
-      throw tooLong(KeyLimits.VALUE_BYTES_MAX, " below feature level 7; " + FeatureLevel.ADVICE);
-    }
     checkLength(value.size());
     PagedMap pieces = string.map();
     int pieceBytes = PIECE_PAGES * known.cache.pageBytes();

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;
@@ -85,10 +84,6 @@ final class OpenCollections {
   }
 
   private void requireWritable(OpenCollection collection) {
-    if (rows.known().level < FeatureLevel.COLLECTIONS) {
-      throw CommandError.of(
-          Refusal.OTHER, "collections need feature level 6; " + FeatureLevel.ADVICE);
-    }
     // Only elements with very long common prefixes make a head that large.
     collection.entry().ifPresent(entry -> Rows.checkLength(entry.bytes()));
   }

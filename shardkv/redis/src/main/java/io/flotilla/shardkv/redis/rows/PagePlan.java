@@ -181,7 +181,7 @@ public final class PagePlan {
     for (ByteString key : keys) {
       bytes += 2L * (key.size() + KEY_OVERHEAD_BYTES);
     }
-    return keys.size() + writes.size() <= TransactionLimits.KEYS_MAX
+    return keys.size() + writes.size() <= TransactionLimits.BATCH_KEYS
         && bytes <= TransactionLimits.BYTES_MAX;
   }
 

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.pages.PageFault;
 import io.flotilla.shardkv.redis.pages.PageRef;
@@ -73,9 +72,7 @@ final class PageUse {
     return PageFault.of(
         Refusal.WORK,
         "a command or transaction may read about 32 MiB or 250,000 elements of collections, and"
-            + " change about "
-            + (known.level >= FeatureLevel.LARGE_COLLECTION_WRITES ? "80,000 one by one" : "25,000")
-            + "; work in parts, such as ranges or scans");
+            + " change about 80,000 one by one; work in parts, such as ranges or scans");
   }
 
   private final class Source implements PageSource {

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
@@ -21,7 +20,7 @@ import java.util.OptionalLong;
 
 /** Turns what commands have left in their {@link Rows} into writes of the store. Pure. */
 public record RowWrites(Rows rows) {
-  /** So many heads with two full roots fit into a transaction at any feature level. */
+  /** So many heads with two full roots fit into one call. */
   private static final int SAFE_HEADS = 100;
 
   private static final int NEW_KEY_BYTES_MAX = 256;
@@ -29,8 +28,8 @@ public record RowWrites(Rows rows) {
   /** The kinds between which queues move their jobs. */
   private static final List<Kind> QUEUES = List.of(Kind.LIST, Kind.SET, Kind.ZSET);
 
-  /** One write for each key that the commands have changed, as the feature level allows it. */
-  public List<Write> all(int level, PagePlan plan) {
+  /** One write for each key that the commands have changed. */
+  public List<Write> all(PagePlan plan) {
     List<Write> writes = new ArrayList<>(rows.written().size());
     for (Map.Entry<ByteString, Optional<Entry>> written : rows.written().entrySet()) {
       ByteString key = written.getKey();
@@ -38,14 +37,14 @@ public record RowWrites(Rows rows) {
         writes.add(Transaction.delete(key));
       } else {
         Entry entry = written.getValue().get();
-        Write put = write(key, plan.heads.getOrDefault(key, entry.value()), entry, level);
+        Write put = write(key, plan.heads.getOrDefault(key, entry.value()), entry);
         writes.add(entry.isCollection() ? put.toBuilder().setCollection(true).build() : put);
       }
     }
     return writes;
   }
 
-  private Write write(ByteString key, ByteString value, Entry entry, int level) {
+  private Write write(ByteString key, ByteString value, Entry entry) {
     Expiry expiry = entry.deadline().expiry();
     if (expiry.hasLease()) {
       return leasedWrite(key, value, entry).orElseThrow();
@@ -56,7 +55,7 @@ public record RowWrites(Rows rows) {
     }
     // A deadline that is given as a time is fixed, but the stored one may be provisional.
     boolean isKept = rows.isCompared(key) && Deadline.of(rows.read(key)).equals(entry.deadline());
-    return isKept && level >= FeatureLevel.KEPT_LIFETIMES
+    return isKept
         ? Transaction.put(key, value, PutOptions.keepLifetime())
         : put.toBuilder().setExpiry(expiry).build();
   }

@@ -145,7 +145,7 @@ public final class Rows {
   /** Refuses a string that no row could hold. */
   public static void checkLength(long valueBytes) {
     if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
-      throw LargeStrings.tooLong(KeyLimits.VALUE_BYTES_MAX, "");
+      throw LargeStrings.tooLong(KeyLimits.VALUE_BYTES_MAX);
     }
   }
 

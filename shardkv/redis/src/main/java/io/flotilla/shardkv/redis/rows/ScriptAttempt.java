@@ -52,7 +52,6 @@ public final class ScriptAttempt {
    */
   public record Scope(
       Programs programs,
-      int keysMax,
       long seed,
       boolean isShared,
       List<ByteString> sharedPrefixes,
@@ -90,10 +89,6 @@ public final class ScriptAttempt {
 
   boolean isSlow() {
     return lane == Lane.SLOW;
-  }
-
-  public int keysMax() {
-    return scope.keysMax;
   }
 
   public int nextSeed() {

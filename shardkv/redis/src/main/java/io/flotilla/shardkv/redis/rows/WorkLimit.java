@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.rows;
 
 import com.google.common.primitives.Longs;
-import io.flotilla.base.FeatureLevel;
 
 /**
  * How much one command, EXEC or script may do. A unit of work takes a few nanoseconds, and a byte
@@ -23,7 +22,7 @@ public record WorkLimit(long most, long pageBytes, long heldBytes, long copiedBy
   /** Rewriting more would keep the other writers of the key waiting for too long. */
   private static final long PAGE_BYTES_MAX = 128 << 20;
 
-  /** A limit under which no command is large, as below feature level 7. */
+  /** A limit under which no command is large. */
   public WorkLimit(long most) {
     this(most, most, USUAL.heldBytes, most / 2, Long.MAX_VALUE);
   }
@@ -42,10 +41,6 @@ public record WorkLimit(long most, long pageBytes, long heldBytes, long copiedBy
   /** For simulations with tiny pages, whose small commands then take the ways of large ones. */
   public WorkLimit largeAbove(long units) {
     return new WorkLimit(most, pageBytes, heldBytes, copiedBytes, units);
-  }
-
-  public WorkLimit at(int level) {
-    return level >= FeatureLevel.LARGE_COLLECTION_WRITES ? this : new WorkLimit(most);
   }
 
   /** The work after which no further command joins a commit. */

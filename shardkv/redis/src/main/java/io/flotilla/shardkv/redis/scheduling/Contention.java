@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.scheduling;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.redis.Command.Flag;
@@ -129,7 +128,7 @@ final class Contention {
   /** Keys of one slot need no prefix, because any of them leads there. */
   private Optional<ByteString> prefixOfWideScript(Job job) {
     List<ByteString> keys = job.keys();
-    if (!job.has(Flag.SCRIPT) || keys.size() < WIDE_KEYS_MIN || shareSlot(keys) || !mayForward()) {
+    if (!job.has(Flag.SCRIPT) || keys.size() < WIDE_KEYS_MIN || shareSlot(keys)) {
       return Optional.empty();
     }
     ByteString lowest = Collections.min(keys, KeyOrder.UNSIGNED);
@@ -167,16 +166,9 @@ final class Contention {
   }
 
   private void remember(ByteString key, Anchor anchor) {
-    if (mayForward()) {
-      anchors.remove(key);
-      anchors.put(key, anchor);
-      prune();
-    }
-  }
-
-  /** Nodes of an earlier level take no forwarded jobs. */
-  private boolean mayForward() {
-    return store.level() >= FeatureLevel.FORWARDED_COMMANDS;
+    anchors.remove(key);
+    anchors.put(key, anchor);
+    prune();
   }
 
   private void prune() {

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.redis.scheduling;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.ForwardedJob;
 import io.flotilla.internal.v1.ForwardedRun;
 import io.flotilla.shardkv.redis.commands.CommandTable;
@@ -25,7 +24,7 @@ public final class InboundJobs {
   public static void start(Store store, KeyQueues queues, ForwardedRun run, InboundBatch batch) {
     List<Job> jobs =
         run.getJobsList().stream().flatMap(job -> decode(store, job, batch).stream()).toList();
-    if (jobs.size() < run.getJobsCount() || store.level() < FeatureLevel.FORWARDED_COMMANDS) {
+    if (jobs.size() < run.getJobsCount()) {
       batch.giveBack();
     } else {
       jobs.forEach(queues::add);
@@ -62,7 +61,7 @@ public final class InboundJobs {
 
   private static Rule exec(
       Store store, List<Rule> rules, List<Request> requests, WatchedKeys watched) {
-    Multi multi = new Multi(watched.keys(), store.keysMax());
+    Multi multi = new Multi(watched.keys());
     for (int i = 0; i < rules.size(); i++) {
       multi.add(rules.get(i), requests.get(i));
     }

@@ -63,7 +63,7 @@ final class OutboundJobs implements OutboundBatch.Jobs {
     return true;
   }
 
-  /** A node of an older release would try for ever to read a key that cannot exist. */
+  /** A job with an invalid key gets its error here. */
   private static boolean mayLeave(Job job) {
     if (job.rule().function() instanceof Multi.Exec exec) {
       return job.inbound().isEmpty()

@@ -1,11 +1,9 @@
 package io.flotilla.shardkv.redis.store;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.shardkv.redis.pages.PagedMap;
 import io.flotilla.shardkv.redis.rows.KnownPages;
@@ -32,12 +30,10 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
    * What the commands need from their node.
    *
    * @param shardCount 0 while the node has no map
-   * @param level the feature level that this node knows
    * @param onMissing learns the name of a command that a script has called in vain
    */
   public record Node(
       IntSupplier shardCount,
-      IntSupplier level,
       LongSupplier epochMillis,
       RandomGenerator random,
       HotKeys hotKeys,
@@ -66,39 +62,14 @@ public record Store(EventLoop loop, FlotillaClient client, long timeoutNanos, No
   /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
   private static final int LAST_PART = 4;
 
-  /**
-   * At feature level 6. It leaves room for the guards of staged pages in {@link
-   * TransactionLimits#NODE_KEYS_MAX}.
-   */
-  private static final int SCRIPT_KEYS_MAX = 8_000;
-
   /** The client runs on {@code loop}, and has the rights of the node. */
   public Store(EventLoop loop, FlotillaClient client, Duration timeout, Node node) {
     this(loop, client.withDeadline(timeout), timeout.toNanos(), node);
   }
 
-  public int level() {
-    return node.level().getAsInt();
-  }
-
-  /** The most keys of a transaction. A leader would refuse more only after some were locked. */
-  public int keysMax() {
-    if (level() >= FeatureLevel.LARGE_TRANSACTIONS) {
-      return TransactionLimits.TOTAL_KEYS_MAX;
-    }
-    return level() >= FeatureLevel.WIDE_TRANSACTIONS
-        ? TransactionLimits.KEYS_MAX
-        : TransactionLimits.KEYS_BEFORE_LEVEL_5_MAX;
-  }
-
-  /** The most keys that the scripts of a commit may reach. */
-  public int scriptKeysMax() {
-    return level() == FeatureLevel.NODE_WIDE_CALLS ? SCRIPT_KEYS_MAX : keysMax();
-  }
-
   public KnownPages newAttempt() {
     return new KnownPages(
-        node.options().pages(), node.options().workLimit(), level(), node.random().nextLong());
+        node.options().pages(), node.options().workLimit(), node.random().nextLong());
   }
 
   public long newDeadlineNanos() {

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public record DeadPages(FlotillaClient client, List<PageKey> pages) {
   /** A page can bring two more keys into its transaction: its head and its claim. */
-  private static final int DELETES_MAX = TransactionLimits.KEYS_MAX / 3;
+  private static final int DELETES_MAX = TransactionLimits.BATCH_KEYS / 3;
 
   private static final int KEY_BYTES_MAX = 128 << 10;
 

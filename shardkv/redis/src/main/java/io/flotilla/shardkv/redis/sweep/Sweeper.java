@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.sweep;
 
 import com.google.common.base.Suppliers;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.host.NodeAccess;
@@ -104,9 +103,7 @@ public final class Sweeper implements NodeRole {
       reapers.keySet().removeIf(gid -> node.state().group(gid).isEmpty());
       for (PageReaper reaper : reapers.values()) {
         OpenGroup group = reaper.group();
-        if (group.machine().isOpen()
-            && group.isLedHere()
-            && node.state().level() >= FeatureLevel.COLLECTIONS) {
+        if (group.machine().isOpen() && group.isLedHere()) {
           for (int shard : group.machine().servedShards()) {
             if (new LocalShard(group, shard).mayHavePages()) {
               Findings known = before.getOrDefault(shard, new Findings());

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.Glob;
@@ -74,7 +73,7 @@ class RulesTest {
 
     assertThat(rows.lacksRows()).isFalse();
     assertThat(rows.compares()).isEmpty();
-    assertThat(new RowWrites(rows).all(FeatureLevel.LATEST, PagePlan.NONE))
+    assertThat(new RowWrites(rows).all(PagePlan.NONE))
         .containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
   }
 
@@ -102,16 +101,8 @@ class RulesTest {
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 
     assertThat(rows.compares()).containsExactly(Transaction.version(KEY, 7));
-    assertThat(
-            new RowWrites(rows)
-                .all(FeatureLevel.FOURTH, PagePlan.NONE)
-                .get(0)
-                .getExpiry()
-                .getAtMs())
-        .isEqualTo(50);
-    assertThat(
-            new RowWrites(rows).all(FeatureLevel.FIFTH, PagePlan.NONE).get(0).getExpiry().getKeep())
-        .isTrue();
+
+    assertThat(new RowWrites(rows).all(PagePlan.NONE).get(0).getExpiry().getKeep()).isTrue();
   }
 
   @ParameterizedTest
@@ -140,7 +131,7 @@ class RulesTest {
         sorted,
         times,
         guessedMillis,
-        new KnownPages(new PageCache(64), WorkLimit.USUAL, FeatureLevel.LATEST, 1),
+        new KnownPages(new PageCache(64), WorkLimit.USUAL, 1),
         Optional.empty());
   }
 

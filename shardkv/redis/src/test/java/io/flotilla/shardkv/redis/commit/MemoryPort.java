@@ -3,7 +3,6 @@ package io.flotilla.shardkv.redis.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
@@ -53,7 +52,6 @@ public final class MemoryPort {
 
   public final NavigableMap<ByteString, GetResponse> stored = new TreeMap<>(KeyOrder.UNSIGNED);
   WorkLimit limit = WorkLimit.USUAL;
-  int level = FeatureLevel.LATEST;
 
   /** The costs of the last command. */
   public int runs;
@@ -133,7 +131,7 @@ public final class MemoryPort {
         return Reply.error("wrong page");
       }
     }
-    Transaction last = Transaction.when(draft.compares()).then(draft.writes(level));
+    Transaction last = Transaction.when(draft.compares()).then(draft.writes());
     Optional<String> problem =
         TransactionLimits.problemOf(last.request())
             .or(
@@ -166,13 +164,13 @@ public final class MemoryPort {
     pagesRead = 0;
     transactions = 0;
     bytesWritten = 0;
-    KnownPages known = new KnownPages(new PageCache(pageBytes), limit, level, seeds.nextLong());
+    KnownPages known = new KnownPages(new PageCache(pageBytes), limit, seeds.nextLong());
     NavigableMap<ByteString, GetResponse> read = new TreeMap<>(KeyOrder.UNSIGNED);
     Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
     rule.command().keys(request).forEach(key -> read.put(key, row(key)));
     ScriptAttempt.Scope scope =
         new ScriptAttempt.Scope(
-            programs, 1_024, known.seed, false, List.of(), Map.of(), any -> Optional.empty());
+            programs, known.seed, false, List.of(), Map.of(), any -> Optional.empty());
     while (true) {
       assertThat(++runs).as("runs of %s", request.keyword(0)).isLessThan(2_000);
       ScriptAttempt attempt = new ScriptAttempt(scope, ScriptLanes.Lane.SLOW, 8);

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.redis.pages.Element;
 import io.flotilla.shardkv.redis.pages.Kind;
 import io.flotilla.shardkv.redis.pages.PagedMap;
@@ -62,9 +61,6 @@ class PagedCommitTest {
     assertThat(text(port.run(all -> Reply.of(list(all).range(0, 1_000_000).size()), "k")))
         .contains("work in parts");
     assertThat(port.pagesRead).isZero();
-    port.level = FeatureLevel.SIXTH;
-    assertThat(text(port.call("RENAME", "k", "l"))).contains("at most 16777216 bytes");
-    assertThat(port.transactions).isZero();
 
     change(port, Kind.LIST, list -> list.removeRange(3, list.size() - 300));
     assertThat(port.pagesRead).isLessThan(20);
@@ -242,23 +238,6 @@ class PagedCommitTest {
 
     assertThat(port.run(rows -> Reply.of(rows.open(KEY, Kind.STREAM).number(2)), "k"))
         .isEqualTo(Reply.of(7));
-  }
-
-  @Test
-  void belowLevelSixCollectionsAreAbsentAndCannotBeWritten() {
-    port.level = FeatureLevel.FIFTH;
-
-    assertThat(port.run(rows -> Reply.of(list(rows).size()), "k")).isEqualTo(Reply.of(0));
-    assertThat(
-            text(
-                port.run(
-                    rows -> {
-                      list(rows).insert(0, KEY);
-                      return Reply.OK;
-                    },
-                    "k")))
-        .startsWith("-LIMIT collections need feature level 6");
-    assertThat(port.stored).isEmpty();
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
-import io.flotilla.shardkv.store.row.KeyPrefixes;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -190,47 +189,6 @@ public final class Checkpoint {
     return false;
   }
 
-  /** Whether the filters in memory show that the namespace's entries lack a prefix of data keys. */
-  public boolean rulesOut(Namespace namespace, ByteString prefix) {
-    if (prefix.isEmpty() || !namespaces.contains(namespace)) {
-      return false;
-    }
-    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
-    for (Layer layer : layers) {
-      if (layer.covers(namespace) && layer.mayHavePrefix(tableKey)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /**
-   * The layers that a walk of a range of data keys needs. It brings their filters into memory, and
-   * leaves out those that rule out the range's prefix.
-   */
-  private List<Layer> layersFor(Namespace namespace, KeyRange range) throws StoreDamage {
-    ByteString prefix = KeyPrefixes.of(range);
-    if (prefix.isEmpty()) {
-      return layers;
-    }
-    // SAFETY filters-know-no-prefixes-of-entries: they would rule out every one
-    if (DirectoryEntries.areIn(namespace)) {
-      return layers;
-    }
-    byte[] tableKey = TableKey.of(namespace, RowKind.DATA, prefix);
-    List<Layer> needed = new ArrayList<>();
-    for (Layer layer : layers) {
-      layer.loadFilter(tableKey, layer == layers.get(layers.size() - 1));
-      if (layer.mayHavePrefix(tableKey)) {
-        needed.add(layer);
-      }
-      if (layer.hidesBelow(namespace)) {
-        break;
-      }
-    }
-    return needed;
-  }
-
   /** The layers with {@code merged} replaced by {@code by}, which go on top if none were merged. */
   public List<Layer> replaced(List<Layer> merged, List<Layer> by) {
     List<Layer> result = new ArrayList<>(layers);
@@ -260,10 +218,10 @@ public final class Checkpoint {
   public LayerWalk walk(
       RangeSet<RowKey> gaps, Namespace namespace, KeyRange range, Direction direction)
       throws StoreDamage {
-    List<Layer> needed = layersFor(namespace, range);
+
     RowKey start = new RowKey(namespace, RowKind.DATA, direction.start(range));
     Function<ByteString, LayerWalk> merged =
-        key -> new MergedWalk(walks(needed, namespace, RowKind.DATA, key, direction), direction);
+        key -> new MergedWalk(walks(layers, namespace, RowKind.DATA, key, direction), direction);
     if (!range.omitsPages() || !range.overlaps(PAGES)) {
       return new GapWalk(gaps, start, direction, merged);
     }

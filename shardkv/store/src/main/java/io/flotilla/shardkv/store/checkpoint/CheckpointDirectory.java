@@ -53,7 +53,6 @@ public final class CheckpointDirectory {
   private long restores;
   private boolean isLost;
   private boolean isClosed;
-  private volatile boolean filtersPrefixes = true;
 
   public CheckpointDirectory(StoreSeams seams, String path) {
     this.disk = seams.disk();
@@ -159,13 +158,8 @@ public final class CheckpointDirectory {
     return diskBytes.get();
   }
 
-  /** Sets whether the filters of new tables hold prefixes. Any loop. */
-  public void filterPrefixes(boolean isOn) {
-    filtersPrefixes = isOn;
-  }
-
   public TableWriter createTable(long number, TableFormat format) throws DiskException {
-    return new TableWriter(disk, path, number, format, filtersPrefixes, cache);
+    return new TableWriter(disk, path, number, format, cache);
   }
 
   /** Finishes a new table. Its filter is loaded now, while that needs no read from the disk. */

@@ -108,24 +108,6 @@ public final class Layer {
     return table >= 0 && tables.get(table).mayContain(fingerprint);
   }
 
-  /** Whether the layer may have a data key that starts with {@code prefix}. Reads no files. */
-  boolean mayHavePrefix(byte[] prefix) {
-    int at = tableOf(prefix);
-    byte[] next = at + 1 < tables.size() ? tables.get(at + 1).firstKey() : TableKey.aboveAll();
-    boolean goesOn =
-        Arrays.equals(next, 0, Math.min(next.length, prefix.length), prefix, 0, prefix.length);
-    // The prefix's first key may be the first of the next table.
-    return goesOn || (at >= 0 && tables.get(at).mayHavePrefix(prefix));
-  }
-
-  /** Brings the filter that {@link #mayHavePrefix} asks into memory, if there is room. */
-  void loadFilter(byte[] prefix, boolean isOldest) throws StoreDamage {
-    int at = tableOf(prefix);
-    if (at >= 0) {
-      tables.get(at).loadFilter(isOldest);
-    }
-  }
-
   /** Whether the layer has a row or a removal marker for the key. */
   public boolean has(byte[] tableKey, long fingerprint) throws StoreDamage {
     return find(tableKey, fingerprint, false).isPresent();

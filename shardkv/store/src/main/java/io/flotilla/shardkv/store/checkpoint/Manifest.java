@@ -32,11 +32,6 @@ public record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> 
     return layers.stream().flatMap(layer -> layer.tables().stream()).toList();
   }
 
-  /** Whether it has tables that nodes below feature level 4 cannot read. */
-  public boolean needsFourthLevel() {
-    return tables().stream().anyMatch(table -> !table.start().isEmpty());
-  }
-
   /** Each of its files once: every table, followed by the values files that it names first. */
   public List<FileEntry> files() {
     return tables().stream().flatMap(table -> table.files().stream()).distinct().toList();

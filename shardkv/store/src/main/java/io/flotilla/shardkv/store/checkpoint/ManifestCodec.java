@@ -24,7 +24,7 @@ public final class ManifestCodec {
   /** Magic, version, length of the body, CRC32C of version, length and body. */
   public static final int HEAD_BYTES = 8 + 4 + 4 + 4;
 
-  /** The version that nodes below feature level 4 read. It is written whenever it suffices. */
+  /** Its tables have no blocks. It is only read. */
   static final int PLAIN_VERSION = 3;
 
   /** Tables may have blocks, a start, and several values files. */
@@ -39,11 +39,10 @@ public final class ManifestCodec {
   private ManifestCodec() {}
 
   public static ByteString encode(Manifest manifest) {
-    int version = manifest.needsFourthLevel() ? VERSION : PLAIN_VERSION;
-    ByteString body = body(manifest, version);
+    ByteString body = body(manifest);
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
-    head.putLong(MAGIC).putInt(version).putInt(body.size());
-    return ByteString.copyFrom(head.putInt(crc(version, body)).flip()).concat(body);
+    head.putLong(MAGIC).putInt(VERSION).putInt(body.size());
+    return ByteString.copyFrom(head.putInt(crc(VERSION, body)).flip()).concat(body);
   }
 
   /**
@@ -95,14 +94,14 @@ public final class ManifestCodec {
     return version == PLAIN_VERSION || version == VERSION;
   }
 
-  private static ByteString body(Manifest manifest, int version) {
+  private static ByteString body(Manifest manifest) {
     ByteString.Output bytes = ByteString.newOutput();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       HeaderCodec.write(out, manifest.header());
       HeaderCodec.writeBytes(out, manifest.meta());
       out.writeInt(manifest.layers().size());
       for (LayerEntry layer : manifest.layers()) {
-        writeLayer(out, layer, version);
+        writeLayer(out, layer);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory failed", e);
@@ -123,11 +122,10 @@ public final class ManifestCodec {
     return new Manifest(header, meta, layers);
   }
 
-  private static void writeLayer(DataOutputStream out, LayerEntry layer, int version)
-      throws IOException {
+  private static void writeLayer(DataOutputStream out, LayerEntry layer) throws IOException {
     out.writeInt(layer.tables().size());
     for (TableEntry table : layer.tables()) {
-      writeTable(out, table, version);
+      writeTable(out, table);
     }
     out.writeInt(layer.namespaces().size());
     for (NamespaceEntry entry : layer.namespaces()) {
@@ -155,19 +153,12 @@ public final class ManifestCodec {
     return new LayerEntry(tables, namespaces);
   }
 
-  private static void writeTable(DataOutputStream out, TableEntry table, int version)
-      throws IOException {
+  private static void writeTable(DataOutputStream out, TableEntry table) throws IOException {
     out.writeLong(table.file().number());
     out.writeLong(table.file().bytes());
     out.writeInt(table.filterBytes());
     out.writeInt(table.file().crc());
-    if (version == PLAIN_VERSION) {
-      Optional<FileEntry> values = table.values().stream().map(Share::file).findFirst();
-      out.writeLong(values.map(FileEntry::bytes).orElse(0L));
-      out.writeInt(values.map(FileEntry::crc).orElse(0));
-      out.writeLong(table.keys());
-      return;
-    }
+
     out.writeLong(table.keys());
     out.writeBoolean(table.hasBlocks());
     HeaderCodec.writeBytes(out, table.start());

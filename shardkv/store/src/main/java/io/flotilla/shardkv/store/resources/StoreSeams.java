@@ -5,7 +5,6 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.store.memory.TableMemory;
 import io.flotilla.shardkv.store.table.TableCache;
-import java.util.function.IntSupplier;
 
 /**
  * The resources that a node's stores share.
@@ -21,7 +20,6 @@ import java.util.function.IntSupplier;
  * @param mapped deletes files
  * @param cache bounds the memory of filters, and knows whether the files are in memory
  * @param turns shares the file loop among merges
- * @param level the cluster's feature level; on {@code loop}
  * @param meter receives metrics
  */
 public record StoreSeams(
@@ -36,7 +34,6 @@ public record StoreSeams(
     MappedFiles mapped,
     TableCache cache,
     MergeTurns turns,
-    IntSupplier level,
     Meter meter) {
   /** Creates the memory budgets from {@code sizes}. */
   public StoreSeams(
@@ -45,7 +42,6 @@ public record StoreSeams(
       EventLoop fileLoop,
       EventLoop readLoop,
       StoreSizes sizes,
-      IntSupplier level,
       Meter meter) {
     this(
         disk,
@@ -59,7 +55,6 @@ public record StoreSeams(
         new MappedFiles(disk),
         new TableCache(sizes.filterBytes(), sizes.coldLookups()),
         new MergeTurns(fileLoop),
-        level,
         meter);
   }
 

@@ -11,7 +11,7 @@ import io.flotilla.shardkv.store.table.TableFormat;
  * @param fileBytes the size at which a new table file is started
  * @param smallBytes layers up to a few times this size are always merged into the next one, to save
  *     a file
- * @param format how new tables are written from feature level 4 on
+ * @param format how new tables are written
  * @param coldLookups so many lookups in a row must find their files in memory before the groups'
  *     loop does them itself
  */

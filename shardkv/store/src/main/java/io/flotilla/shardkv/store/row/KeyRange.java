@@ -41,12 +41,12 @@ public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys, bo
   }
 
   /**
-   * What a client's call selects at a feature level: the keys with {@code prefix} from {@code from}
-   * on, and below {@code to} unless it is empty.
+   * What a client's call selects : the keys with {@code prefix} from {@code from} on, and below
+   * {@code to} unless it is empty.
    */
-  public static KeyRange of(ByteString prefix, ByteString from, ByteString to, int level) {
+  public static KeyRange of(ByteString prefix, ByteString from, ByteString to) {
     KeyRange range =
-        ofPrefix(prefix).atOrAfter(from).omittingLockKeys(LockKeys.areLeftOut(prefix, level));
+        ofPrefix(prefix).atOrAfter(from).omittingLockKeys(!LockKeys.areAskedFor(prefix));
     return to.isEmpty() ? range : range.below(to);
   }
 

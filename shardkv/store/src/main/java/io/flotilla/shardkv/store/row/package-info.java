@@ -4,7 +4,6 @@
  * <pre>
  * Namespace, RowKind     a shard's rows and their tables
  * Row, RowKey, KeyRange  a row, its full key, a range of keys
- * KeyPrefixes            the prefixes of a key that filters know
  * DirectoryEntries       the rows of a store's directory of keys
  * CheckedDirectory       compares those with the rows that they list
  * RowHead                a row without its value

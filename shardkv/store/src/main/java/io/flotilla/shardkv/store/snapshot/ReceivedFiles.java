@@ -122,11 +122,8 @@ public final class ReceivedFiles implements SnapshotParts {
   /** Publishes how many bytes have arrived of the expected snapshot. */
   void keep(long bytes) {
     long index = origin.sent().header().position().index();
-    // Only a release that lends snapshots writes the tables of the fourth level.
-    kept =
-        bytes > 0
-            ? Optional.of(new Kept(origin.sender(), index, bytes, origin.sent().needsFourthLevel()))
-            : Optional.empty();
+
+    kept = bytes > 0 ? Optional.of(new Kept(origin.sender(), index, bytes)) : Optional.empty();
   }
 
   void committed(Checkpoint checkpoint) {

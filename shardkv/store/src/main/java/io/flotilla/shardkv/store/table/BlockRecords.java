@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * The layout of feature level 4: each pair of the map is a {@link Block}. Opening it reads nothing,
+ * The layout of new tables: each pair of the map is a {@link Block}. Opening it reads nothing,
  * because each block and the filter are verified when they are read.
  */
 final class BlockRecords implements Records {
@@ -64,12 +64,6 @@ final class BlockRecords implements Records {
   public boolean mayContain(long fingerprint) {
     Optional<KeyFilter> known = filter;
     return known.isEmpty() || known.get().mayContain(fingerprint);
-  }
-
-  @Override
-  public boolean mayHavePrefix(byte[] tableKey) {
-    Optional<KeyFilter> known = filter;
-    return known.isEmpty() || known.get().mayHavePrefix(tableKey);
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.mapdb.SortedTableMap;
 
 /**
- * The layout below feature level 4: each row is a pair of the map. A damaged page could hide a row
- * unnoticed, so the whole file must have been verified.
+ * The layout of formats 1 to 3, which is only read: each row is a pair of the map. A damaged page
+ * could hide a row unnoticed, so the whole file must have been verified.
  */
 final class PairRecords implements Records {
   /** A long walk reads several pairs at a time, because each mapped read calls into the JVM. */

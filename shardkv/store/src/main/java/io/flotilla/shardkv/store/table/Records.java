@@ -50,11 +50,6 @@ sealed interface Records permits PairRecords, BlockRecords, IntactRecords {
   /** False if a filter in memory rules the key out. Reads no file. */
   boolean mayContain(long fingerprint);
 
-  /** False if a filter in memory rules out all keys that start with this one. Reads no file. */
-  default boolean mayHavePrefix(byte[] tableKey) {
-    return true;
-  }
-
   Search search(byte[] key);
 
   /** Walks the pairs from {@code from} on that lie before {@code to}. */

@@ -50,14 +50,6 @@ public final class TableCache {
     return filterBytes.getAndUpdate(used -> used <= limit ? used + bytes : used) <= limit;
   }
 
-  /**
-   * Whether new filters should hold prefixes. They do without before the oldest layers run out of
-   * room, because a table without its filter would slow puts and gets as well as scans.
-   */
-  boolean hasRoomForPrefixes() {
-    return filterBytes.get() < filterBytesMax / 8 * 3;
-  }
-
   void freeFilter(int bytes) {
     filterBytes.addAndGet(-bytes);
   }

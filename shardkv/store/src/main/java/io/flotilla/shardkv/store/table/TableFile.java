@@ -141,11 +141,6 @@ public final class TableFile {
     return records.mayContain(fingerprint);
   }
 
-  /** Whether the table may have a data key that starts with this one. Reads no files. */
-  public boolean mayHavePrefix(byte[] tableKey) {
-    return records.mayHavePrefix(tableKey);
-  }
-
   /** Brings the filter into memory, if the {@link TableCache} has room for it. */
   public void loadFilter(boolean isOldest) throws StoreDamage {
     // Scans walk the directory of keys, so its tables leave the room to those of rows.

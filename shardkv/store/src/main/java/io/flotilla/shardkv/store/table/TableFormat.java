@@ -2,8 +2,7 @@ package io.flotilla.shardkv.store.table;
 
 /** How a new table is written. */
 public enum TableFormat {
-  /** One pair for each row, which nodes below feature level 4 can read. */
-  PAIRS,
+
   /** Blocks of rows. */
   BLOCKS,
   /**

@@ -67,10 +67,6 @@ public final class TableKey {
         && Ints.fromByteArray(tableKey) == DirectoryEntries.NAMESPACE.shard();
   }
 
-  static boolean isOfData(byte[] tableKey) {
-    return tableKey.length >= PREFIX_BYTES && tableKey[PREFIX_BYTES - 1] == RowKind.DATA.code();
-  }
-
   private static void writePrefix(byte[] bytes, Namespace namespace, byte kind) {
     ByteBuffer.wrap(bytes)
         .putInt(namespace.shard())

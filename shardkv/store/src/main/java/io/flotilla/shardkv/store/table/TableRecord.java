@@ -46,16 +46,6 @@ record TableRecord(Slot slot, Optional<Place> large) {
    */
   record Place(int file, int offset, int length, int crc, int storedBytes) {}
 
-  /**
-   * An encoded record with a CRC of its own, for a table without blocks. That also covers the key,
-   * so a corrupt page cannot return one key's row for another.
-   */
-  static byte[] withChecksum(byte[] tableKey, ByteBuffer encoded) {
-    ByteBuffer out = ByteBuffer.allocate(CRC_BYTES + encoded.remaining());
-    out.putInt(0).put(encoded.duplicate());
-    return out.putInt(0, Crc.of(tableKey, out.array(), CRC_BYTES)).array();
-  }
-
   /** Replaces the contents of {@code out}, and returns it. */
   ByteBuffer encode(ByteBuffer out) {
     Row row = slot.row().orElse(Row.tombstone(0));

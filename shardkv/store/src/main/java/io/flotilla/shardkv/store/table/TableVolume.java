@@ -5,7 +5,6 @@ import io.flotilla.base.runtime.DiskException;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -16,13 +15,12 @@ import java.util.zip.CRC32C;
 final class TableVolume extends BufferVolume {
   private final AppendFile file;
   private final CRC32C crc = new CRC32C();
-  private final Optional<ByteArrayOutputStream> fences;
+  private final ByteArrayOutputStream fences = new ByteArrayOutputStream();
   private byte[] trailer = {};
 
-  TableVolume(AppendFile file, boolean storesFences) {
+  TableVolume(AppendFile file) {
     super(ByteBuffer.allocate(TableFile.PAGE_BYTES));
     this.file = file;
-    this.fences = storesFences ? Optional.of(new ByteArrayOutputStream()) : Optional.empty();
   }
 
   /** The bytes of the finished file. */
@@ -49,10 +47,8 @@ final class TableVolume extends BufferVolume {
       if (offset == 0) {
         buffer.put(0, page, from, length);
       }
-      fences.ifPresent(
-          all ->
-              all.writeBytes(
-                  TableSearch.fenceOf(ByteBuffer.wrap(page, from, length).slice(), offset == 0)));
+      fences.writeBytes(
+          TableSearch.fenceOf(ByteBuffer.wrap(page, from, length).slice(), offset == 0));
       int unchecked = offset == 0 ? TableChecksum.HEAD_BYTES : 0;
       crc.update(page, from + unchecked, length - unchecked);
       file.append(page, from, length);
@@ -69,8 +65,7 @@ final class TableVolume extends BufferVolume {
   @Override
   public void sync() {
     try {
-      byte[] end =
-          Bytes.concat(fences.map(ByteArrayOutputStream::toByteArray).orElse(new byte[0]), trailer);
+      byte[] end = Bytes.concat(fences.toByteArray(), trailer);
       crc.update(end);
       file.append(end, 0, end.length);
       crc.update(buffer.array(), 0, TableChecksum.HEAD_BYTES);

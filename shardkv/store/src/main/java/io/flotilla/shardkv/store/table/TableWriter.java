@@ -12,7 +12,6 @@ import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.mapdb.SortedTableMap;
@@ -22,16 +21,12 @@ import org.mapdb.SortedTableMap;
  * order of their keys. On the file loop.
  */
 public final class TableWriter implements AutoCloseable {
-  /** Nodes are small, because a point read decodes one node. */
-  private static final int NODE_ROWS = 8;
 
   /** A table that compresses very well ends early, which bounds its filter and its sweep. */
   private static final int UNPACKED_TIMES_MAX = 4;
 
-  /**
-   * Each key takes 8 bytes of heap until the table's filter is built, and its prefixes up to 16.
-   */
-  static final int KEYS_MAX = 1 << 19;
+  /** Each key takes 8 bytes of heap until the table's filter is built. */
+  private static final int KEYS_MAX = 1 << 19;
 
   private final String directory;
   private final long number;
@@ -39,39 +34,32 @@ public final class TableWriter implements AutoCloseable {
   private final AppendFile table;
   private final TableVolume volume;
   private final SortedTableMap.Sink<byte[], ByteBuffer> sink;
-  private final Optional<BlockSink> blocks;
+  private final BlockSink blocks;
   private final ByteBuffer encoded = ByteBuffer.allocate(Block.BYTES);
   private byte[] plainKey = {};
   private ByteString start = ByteString.EMPTY;
   private long storedBytes;
   private long unpackedBytes;
   private final ValuesSink values;
-  private final FilterBuilder keys;
+  private final FilterBuilder keys = new FilterBuilder();
   private long size;
 
-  public TableWriter(
-      Disk disk,
-      String directory,
-      long number,
-      TableFormat format,
-      boolean filtersPrefixes,
-      TableCache cache)
+  public TableWriter(Disk disk, String directory, long number, TableFormat format, TableCache cache)
       throws DiskException {
     this.directory = directory;
     this.number = number;
     this.values = new ValuesSink(disk, directory, number, format);
     this.cache = cache;
-    boolean hasBlocks = format != TableFormat.PAIRS;
-    this.keys = new FilterBuilder(hasBlocks && filtersPrefixes && cache.hasRoomForPrefixes());
+
     this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
-    this.volume = new TableVolume(table, hasBlocks);
+    this.volume = new TableVolume(table);
     this.sink =
         SortedTableMap.create(volume, BytesSerializer.BYTES, new ValueSerializer())
             .pageSize(TableFile.PAGE_BYTES)
             // MapDB serializes a full node at once, so the next block may reuse the buffer.
-            .nodeSize(hasBlocks ? 1 : NODE_ROWS)
+            .nodeSize(1)
             .createFromSink();
-    this.blocks = hasBlocks ? Optional.of(new BlockSink(this::store, format)) : Optional.empty();
+    this.blocks = new BlockSink(this::store, format);
   }
 
   /** Whether the table should end, if its files are to have at most about {@code bytesMax}. */
@@ -96,7 +84,7 @@ public final class TableWriter implements AutoCloseable {
       put(key, TableRecord.REMOVAL);
       return 0;
     }
-    if (blocks.isPresent() && mayStay(row, staying)) {
+    if (mayStay(row, staying)) {
       Place place = values.refer(LargeValue.of(row).orElseThrow());
       put(key, new TableRecord(Slot.of(row.get().row()), Optional.of(place)));
       return 0;
@@ -126,7 +114,7 @@ public final class TableWriter implements AutoCloseable {
     unpackedBytes += plain.valueBytes();
   }
 
-  /** Whether a table with blocks would leave the row's value where it is. */
+  /** Whether a new table would leave the row's value where it is. */
   public static boolean mayStay(Optional<StoredRow> row, Predicate<FileEntry> staying) {
     Optional<LargeValue> large = LargeValue.of(row);
     // SAFETY shared-values-are-packed: a table with blocks would misread the others
@@ -142,17 +130,12 @@ public final class TableWriter implements AutoCloseable {
 
   private void append(byte[] key, int keyBytes, ByteBuffer record) throws DiskException {
     keys.add(key, keyBytes);
-    if (size++ == 0 && blocks.isPresent()) {
+    if (size++ == 0) {
       start = ByteString.copyFrom(key, 0, keyBytes);
     }
     unpackedBytes += keyBytes;
     try {
-      if (blocks.isPresent()) {
-        blocks.get().put(key, keyBytes, record);
-      } else {
-        byte[] own = Arrays.copyOf(key, keyBytes);
-        store(own, ByteBuffer.wrap(TableRecord.withChecksum(own, record)));
-      }
+      blocks.put(key, keyBytes, record);
     } catch (UncheckedIOException e) {
       throw unwrapped(e);
     }
@@ -161,13 +144,10 @@ public final class TableWriter implements AutoCloseable {
   /** Syncs both files, but not their directory. */
   public TableFile finish() throws DiskException, StoreDamage {
     values.finish();
-    byte[] filter =
-        keys.build(blocks.isPresent() ? KeyFilter.FALSE_POSITIVES : KeyFilter.PLAIN_FALSE_POSITIVES)
-            .encode();
-    byte[] filterBytes = blocks.isPresent() ? BlockRecords.withChecksum(filter) : filter;
+    byte[] filterBytes = BlockRecords.withChecksum(keys.build().encode());
     volume.trailer(filterBytes);
     try {
-      blocks.ifPresent(BlockSink::finish);
+      blocks.finish();
       MappedReads.call(sink::create);
     } catch (InternalError e) {
       throw new DiskException.Broken("cannot read back " + FileEntry.tableName(number), e);
@@ -176,7 +156,8 @@ public final class TableWriter implements AutoCloseable {
     }
     FileEntry file = new FileEntry(true, number, volume.length(), volume.crc());
     return TableFile.of(
-        new TableEntry(file, filterBytes.length, size, blocks.isPresent(), start, values.shares()),
+        new TableEntry(
+            file, filterBytes.length, size, /* hasBlocks= */ true, start, values.shares()),
         new MappedFile(directory + "/" + file.name(), volume.bytes()),
         values.files(),
         cache);

@@ -62,9 +62,7 @@ final class ValuesSink implements AutoCloseable {
     int offset = Math.toIntExact(writtenBytes());
     CRC32C crc = new CRC32C();
     ByteString stored =
-        format == TableFormat.PAIRS
-            ? value
-            : UnsafeByteOperations.unsafeWrap(Compression.pack(value.toByteArray(), format));
+        UnsafeByteOperations.unsafeWrap(Compression.pack(value.toByteArray(), format));
     own.get().append(stored, crc, ownCrc);
     // The entry and the mapping of the new file are known only at the end.
     int index =

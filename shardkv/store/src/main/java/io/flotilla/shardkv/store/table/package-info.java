@@ -11,7 +11,7 @@
  * │ ├ PairRecords                         one pair for each row
  * │ └ IntactRecords                       either, without what cannot be read
  * ├ Lookup                                finds a key, alone or in a batch
- * ├ TableSearch, KeyFilter                find a pair; rule out absent keys and prefixes
+ * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
  * ├ BlockRange                            divides a run of blocks by the index
  * ├ TableCache                            bounds the filters on the heap
  * ├ ColdReads                             knows whether lookups wait for the disk
@@ -21,7 +21,7 @@
  * DamagedTables                           opens tables as far as they can be read
  * Parity                                  restores damaged pages of a file
  * TableWriter, TableFormat                write a table
- * ├ FilterBuilder                         gathers its keys and their prefixes
+ * ├ FilterBuilder                         gathers its keys
  * ├ BlockSink, ValuesSink                 gather its blocks; its large values
  * ├ ValueSerializer                       hands blocks to MapDB
  * └ TableVolume, AppendFile               files while they are written

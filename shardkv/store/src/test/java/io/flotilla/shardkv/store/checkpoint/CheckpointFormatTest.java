@@ -6,10 +6,10 @@ import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.SortedFileStore;
+import io.flotilla.shardkv.store.StoreScript;
 import io.flotilla.shardkv.store.StoreWorld;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -17,7 +17,6 @@ import io.flotilla.shardkv.store.row.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -29,8 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * rewrite them: {@code -Dflotilla.checkpoint.rewrite=true}.
  */
 final class CheckpointFormatTest {
-  private static final List<String> FILES =
-      List.of("MANIFEST", "sorted-1.sdb", "values-1.dat", "sorted-2.sdb");
+  private static final int FORMAT = 7;
   private static final Namespace ONE = new Namespace(1, 5);
   private static final Namespace TWO = new Namespace(2, -5);
 
@@ -58,24 +56,22 @@ final class CheckpointFormatTest {
     world.checkpoint(store, 2, "second");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.SIXTH})
-  void writtenFilesMatchTheGoldenFiles(int level) throws Exception {
-    world.level = level;
+  @Test
+  void writtenFilesMatchTheGoldenFiles() throws Exception {
     write();
     if (Boolean.getBoolean("flotilla.checkpoint.rewrite")) {
       rewrite();
     }
-    for (String name : FILES) {
+    for (String name : StoreWorld.GOLDEN_FILES) {
       assertThat(read("s/" + name)).as(name).isEqualTo(golden(name));
     }
   }
 
+  /** The tables of format 3 have no blocks, and the filters of format 6 have prefixes. */
   @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH, FeatureLevel.SIXTH})
-  void goldenFilesAreReadable(int level) throws Exception {
-    world.level = level;
-    restoreGolden();
+  @ValueSource(ints = {3, 4, 6, FORMAT})
+  void goldenFilesAreReadable(int format) throws Exception {
+    world.install(format);
     SortedFileStore store = open();
     assertThat(store.recovered()).isEqualTo(StoreWorld.header(2));
     assertThat(store.recoveredMeta()).isEqualTo(bytes("second"));
@@ -89,8 +85,7 @@ final class CheckpointFormatTest {
 
   @Test
   void aNewerVersionIsRefusedByNameAndLeftAlone() throws Exception {
-    world.level = FeatureLevel.FOURTH;
-    restoreGolden();
+    world.install(FORMAT);
     byte[] manifest = golden("MANIFEST");
     int newer = ManifestCodec.VERSION + 1;
     CRC32C crc = new CRC32C();
@@ -107,37 +102,22 @@ final class CheckpointFormatTest {
   }
 
   @Test
-  void oldTablesAreRewrittenOnceTheLevelAllowsIt() throws Exception {
-    world.level = FeatureLevel.THIRD;
-    restoreGolden();
-    SortedFileStore store = open();
+  void oldTablesAreRewrittenAtTheNextCheckpoint() throws Exception {
+    world.install(3);
+    // With these sizes, a values file that was packed would stay.
+    SortedFileStore store = StoreScript.open(world, "s");
     var rows = StoreWorld.rows(store);
     world.checkpoint(store, 3, "");
-    assertThat(world.disk().list("s")).containsAll(FILES);
 
-    world.level = FeatureLevel.FOURTH;
-    world.checkpoint(store, 4, "");
-
-    assertThat(world.disk().list("s")).doesNotContain("sorted-1.sdb", "sorted-2.sdb");
+    assertThat(world.disk().list("s"))
+        .doesNotContain("sorted-1.sdb", "sorted-2.sdb", "values-1.dat");
     assertThat(StoreWorld.rows(open())).isEqualTo(rows);
   }
 
-  /** Those of level 4 have the filters of the releases up to 0.5.1, which hold no prefixes. */
-  private Path goldenDirectory() {
-    return Path.of("src/test/resources/checkpoint-" + world.level);
-  }
-
   private void rewrite() throws Exception {
-    Files.createDirectories(goldenDirectory());
-    for (String name : FILES) {
-      Files.write(goldenDirectory().resolve(name), read("s/" + name));
-    }
-  }
-
-  private void restoreGolden() throws Exception {
-    world.disk().createDirectories("s");
-    for (String name : FILES) {
-      write("s/" + name, golden(name));
+    Files.createDirectories(StoreWorld.golden(FORMAT));
+    for (String name : StoreWorld.GOLDEN_FILES) {
+      Files.write(StoreWorld.golden(FORMAT).resolve(name), read("s/" + name));
     }
   }
 
@@ -157,6 +137,6 @@ final class CheckpointFormatTest {
   }
 
   private byte[] golden(String name) throws IOException {
-    return Files.readAllBytes(goldenDirectory().resolve(name));
+    return Files.readAllBytes(StoreWorld.golden(FORMAT).resolve(name));
   }
 }

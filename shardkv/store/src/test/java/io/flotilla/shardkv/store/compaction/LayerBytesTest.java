@@ -33,9 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checkpoints and merges write the same files as in release 0.7.3, byte for byte: tables, large
- * values, manifests and parities. The digests come from running this test with that release's
- * writer. A change of one is a change of the stored format, or of where blocks and tables end.
+ * Checkpoints and merges write the same files as in release 0.9.0 with a complete directory of
+ * keys, byte for byte: tables, large values, manifests and parities. The digests come from running
+ * this test with that release's writer. A change of one is a change of the stored format, or of
+ * where blocks and tables end.
  */
 @Tag("slow")
 @Tag("sample")
@@ -62,30 +63,26 @@ final class LayerBytesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "NOISE, 1, 1048576, COMPRESSED, COMPRESSED, 501097b61d836015",
-    "NOISE, 3000, 131072, COMPRESSED, COMPRESSED, ae4a379536d78fca",
-    "NOISE, 12000, 67108864, BLOCKS, BLOCKS, df666c3470a7b9de",
-    "TEXT, 4000, 262144, COMPRESSED, COMPRESSED, 8f0a5076ba0a5141",
-    "TEXT, 1000, 131072, PAIRS, PAIRS, 283fdb12fe739a9d",
-    "TINY, 5000, 65536, COMPRESSED, COMPRESSED, e71bb20769a87e90",
-    "MIXED, 1500, 262144, COMPRESSED, COMPRESSED, d88c365006c7b144",
-    "MIXED, 1500, 262144, PAIRS, COMPRESSED, f779860a7ffed765",
-    "MIXED, 500, 1048576, BLOCKS, PAIRS, 58671d3ad77f25e3",
+    "NOISE, 1, 1048576, COMPRESSED, 8c3e422937da9a85",
+    "NOISE, 3000, 131072, COMPRESSED, 601f476101016b86",
+    "NOISE, 12000, 67108864, BLOCKS, 31ad6683256232ad",
+    "TEXT, 4000, 262144, COMPRESSED, 03902248c63022b7",
+    "TINY, 5000, 65536, COMPRESSED, a82124fc0e8d615c",
+    "MIXED, 1500, 262144, COMPRESSED, 4fc473b7dc9e1f98",
   })
   void theFilesAreThoseOfEarlierReleases(
-      Shape shape, int rows, long tableBytes, TableFormat first, TableFormat then, String expected)
+      Shape shape, int rows, long tableBytes, TableFormat format, String expected)
       throws Exception {
     directory.open(List.of(), false, 0);
 
-    write(changes(shape, rows, false), 0, tableBytes, first);
-    write(changes(shape, rows, false), 0, tableBytes, first);
-    write(changes(shape, rows, shape == Shape.MIXED), 1, tableBytes, then);
-    write(changes(shape, rows, false), 0, tableBytes, then);
-    write(changes(shape, rows, false), 3, tableBytes, then);
+    write(changes(shape, rows, false), 0, tableBytes, format);
+    write(changes(shape, rows, false), 0, tableBytes, format);
+    write(changes(shape, rows, shape == Shape.MIXED), 1, tableBytes, format);
+    write(changes(shape, rows, false), 0, tableBytes, format);
+    write(changes(shape, rows, false), 3, tableBytes, format);
 
     assertThat(world.disk().list(PATH)).anyMatch(name -> name.startsWith("sorted-"));
-    assertThat(world.disk().list(PATH).stream().anyMatch(name -> name.startsWith("parity-")))
-        .isEqualTo(then != TableFormat.PAIRS);
+    assertThat(world.disk().list(PATH)).anyMatch(name -> name.startsWith("parity-"));
     assertThat(digest.hash().toString().substring(0, 16)).isEqualTo(expected);
   }
 

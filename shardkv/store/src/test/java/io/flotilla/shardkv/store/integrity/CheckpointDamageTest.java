@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
@@ -48,32 +47,27 @@ final class CheckpointDamageTest {
   @Test
   @Tag("slow")
   void everyFlippedBitOfAnOldTableIsReportedAtOpenWithTheNameOfTheFile() throws Exception {
-    world.level = FeatureLevel.THIRD;
-    StoreScript script = new StoreScript(world);
-    script.run();
-    List<String> files = script.files();
-    assertThat(files).hasSizeGreaterThan(4);
+    world.install(3);
+    List<String> files = StoreWorld.GOLDEN_FILES.stream().map("s/"::concat).toList();
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < FLIPS; i++) {
       String file = files.get(i % files.size());
       long bit = random.nextLong(world.disk().length(file) * 8);
       world.disk().flipBit(file, bit);
-      assertThatThrownBy(() -> StoreScript.open(world, StoreScript.PATH))
+      assertThatThrownBy(() -> StoreScript.open(world, "s"))
           .isInstanceOfSatisfying(
               StoreDamage.class, damage -> assertThat(damage.file()).isEqualTo(file));
       world.disk().flipBit(file, bit);
     }
-    script.verify(StoreScript.open(world, StoreScript.PATH));
+    assertThat(StoreWorld.rows(StoreScript.open(world, "s"))).hasSize(24);
   }
 
   @Test // the replica would be discarded, and its group may have no other majority
   void oneFailedReadAtOpenIsNoDamage() throws Exception {
-    world.level = FeatureLevel.THIRD;
-    StoreScript script = new StoreScript(world);
-    script.run();
+    world.install(3);
     int manifest = 1;
     world.disk().fail(IoKind.READ, manifest + 1);
-    script.verify(StoreScript.open(world, StoreScript.PATH));
+    assertThat(StoreWorld.rows(StoreScript.open(world, "s"))).hasSize(24);
   }
 
   @Test

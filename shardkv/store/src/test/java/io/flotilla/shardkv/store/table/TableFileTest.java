@@ -117,14 +117,13 @@ final class TableFileTest {
     assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.BLOCKS) / 5);
 
     rows.replaceAll((key, row) -> Row.of(noise(row.value().size()), row.counter()));
-    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.PAIRS) * 21 / 20);
+    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.BLOCKS) * 21 / 20);
   }
 
-  /** A table without blocks is verified when it is opened, so only later flips can reach it. */
   @ParameterizedTest
   @EnumSource(TableFormat.class)
   @Tag("slow")
-  void aFlippedBitNeverChangesARowAndInBlocksNeverHidesOne(TableFormat format) throws Exception {
+  void aFlippedBitNeverChangesARowAndNeverHidesOne(TableFormat format) throws Exception {
     fill(60, 0, 4_000);
     TableFile whole = write(format);
     List<Integer> places = placesInUse(bytes(whole, true));
@@ -145,8 +144,7 @@ final class TableFileTest {
         file.loadFilter(false);
         for (Map.Entry<byte[], Row> row : rows.entrySet()) {
           Optional<Row> found = find(file, row.getKey());
-          assertThat(found.map(row.getValue()::equals).orElse(format == TableFormat.PAIRS))
-              .isTrue();
+          assertThat(found.map(row.getValue()::equals).orElse(false)).isTrue();
         }
       } catch (StoreDamage damage) {
         damaged++;
@@ -250,7 +248,7 @@ final class TableFileTest {
     SimDisk disk = new Simulation(1).node("n1").disk();
     disk.createDirectories("s");
     int keys = 0;
-    try (TableWriter writer = new TableWriter(disk, "s", 1, TableFormat.BLOCKS, true, cache)) {
+    try (TableWriter writer = new TableWriter(disk, "s", 1, TableFormat.BLOCKS, cache)) {
       while (!writer.isFull(64 << 20)) {
         writer.put(Ints.toByteArray(keys++), Optional.empty(), file -> false);
       }
@@ -365,7 +363,7 @@ final class TableFileTest {
   private TableFile write(TableFormat format) throws Exception {
     SimDisk disk = new Simulation(1).node("n1").disk();
     disk.createDirectories("s");
-    try (TableWriter writer = new TableWriter(disk, "s", 1, format, true, cache)) {
+    try (TableWriter writer = new TableWriter(disk, "s", 1, format, cache)) {
       for (Map.Entry<byte[], Row> row : rows.entrySet()) {
         writer.put(row.getKey(), Optional.of(StoredRow.inMemory(row.getValue())), file -> false);
       }

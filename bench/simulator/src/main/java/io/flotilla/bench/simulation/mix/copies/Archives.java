@@ -136,7 +136,6 @@ public final class Archives implements Activity, ArchiveJob.Listener {
   @Override
   public void finish(Run run) {
     series.orElseThrow().repair();
-    run.cluster.awaitLatestLevel();
     if (random.nextBoolean()) {
       int before = taken.size();
       repeat(run, "a backup is good", () -> backUp(run), () -> taken.size() > before);

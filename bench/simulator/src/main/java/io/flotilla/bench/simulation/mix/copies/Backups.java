@@ -6,7 +6,6 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.mix.Activity;
 import io.flotilla.bench.simulation.mix.Run;
-import io.flotilla.bench.simulation.mix.library.LockHolders;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.Moment;
@@ -128,7 +127,6 @@ public final class Backups implements Activity {
   /** After the repair, a view must succeed. */
   @Override
   public void finish(Run run) {
-    run.cluster.awaitLatestLevel();
     FlotillaClient client = run.cluster.client("last view", LAST_DEADLINE);
     run.awaitSlowly("a view is read", () -> readsView(run, client));
   }
@@ -200,12 +198,9 @@ public final class Backups implements Activity {
     for (int shard = 0; shard < one.cut().shardCount(); shard++) {
       rows.putAll(ledger.rows(shard, one.cut().position(shard)));
     }
-    long optional = rows.keySet().stream().filter(LockHolders::isOptionalInRanges).count();
+
     rows.keySet().removeIf(Ledger::isHidden);
-    List<ScanPage.Row> found =
-        one.page().rows().stream()
-            .filter(row -> !LockHolders.isOptionalInRanges(row.key()))
-            .toList();
+    List<ScanPage.Row> found = one.page().rows();
     List<ScanPage.Row> expected =
         (one.range().request().getReverse() ? rows.descendingMap() : rows)
             .entrySet().stream()
@@ -220,9 +215,7 @@ public final class Backups implements Activity {
                                 row.getValue().lifetime().isCollection())))
                 .toList();
     Check.that(
-        found.equals(expected)
-            && rows.size() <= one.count()
-            && one.count() <= rows.size() + optional,
+        found.equals(expected) && rows.size() == one.count(),
         "views: a page or a count differs from the rows at the %s",
         one.cut());
   }

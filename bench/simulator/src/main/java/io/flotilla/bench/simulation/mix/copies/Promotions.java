@@ -3,7 +3,6 @@ package io.flotilla.bench.simulation.mix.copies;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.mix.Activity;
-import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.bench.simulation.sites.SitePair;
@@ -37,8 +36,8 @@ public final class Promotions implements Activity {
 
   @Override
   public void prepare(Run run) {
-    // The other seeds have their first copy during the faults. An old level may have no cuts.
-    hasCut = random.nextInt(5) > 0 && !run.has(Feature.OLD_LEVEL);
+    // The other seeds have their first copy during the faults.
+    hasCut = random.nextInt(5) > 0;
     if (hasCut) {
       sites.orElseThrow().awaitFirstCut();
     }

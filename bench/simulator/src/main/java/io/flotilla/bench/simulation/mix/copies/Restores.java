@@ -182,7 +182,6 @@ final class Restores {
             run.cluster.config().with(1, 2).withShards(1 << random.nextInt(6)),
             "restored-");
     target.bootstrap();
-    target.awaitLatestLevel();
     return target;
   }
 

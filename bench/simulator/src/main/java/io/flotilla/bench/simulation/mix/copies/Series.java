@@ -8,7 +8,6 @@ import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.SimStore;
-import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
@@ -140,7 +139,7 @@ public final class Series {
     if (failure instanceof FlotillaException call) {
       return switch (call.code()) {
         case UNAVAILABLE, UNKNOWN_OUTCOME, BUSY, NO_SPACE, SESSION_EXPIRED, INTERRUPTED -> true;
-        case UNSUPPORTED -> run.has(Feature.OLD_LEVEL);
+
         default -> false;
       };
     }

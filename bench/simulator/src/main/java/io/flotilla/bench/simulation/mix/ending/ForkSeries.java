@@ -39,7 +39,6 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     this.target =
         new SimCluster(site.simulation, site.cluster.config().with(1, 1), "forked-restored-");
     target.bootstrap();
-    target.awaitLatestLevel();
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class ForkedCluster {
   /** The disks of all nodes at one moment. */
   public record Copy(List<DiskImage> disks, Map<String, String> rows) {}
 
-  /** Returns when the cluster is at the newest feature level. */
+  /** Returns when the cluster serves. */
   public ForkedCluster(Simulation simulation, ClusterConfig config, boolean keepsHistory) {
     this.simulation = simulation;
     this.cluster = new SimCluster(simulation, config, "forked-");
@@ -45,7 +45,6 @@ public final class ForkedCluster {
       cluster.nodes().forEach(ClusterNode::restart);
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     this.writer = cluster.client("forked-writer", TIMEOUT);
   }
 

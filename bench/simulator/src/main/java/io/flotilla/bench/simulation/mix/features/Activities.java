@@ -56,7 +56,7 @@ public final class Activities {
       case PLACEMENT -> new Placement(random);
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);
-      case OLD_LEVEL -> new OldLevel(random);
+
       case TYPED_ROWS -> new TypedRows(random);
       case FRAMES -> new Frames(random);
       case REDIS -> new RedisClients(random);

@@ -47,13 +47,12 @@ final class Counts implements Activity {
     this.random = random;
   }
 
-  /** Below feature level 5, other features would see the keys of the locks. */
   @Override
   public void prepare(Run run) {
     FlotillaClient client = run.cluster.client("counter", Duration.ofSeconds(3));
     stores = List.of(client, new PlainStore(run.cluster, "plain counter", rpc -> rpc));
     Coordination lasting = Run.patient(client).coordination().withTtl(Duration.ofMinutes(10));
-    while (run.load.isAtLatestLevel() && locks.size() < LOCKS) {
+    while (locks.size() < LOCKS) {
       locks.add(run.await(lasting.lock("counted" + locks.size())));
     }
   }
@@ -81,9 +80,6 @@ final class Counts implements Activity {
 
   /** Any bound makes the servers read the rows, and not their tallies. */
   private void count(Run run) {
-    if (!run.load.isAtLatestLevel()) {
-      return;
-    }
     Range range =
         random.nextInt(3) > 0 ? Range.all() : Range.all().from(ByteString.copyFrom(new byte[1]));
     int begin = run.applied.ledger().now().entries();

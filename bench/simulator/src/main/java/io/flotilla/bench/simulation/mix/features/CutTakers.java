@@ -100,7 +100,6 @@ final class CutTakers implements Activity {
   @Override
   public void finish(Run run) {
     run.reached("cut taken beside faults", taken);
-    run.cluster.awaitLatestLevel();
     FlotillaClient client = run.cluster.client("last cut", LAST_DEADLINE);
     isWriting = true;
     for (int writer = 0; writer < WRITERS; writer++) {

@@ -6,7 +6,6 @@ import io.flotilla.bench.simulation.mix.Activity;
 import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.MixedKeys;
 import io.flotilla.bench.simulation.mix.Run;
-import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.SumBounds;
 import io.flotilla.client.Transaction;
@@ -14,7 +13,6 @@ import io.flotilla.v1.DeleteIfVersionRequest;
 import io.flotilla.v1.IncrementRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;
-import io.flotilla.v1.Write;
 import java.util.random.RandomGenerator;
 
 /**
@@ -52,11 +50,6 @@ record Increments(RandomGenerator random) implements Activity {
     String home = keys.homeOf(key, other);
     return Transactions.withReceipts(
         transaction.report(key).report(other).request().toBuilder(), number, home);
-  }
-
-  static boolean needsSixthLevel(Exchange call) {
-    return call.request() instanceof TransactRequest request
-        && request.getThenList().stream().anyMatch(Write::getReport);
   }
 
   private Operation increment(ByteString key, long delta, boolean hasTtl) {

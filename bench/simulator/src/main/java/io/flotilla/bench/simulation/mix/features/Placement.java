@@ -4,7 +4,6 @@ import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.mix.Activity;
-import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.shardctrler.placement.PlacementConfig;
@@ -64,15 +63,13 @@ public final class Placement implements Activity {
     sibling(run).ifPresent(node -> node.configureMore(config -> config.withProcess(1)));
   }
 
-  /** Below feature level 4, the controller ignores processes. */
   private static Optional<ClusterNode> sibling(Run run) {
     int last = run.cluster.config().nodes();
     boolean areApart =
         IntStream.rangeClosed(1, run.cluster.config().groups())
             .mapToObj(run.cluster::replicasOf)
             .noneMatch(nodes -> nodes.contains(1) && nodes.contains(last));
-    return Optional.of(run.cluster.nodes().get(last - 1))
-        .filter(any -> areApart && !run.has(Feature.OLD_LEVEL));
+    return Optional.of(run.cluster.nodes().get(last - 1)).filter(any -> areApart);
   }
 
   @Override

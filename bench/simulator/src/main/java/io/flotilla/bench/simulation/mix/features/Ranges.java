@@ -5,7 +5,6 @@ import io.flotilla.bench.simulation.mix.Activity;
 import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.MixedKeys;
 import io.flotilla.bench.simulation.mix.Run;
-import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -87,13 +86,6 @@ record Ranges(RandomGenerator random) implements Activity {
     if (!run.has(Feature.TRANSACTIONS)) {
       Transactions.delayCalls(run, random, nanos);
     }
-  }
-
-  static boolean needsFourthLevel(Exchange call) {
-    return call.operation().hasDeleteRange()
-        || (call.request() instanceof TransactRequest request
-            && (request.getComparesList().stream().anyMatch(Compare::hasRange)
-                || request.getThenList().stream().anyMatch(Write::hasIncrement)));
   }
 
   @Override

@@ -98,7 +98,6 @@ final class RedisClients implements Activity {
     run.await(
         "all nodes have started",
         () -> run.cluster.nodes().stream().allMatch(ClusterNode::isStarted));
-    run.cluster.awaitLatestLevel();
     workers.orElseThrow().finish();
     load.orElseThrow().finish(run.exclusions.clients(), () -> StagedCommits.awaitEnd(run));
     messages.orElseThrow().finish();

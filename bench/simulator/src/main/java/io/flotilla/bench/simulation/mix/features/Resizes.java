@@ -127,7 +127,6 @@ final class Resizes implements Activity {
       run.await("the orders end", () -> orders.stream().allMatch(CompletableFuture::isDone));
       run.simulation.runFor(run.simulation.network().longDelayNanosLeft());
       finishLeaves(run);
-      run.cluster.awaitLatestLevel();
       run.await(admin(run).resize(ResizeRequest.newBuilder().setEnableReplicas(FEWEST).build()));
       run.await(admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build()));
       run.awaitSlowly(

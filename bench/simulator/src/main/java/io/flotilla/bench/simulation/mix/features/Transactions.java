@@ -121,11 +121,10 @@ final class Transactions implements Activity {
    *     model not need to know whether a past deadline has removed the key, or its own expiry
    */
   private List<Write> writes(Run run, ByteString key, boolean isBlind) {
-    // Below the latest level, each write is a change of its own.
-    boolean isFolded = run.load.isAtLatestLevel();
-    boolean mayBePast = isFolded && isBlind && usesPastDeadlines && run.has(Feature.TTLS);
+
+    boolean mayBePast = isBlind && usesPastDeadlines && run.has(Feature.TTLS);
     return Stream.generate(() -> write(run.load.keys, key, mayBePast))
-        .limit(isFolded && writesTwice && random.nextBoolean() ? 2 : 1)
+        .limit(writesTwice && random.nextBoolean() ? 2 : 1)
         .toList();
   }
 

@@ -7,7 +7,6 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.mix.Activity;
-import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.ReferenceModel;
@@ -41,10 +40,7 @@ final class TypedRows implements Activity {
   /** Faults may stop all later writes, and the copies should still have a collection. */
   @Override
   public void prepare(Run run) {
-    if (!run.has(Feature.OLD_LEVEL)) {
-      run.cluster.awaitLatestLevel();
-      run.await(run.cluster.operator().transact(PagedRows.writing(PREFIX, 1, "first", "second")));
-    }
+    run.await(run.cluster.operator().transact(PagedRows.writing(PREFIX, 1, "first", "second")));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.mix.features;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.LeaderZones;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -52,13 +51,10 @@ final class Zones implements Activity {
   @Override
   public void prepare(Run run) {
     if (random.nextInt(6) != 0) {
-      int level = run.truth.controller().orElseThrow().featureLevel();
+
       CompletableFuture<?> set = change(run);
-      run.await("the leader zones are set or refused", set::isDone);
-      Check.that(
-          set.isCompletedExceptionally() == (level < FeatureLevel.LEADER_ZONES),
-          "leader zones: they need feature level 6, and nothing else: %s",
-          set);
+      run.await("the leader zones are set", set::isDone);
+      Check.that(!set.isCompletedExceptionally(), "leader zones: they are refused: %s", set);
       run.simulation.runFor(random.nextLong(15 * SECOND));
     }
   }

@@ -15,7 +15,7 @@
  * ├ TypedRows                               heads and pages, and native calls on their keys
  * ├ CutTakers, CutFaults                    clients that take cuts; faults in their rounds
  * ├ KeySurveys                              asks for hot keys and usage, and judges the answers
- * ├ Placement, WrongClock, OldLevel         features of the nodes
+ * ├ Placement, WrongClock                   features of the nodes
  * │ ├ NoEarlyRepair                         checks the wait before a silent node is replaced
  * │ ├ LongOutage                            keeps a node down for that long, and brings it back
  * │ └ BusyTags                              load for placement to follow, and the judge of its rest

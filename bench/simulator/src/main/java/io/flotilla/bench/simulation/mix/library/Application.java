@@ -91,10 +91,8 @@ public final class Application implements Activity {
         program.pause(Duration.ofMillis(random.nextInt(THINK_MILLIS_MAX)));
       }
       try {
-        if (run.load.isAtLatestLevel()) {
-          calls.step();
-          run.reached("step of an application", 1);
-        }
+        calls.step();
+        run.reached("step of an application", 1);
       } catch (FlotillaException failure) {
         requireOfFaults(failure);
         calls = failure.isRetrySafe() ? calls : callsOn(run, all, ++generation);
@@ -114,7 +112,6 @@ public final class Application implements Activity {
 
   @Override
   public void finish(Run run) {
-    run.cluster.awaitLatestLevel();
     isCalm = true;
     run.await("the application has ended", () -> !process.orElseThrow().isRunning());
   }

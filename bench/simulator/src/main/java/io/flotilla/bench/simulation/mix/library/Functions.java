@@ -131,10 +131,6 @@ public final class Functions implements Activity {
   }
 
   private void call(Run run, KeyValueStore store) {
-    if (!run.load.isAtLatestLevel()) {
-      think(run, store);
-      return;
-    }
     boolean writes = random.nextInt(4) > 0;
     Call call =
         new Call(
@@ -196,7 +192,6 @@ public final class Functions implements Activity {
 
   @Override
   public void finish(Run run) {
-    run.cluster.awaitLatestLevel();
     calmCalls = CALM_CALLS;
     FlotillaClient client = run.cluster.client("last functions", Duration.ofSeconds(20));
     IntStream.range(0, CALLERS).forEach(caller -> think(run, client));

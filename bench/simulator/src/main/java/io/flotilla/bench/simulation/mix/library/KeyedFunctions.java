@@ -89,10 +89,6 @@ final class KeyedFunctions {
     if (run.simulation.now() >= endNanos) {
       return;
     }
-    if (!run.load.isAtLatestLevel()) {
-      think(run, isSlow);
-      return;
-    }
     Job job = new Job(jobs.size(), isSlow, isSlow && random.nextInt(8) == 0);
     jobs.add(job);
     int client = random.nextInt(clients.size());

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * Processes take turns with one lock, and write their tokens under its fence. Some give up waiting,
  * pause beyond their lease, or close their client. In the end, no key of the lock may stay. Another
  * process {@linkplain JudgedCache caches} the keys of the mixed load. The lock lies among those
- * keys, so all calls on their ranges meet it, unless the run begins at an old feature level.
+ * keys, so all calls on their ranges meet it.
  */
 public final class LockHolders implements Activity {
   private static final long MILLI = 1_000_000;
@@ -36,9 +36,6 @@ public final class LockHolders implements Activity {
   private static final Duration TTL_LASTING = Duration.ofMinutes(10);
 
   private static final ByteString GUARDED = ByteString.copyFromUtf8("guarded");
-
-  /** It lies apart from the mixed keys, because their model has no keys of locks. */
-  private static final String JOB_AT_OLD_LEVEL = "old-job";
 
   private final RandomGenerator random;
   private final Duration ttl;
@@ -53,21 +50,10 @@ public final class LockHolders implements Activity {
     this.ttl = Duration.ofMillis(random.nextLong(1_000, 3_000));
   }
 
-  /**
-   * Whether a call on a range may have {@code key} or leave it out. Below level 5, "scans, counts,
-   * watches and ranges in transactions see lock keys" (allowances.md).
-   */
-  public static boolean isOptionalInRanges(ByteString key) {
-    return key.toStringUtf8().startsWith(JOB_AT_OLD_LEVEL + "/");
-  }
-
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
-    job =
-        !run.load.isAtLatestLevel()
-            ? JOB_AT_OLD_LEVEL
-            : MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
+    job = MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
     IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, number).rest());
     cache = Optional.of(new JudgedCache(run, random, endNanos));
     run.applied
@@ -196,11 +182,7 @@ public final class LockHolders implements Activity {
           lock);
       requireFirst(run, lock);
       won.add(lock);
-      if (run.load.isAtLatestLevel()) {
-        count();
-      } else {
-        run.reached("lock won at an old level", 1);
-      }
+      count();
       run.then(lock.lost(), cause -> run.reached("lock lost", 1));
       if (random.nextInt(12) == 0) {
         run.simulation.node(name).pause(random.nextLong(2 * ttl.toNanos()));

@@ -84,7 +84,6 @@ public final class MovedLocks implements Activity {
   @Override
   public void finish(Run run) {
     run.await("a round of moved locks ends", () -> !process.orElseThrow().isRunning());
-    run.cluster.awaitLatestLevel();
     int last = rounds + CALM_ROUNDS;
     play(run, "last " + NAME, () -> rounds < last);
     run.await("the last moved locks end", () -> !process.orElseThrow().isRunning());

@@ -42,10 +42,9 @@ public final class StarvedHolder implements Activity {
     this.ttl = Duration.ofMillis(random.nextLong(1_000, 2_000));
   }
 
-  /** Below feature level 5, other features would see the key of the lock. */
   @Override
   public void start(Run run, long nanos) {
-    endNanos = run.load.isAtLatestLevel() ? run.simulation.now() + nanos : 0;
+    endNanos = run.simulation.now() + nanos;
     RenewalNetwork renewals =
         new RenewalNetwork(run.simulation, (lease, sent) -> renewed(run, lease, sent));
     FlotillaClient client = run.cluster.client(NAME, Duration.ofSeconds(2), renewals::around);

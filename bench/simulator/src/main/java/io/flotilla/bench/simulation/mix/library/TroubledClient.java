@@ -119,7 +119,7 @@ public final class TroubledClient implements Activity {
     String entry = Integer.toString(effects.size());
     ByteString text = copyFromUtf8(entry + " ");
     FlotillaClient client = troubled.client().withDeadline(DEADLINE);
-    boolean isPlain = !run.load.isAtLatestLevel() || random.nextBoolean();
+    boolean isPlain = random.nextBoolean();
     // A function makes several calls, each with a timeout of its own.
     long dueNanos =
         isPlain ? run.simulation.now() + DEADLINE.toNanos() + LATE_NANOS : Long.MAX_VALUE;

@@ -49,7 +49,7 @@ public final class WideCalls implements Activity {
   /** Says how many transactions have committed, so that a late one has no effect. */
   private static final ByteString PROGRESS = copyFromUtf8("wide-progress");
 
-  /** The limit at feature level 5. docs/guarantees.md: "up to 1,000 keys within one {tag}". */
+  /** docs/guarantees.md: "up to 1,000 keys within one {tag}". */
   private static final int WIDTH_MAX = 1_024;
 
   private static final int ATOMIC_KEYS_MAX = 1_000;
@@ -218,9 +218,7 @@ public final class WideCalls implements Activity {
   private <T> T repeat(Run run, SimProcess program, Supplier<CompletableFuture<T>> call) {
     while (true) {
       try {
-        if (run.load.isAtLatestLevel()) {
-          return program.await(call.get());
-        }
+        return program.await(call.get());
       } catch (FlotillaException failure) {
         Application.requireOfFaults(failure);
         wasUnknown |= !failure.isRetrySafe();
@@ -239,7 +237,6 @@ public final class WideCalls implements Activity {
 
   @Override
   public void finish(Run run) {
-    run.cluster.awaitLatestLevel();
     run.await("the wide calls have ended", () -> !process.orElseThrow().isRunning());
   }
 

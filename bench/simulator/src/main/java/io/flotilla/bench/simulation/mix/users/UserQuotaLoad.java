@@ -54,10 +54,7 @@ final class UserQuotaLoad {
     this.client = run.cluster.client("hoarder", DEADLINE, gate::client);
   }
 
-  /**
-   * Fills the prefix before the faults, which let few calls through. An old level refuses the
-   * quota.
-   */
+  /** Fills the prefix before the faults, which let few calls through. */
   void prepare() {
     FlotillaClient patient = Run.patient(client);
     IntStream.range(0, KEYS).forEach(number -> run.await(patient.put(key(number), value())));
@@ -113,7 +110,6 @@ final class UserQuotaLoad {
   /** On a repaired cluster. */
   void finish() {
     run.await("the hoarder has ended", () -> isOver);
-    run.cluster.awaitLatestLevel();
     FlotillaClient other = run.cluster.operator();
     ByteString key = PREFIX.concat(PREFIX);
     run.await(set(UserQuota.newBuilder().setBytes(1).setRequestsPerSecond(0)));

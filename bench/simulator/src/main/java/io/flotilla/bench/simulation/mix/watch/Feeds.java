@@ -55,7 +55,6 @@ public final class Feeds implements Activity {
 
   @Override
   public void finish(Run run) {
-    run.cluster.awaitLatestLevel();
     running.orElseThrow().finish();
     int shards = run.cluster.config().shards();
     readFrom(run, "late feed", new long[shards]);

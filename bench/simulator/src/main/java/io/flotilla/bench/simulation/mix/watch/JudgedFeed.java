@@ -3,7 +3,6 @@ package io.flotilla.bench.simulation.mix.watch;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.mix.Run;
-import io.flotilla.bench.simulation.mix.library.LockHolders;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.PlainChanges;
 import io.flotilla.bench.simulation.workload.WorkloadClient;
@@ -117,7 +116,7 @@ final class JudgedFeed {
 
   /** With exactly the ledger's changes between two cuts, a replay has the ledger's rows. */
   private void commit(Cut cut) {
-    uncommitted.removeIf(change -> LockHolders.isOptionalInRanges(change.key()));
+
     for (int shard = 0; shard < cut.shardCount(); shard++) {
       int wanted = shard;
       List<FeedChange> got =

@@ -5,7 +5,6 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.mix.AppliedChanges;
-import io.flotilla.bench.simulation.mix.library.LockHolders;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.PlainChanges;
 import io.flotilla.bench.simulation.workload.WorkloadClient;
@@ -199,9 +198,6 @@ public final class JudgedWatcher {
   }
 
   private void check(KeyChange change) {
-    if (LockHolders.isOptionalInRanges(change.key())) {
-      return;
-    }
     int shard = KeySlot.shard(change.key(), seen.length);
     Optional<Change> next = expected(shard);
     Check.that(

@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.workload.redis;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
@@ -134,8 +133,7 @@ final class RedisImports {
   private List<JsonLine.Change> rowsOf(List<String> elements) {
     TreeMap<ByteString, GetResponse> absent = new TreeMap<>(KeyOrder.UNSIGNED);
     absent.put(KEY, GetResponse.getDefaultInstance());
-    KnownPages none =
-        new KnownPages(new PageCache(PAGE_BYTES), WorkLimit.USUAL, FeatureLevel.COLLECTIONS, 0);
+    KnownPages none = new KnownPages(new PageCache(PAGE_BYTES), WorkLimit.USUAL, 0);
     Rows built = new Rows(absent, new LinkedHashMap<>(), 0, none, Optional.empty());
     String[] push =
         Stream.concat(Stream.of("rpush", NAME), elements.stream()).toArray(String[]::new);

@@ -67,8 +67,8 @@ public final class RedisWorkers {
   }
 
   /**
-   * On a healthy cluster at the latest feature level. No worker has a timeout now, so a push that
-   * wakes nobody stays in its list.
+   * On a healthy cluster . No worker has a timeout now, so a push that wakes nobody stays in its
+   * list.
    */
   public void finish() {
     calmNanos = simulation.now();

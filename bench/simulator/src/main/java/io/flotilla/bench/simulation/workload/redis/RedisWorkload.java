@@ -143,8 +143,8 @@ public final class RedisWorkload {
   }
 
   /**
-   * On a healthy cluster at the latest feature level: lets the callers meet a few more times, reads
-   * all keys, and judges the history.
+   * On a healthy cluster : lets the callers meet a few more times, reads all keys, and judges the
+   * history.
    *
    * @param awaitLargeWrites waits for those that have outlasted the patience of their callers
    */

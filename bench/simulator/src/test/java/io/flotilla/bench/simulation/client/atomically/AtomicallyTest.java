@@ -39,7 +39,6 @@ final class AtomicallyTest {
   void joinGroups() {
     lab.join(1, 2);
     lab.settle();
-    lab.scene().cluster().awaitLatestLevel();
   }
 
   @Test

@@ -59,7 +59,6 @@ final class ConsistentReadsTest {
 
   @BeforeEach
   void fill() {
-    scene.cluster().awaitLatestLevel();
     setBoth(OLD);
     scene.await(client.getAll(List.of(A, B)));
   }

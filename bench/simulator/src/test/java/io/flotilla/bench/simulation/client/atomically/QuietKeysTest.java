@@ -75,7 +75,6 @@ final class QuietKeysTest {
 
   @BeforeEach
   void fill() {
-    scene.cluster().awaitLatestLevel();
     set(WARM_UP, OLD);
     set(List.of(A, B, C, D), OLD);
     scene.await(client.getAll(WARM_UP));

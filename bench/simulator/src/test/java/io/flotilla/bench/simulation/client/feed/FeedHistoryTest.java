@@ -221,7 +221,6 @@ final class FeedHistoryTest extends WatchScene {
   private Cut begin(HistoryLimits limits) {
     scene.cluster().nodes().forEach(node -> node.keepHistory(limits));
     restartAll();
-    scene.cluster().awaitLatestLevel();
     return scene.await(client.cut());
   }
 

@@ -36,9 +36,7 @@ import org.junit.jupiter.api.Test;
 final class FeedTest extends WatchScene {
   private static final FeedSpec OFTEN = FeedSpec.all().every(Duration.ofMillis(100));
 
-  FeedTest() {
-    scene.cluster().awaitLatestLevel();
-  }
+  FeedTest() {}
 
   @Test
   void eachCutFollowsExactlyItsChangesWhileWritersGoOn() {

@@ -88,7 +88,6 @@ final class NearReadsTest {
     Predicate<SimNode> isInB = machine -> zones.of(machine.name()).equals("b");
     border = simulation.network().thinLink(isInB, isInB.negate(), 1L << 40, 0);
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.await(scene.operator().admin().transferLeader(1, 1));
     writer = client("writer", "a", "a");
     scene.await(writer.put("{k}", VALUE));

@@ -17,7 +17,6 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +53,7 @@ final class PortForwardTest {
       scene.restart(victim);
       scene.settle();
     }
-    assertThat(scene.await(client.scan(ByteString.EMPTY, 100, Optional.empty())).rows())
+    assertThat(scene.await(client.scan(Range.all().pageSize(100))).rows())
         .extracting(row -> row.value().value().size())
         .hasSize(KEYS)
         .containsOnly(ROUNDS);
@@ -64,7 +63,6 @@ final class PortForwardTest {
   @Test
   void aViewIsReadThroughTheOneNode() {
     FlotillaClient client = client(1);
-    scene.cluster().awaitLatestLevel();
     IntStream.range(0, KEYS).forEach(i -> scene.await(client.put(key(i), X)));
 
     assertThat(scene.await(scene.await(client.view()).count(Range.all()))).isEqualTo(KEYS);

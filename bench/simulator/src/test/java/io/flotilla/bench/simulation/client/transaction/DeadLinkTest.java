@@ -50,7 +50,6 @@ final class DeadLinkTest {
   void transactionsAndCutsKeepTheirPaceBetweenCutOffLeaders() {
     Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(3, 2));
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.await(scene.operator().admin().transferLeader(1, 1));
     scene.await(scene.operator().admin().transferLeader(2, 2));
     cut(scene, 1, 2);
@@ -117,7 +116,6 @@ final class DeadLinkTest {
   void withoutADetourAFailedCutNamesTheSilentNode() {
     Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(3, 2));
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.moveTo(0, 1);
     scene.await(scene.operator().admin().transferLeader(1, 1));
     scene.await(scene.operator().admin().transferLeader(2, 2));

@@ -34,7 +34,6 @@ final class DeposedLeaderTest {
   @BeforeEach
   void replaceTheLeader() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     client = scene.client("client", Duration.ofSeconds(30)).withConsistentReads(false);
     scene.await(client.put(KEY, "old"));
     deposed = scene.leader(1).orElseThrow();

@@ -11,17 +11,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.command.Branch;
-import io.flotilla.sim.Simulation;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
@@ -170,29 +167,6 @@ final class LargeTransactionTest {
     assertThatThrownBy(
             () -> world.await(client.transact(read.read(keys(0, 2_000)).read(keys(0, 2_000)))))
         .hasMessageContaining("reads at most");
-  }
-
-  @Test
-  void largeTransactionsAndSharedEntriesWaitForLevel7() {
-    Scene old = new Scene(new Simulation(1), 4);
-    old.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(6));
-    old.node(3).crash(true);
-    old.restart(3);
-    old.begin();
-    old.cluster().awaitLevel(6);
-    for (Transaction large : List.of(puts(0, 2_000, KIB), always().then(halves(2)))) {
-      CompletableFuture<?> refused = old.operator().transact(large);
-      old.pass(3 * SECOND);
-      assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("UNSUPPORTED");
-    }
-
-    KvMachine machine =
-        old.cluster().nodes().get(0).state().orElseThrow().group(1).orElseThrow().machine();
-    long before = machine.applied().index();
-    old.await(
-        old.operator().transactIf(puts(0, 100, ""), () -> CompletableFuture.completedFuture(true)));
-    old.pass(SECOND);
-    assertThat(machine.applied().index() - before).isGreaterThan(machine.servedShards().length);
   }
 
   /** Puts in one shard, of which no two fit one call. */

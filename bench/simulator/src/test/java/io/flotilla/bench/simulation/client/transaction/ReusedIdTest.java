@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.shard.KeySlot;
@@ -48,7 +47,6 @@ final class ReusedIdTest {
   @Test
   void anotherRequestIsRefusedAndARetryIsAnsweredAlsoAfterAMove() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     openSession();
     FlotillaClient client = scene.client("client", Duration.ofSeconds(30));
     // A put with an id must replace a key with a deadline, although it carries no time.
@@ -79,35 +77,6 @@ final class ReusedIdTest {
     assertThat(scene.await(client.timeToLive(B))).isEmpty();
   }
 
-  @Test
-  void aWriteFromBeforeTheUpgradeKeepsItsAnswerAndOnlyItsKindIsKnown() {
-    restartAt(FeatureLevel.FIFTH);
-    scene.begin();
-    scene.cluster().awaitLevel(FeatureLevel.FIFTH);
-    openSession();
-    Transaction append = Transaction.always().then(Transaction.append(B, bytes("t")));
-    assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
-    assertThat(transact(2, append)).isEqualTo("true");
-    assertThat(List.of(execute(1, Requests.put(A, A)), execute(2, Requests.put(A, A))))
-        .containsOnly(REFUSED);
-
-    restartAt(FeatureLevel.LATEST);
-    scene.cluster().finishUpgrade();
-
-    assertThat(execute(1, Requests.increment(A, 5))).isEqualTo("5");
-    assertThat(transact(2, append)).isEqualTo("true");
-    // Level 5 has recorded no checksum, because an older replica would have differed.
-    assertThat(execute(1, Requests.increment(A, 6))).isEqualTo("5");
-    assertThat(execute(3, Requests.increment(A, 1))).isEqualTo("6");
-    assertThat(execute(3, Requests.increment(A, 2))).isEqualTo(REFUSED);
-  }
-
-  private void restartAt(int level) {
-    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
-    scene.node(3).crash(true);
-    scene.restart(3);
-  }
-
   private void openSession() {
     OpenSessionRequest open = OpenSessionRequest.getDefaultInstance();
     session = Long.parseLong(ask(Kv.OPEN_SESSION, open, opened -> "" + opened.getSession()));
@@ -132,7 +101,6 @@ final class ReusedIdTest {
   @Test
   void aRetryOverSeveralShardsNamesNoConditionOfItsOwnTry() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     ByteString low = TransactionScene.keyIn(0);
     ByteString home = TransactionScene.keyIn(1);
     scene.moveTo(0, TransactionScene.LEFT);

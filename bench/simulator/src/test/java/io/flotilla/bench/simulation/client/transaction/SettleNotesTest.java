@@ -74,7 +74,6 @@ final class SettleNotesTest {
 
   private void begin() {
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     for (int gid = 1; gid <= 2; gid++) {
       scene.moveTo(gid - 1, gid);
       scene.await(client.admin().transferLeader(gid, gid));

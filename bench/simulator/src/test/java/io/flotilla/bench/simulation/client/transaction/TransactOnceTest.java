@@ -41,7 +41,6 @@ final class TransactOnceTest {
 
   @BeforeEach
   void openSession() throws InvalidProtocolBufferException {
-    scene.cluster().awaitLatestLevel();
     var opened = ask(1, "OpenSession", OpenSessionRequest.getDefaultInstance(), code -> bytes(""));
     session = OpenSessionResponse.parseFrom(scene.await(opened)).getSession();
   }

@@ -29,7 +29,6 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
-import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -39,8 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What transactions do and cost in a healthy cluster. */
 @Tag("slow")
@@ -125,7 +122,7 @@ final class TransactionCommitTest {
   @Test
   void aTransactionMayHaveAllItsKeysInDifferentPlaces() {
     ByteString[] keys =
-        IntStream.range(0, TransactionLimits.KEYS_MAX)
+        IntStream.range(0, TransactionLimits.BATCH_KEYS)
             .mapToObj(i -> bytes("key" + i))
             .toArray(ByteString[]::new);
     world.run(appendTo("x", keys));
@@ -142,27 +139,10 @@ final class TransactionCommitTest {
     refused(
         always()
             .then(
-                IntStream.range(0, 2 * TransactionLimits.KEYS_MAX)
+                IntStream.range(0, 2 * TransactionLimits.BATCH_KEYS)
                     .mapToObj(i -> delete(bytes(prefix + i)))
                     .toList()),
         "the keys of a transaction have at most 1048576 bytes");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"4, 128", "5, 1024"})
-  void widerTransactionsWaitForTheNextLevel(int level, int keys) {
-    Scene old = new Scene(new Simulation(1), 4);
-    old.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
-    old.node(3).crash(true);
-    old.restart(3);
-    old.begin();
-    old.cluster().awaitLevel(level);
-    List<Write> writes =
-        IntStream.range(0, keys + 1).mapToObj(i -> delete(bytes("{t}" + i))).toList();
-
-    old.await(old.operator().transactWide(always().then(writes.subList(0, keys))));
-    assertThatThrownBy(() -> old.await(old.operator().transactWide(always().then(writes))))
-        .hasMessageContaining("UNSUPPORTED");
   }
 
   @Test

@@ -223,7 +223,6 @@ final class TransactionCostTest {
             simulation,
             ClusterConfig.smallest().with(3, GROUPS).withShards(256).with(RaftConfig.DEFAULT));
     made.bootstrap();
-    made.awaitLatestLevel();
     // The controller still logs the end of the first moves.
     simulation.runFor(7 * SECOND);
     for (int gid = 1; gid <= GROUPS; gid++) {

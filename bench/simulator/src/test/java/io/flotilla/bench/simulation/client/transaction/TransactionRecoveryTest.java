@@ -23,6 +23,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.TransactionResult;
@@ -93,7 +94,7 @@ final class TransactionRecoveryTest {
     world.separateGroups();
     world.run(appendTo("x", A, B));
     CompletableFuture<Optional<ByteString>> get = world.client.get(A);
-    CompletableFuture<ScanPage> scan = world.client.scan(A, 10, Optional.empty());
+    CompletableFuture<ScanPage> scan = world.client.scan(Range.prefix(A).pageSize(10));
     CompletableFuture<TransactionResult> look = world.client.transact(always().read(A));
     CompletableFuture<GroupBackup> backup = world.client.replicas().openBackup(left);
     assertThat(scene.await(world.client.get(A, ReadLevel.STALE))).isEmpty();

@@ -33,7 +33,6 @@ final class WideScene {
                 .with(RaftConfig.DEFAULT)
                 .with(MoveSizes.DEFAULT));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     // The controller still logs the end of the first moves.
     simulation.runFor(7 * SECOND);
     for (int gid = 1; gid <= groups; gid++) {

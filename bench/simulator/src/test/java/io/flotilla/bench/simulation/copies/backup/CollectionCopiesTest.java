@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -18,6 +20,7 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.request.PublicApi;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.copies.LiveWriter;
@@ -32,6 +35,7 @@ import io.flotilla.copies.restore.Restore.Mode;
 import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +78,7 @@ final class CollectionCopiesTest {
     int seen = cuts.size();
     scene.until("a later cut", () -> cuts.size() > seen + 1);
     archiver.kill();
-    SimCluster target = cluster(FeatureLevel.LATEST);
+    SimCluster target = cluster();
     moving.serve(target, "restored-");
 
     restore(target, options(Mode.CLUSTER, "", ""), Optional.empty());
@@ -105,7 +109,7 @@ final class CollectionCopiesTest {
     moving.keepRenaming(live);
     scene.backUp();
     moving.stop();
-    SimCluster target = cluster(FeatureLevel.LATEST);
+    SimCluster target = cluster();
     moving.serve(target, "restored-");
 
     restore(target, options(Mode.CLUSTER, "", ""), Optional.empty());
@@ -177,31 +181,19 @@ final class CollectionCopiesTest {
   }
 
   @Test
-  void aClusterBelowTheirLevelIsRefusedBeforeItIsTouched() {
+  void aClusterBelowTheFloorIsRefusedBeforeItIsTouched() {
     scene.backUp();
-    SimCluster target = cluster(FeatureLevel.FIFTH);
-
+    SimCluster target = cluster();
+    ClusterNode node = target.nodes().get(0);
+    node.wrapServer(AtLevelSix::new);
+    node.process().crash(false);
+    node.restart();
     SimProcess restore = start(target, options(Mode.CLUSTER, "", ""), Optional.empty());
     scene.until("the restore ends", () -> !restore.isRunning());
-
     assertThat(restore.failure().orElseThrow())
-        .hasMessageStartingWith("nothing was restored: the cluster needs feature level 6");
+        .hasMessageContaining("is below feature level 7; upgrade");
     assertThat(scene.await(target.operator().reservations().look()).role())
         .isEqualTo(ClusterRole.PRIMARY);
-    assertThatThrownBy(() -> scene.await(target.operator().transact(PagedRows.writing(SMALL, 0))))
-        .hasMessageContaining("feature level is too low");
-  }
-
-  @Test
-  void aClusterBelowTheLevelOfLargeStringsIsRefused() {
-    scene.backUp();
-
-    SimProcess restore =
-        start(cluster(FeatureLevel.SIXTH), options(Mode.CLUSTER, "", ""), Optional.empty());
-    scene.until("the restore ends", () -> !restore.isRunning());
-
-    assertThat(restore.failure().orElseThrow())
-        .hasMessageStartingWith("nothing was restored: the cluster needs feature level 7");
   }
 
   @Test
@@ -275,7 +267,7 @@ final class CollectionCopiesTest {
 
     assertLiveListIsSpared(Optional.empty());
 
-    SimCluster target = cluster(FeatureLevel.LATEST);
+    SimCluster target = cluster();
     assertThat(restore(target, options(Mode.CLUSTER, "", ""), Optional.empty()))
         .anyMatch(line -> line.contains("'p/list' is broken"));
     assertThat(scene.await(target.operator().count(Range.all())))
@@ -329,14 +321,30 @@ final class CollectionCopiesTest {
     scene.await(scene.client.transact(Transaction.always().then(LiveWriter.writeOf(row))));
   }
 
-  private SimCluster cluster(int level) {
+  /** A controller of release 0.9 whose upgrade was never finished. */
+  private record AtLevelSix(RpcServer server) implements RpcServer {
+    @Override
+    public void bind(String method, RpcHandler handler) {
+      server.bind(
+          method,
+          !method.equals(PublicApi.Controller.STATUS.name())
+              ? handler
+              : (call, reply) ->
+                  reply.answer(
+                      StatusResponse.newBuilder().setFeatureLevel(6).build().toByteString()));
+    }
+
+    @Override
+    public void bindStream(String method, StreamHandler handler) {
+      server.bindStream(method, handler);
+    }
+  }
+
+  private SimCluster cluster() {
     SimCluster cluster = new SimCluster(scene.simulation, ONE_NODE.withShards(32), "restored-");
-    ClusterNode node = cluster.nodes().get(0);
-    node.configure(config -> config.withFeatureLevel(level));
-    node.process().crash(false);
-    node.restart();
+
     cluster.bootstrap();
-    cluster.awaitLevel(level);
+
     return cluster;
   }
 

@@ -41,7 +41,6 @@ public final class CopyScene {
     cluster = new SimCluster(simulation, config);
     client = cluster.client("client", TIMEOUT);
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
   }
 
   public SimProcess start(Command command) {

@@ -23,7 +23,7 @@ final class KnownSitesTest extends TwoSites {
 
     SiteRecord record = await(east.operator().admin().sites()).get(0);
     assertThat(record.getEndpointsList()).isEqualTo(west.addresses());
-    assertThat(record.getFeatureLevel()).isGreaterThanOrEqualTo(FeatureLevel.SIXTH);
+    assertThat(record.getFeatureLevel()).isEqualTo(FeatureLevel.LATEST);
     assertThat(east.trueMillis() - record.getMomentMs()).isBetween(0L, 11_000L);
 
     await(commands.promote(false).end());

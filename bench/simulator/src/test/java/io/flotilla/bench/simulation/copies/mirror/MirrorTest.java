@@ -328,7 +328,6 @@ final class MirrorTest implements MirrorListener {
   private SimCluster born(String site) {
     SimCluster cluster = new SimCluster(simulation, shape(4), site);
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     return cluster;
   }
 

@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimProcess;
-import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.scene.MovingCollections;
-import io.flotilla.bench.simulation.workload.redis.PagedRows;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.Transaction;
 import io.flotilla.copies.LiveWriter;
@@ -117,29 +113,6 @@ final class MirroredCollectionsTest extends TwoSites {
     moving.start(east);
     follow();
     return moving;
-  }
-
-  @Test
-  void aStandbyBelowTheirLevelIsRefusedInTheFeedAndInACopy() {
-    SimCluster old = new SimCluster(simulation, shape(2), "old-");
-    ClusterNode node = old.nodes().get(0);
-    node.configure(config -> config.withFeatureLevel(FeatureLevel.FIFTH));
-    node.process().crash(false);
-    node.restart();
-    old.bootstrap();
-    old.awaitLevel(FeatureLevel.FIFTH);
-    write(east, PagedRows.writing(COPIED, 0));
-    assertRefused(mirrorAndUndo(east, old), "the standby needs feature level 6 for collections");
-
-    await(east.operator().delete(COPIED));
-    SimStandby.Job<Void> mirror = mirrorAndUndo(east, old);
-    awaitCuts();
-    write(east, PagedRows.writing(COPIED, 0));
-    assertRefused(mirror, "the standby needs feature level 6 for collections");
-    assertRefused(commands.naming(east, () -> commands.preview(old)), "feature level 6");
-    assertRefused(commands.naming(east, () -> promote(old, false)), "--accept-loss");
-    assertThat(isOpen(east)).isTrue();
-    assertThat(rows(old)).isEmpty();
   }
 
   private void write(SimCluster cluster, Transaction transaction) {

@@ -2,15 +2,12 @@ package io.flotilla.bench.simulation.copies.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,32 +76,6 @@ final class RecoveredPrimaryTest extends TwoSites {
     awaitCuts();
 
     assertThat(lost).hasSameElementsAs(gone);
-  }
-
-  /** Without eras, only the jump of the counters shows the recovery. */
-  @Test
-  void theStandbyOfAClusterAtLevelFourKeepsItsKeysToo() {
-    SimCluster old = new SimCluster(simulation, shapeOfEast(), "old-");
-    for (ClusterNode node : old.nodes()) {
-      node.configure(config -> config.withFeatureLevel(FeatureLevel.FOURTH));
-      node.process().crash(false);
-      node.restart();
-    }
-    old.bootstrap();
-    old.awaitLevel(FeatureLevel.FOURTH);
-    commands.useDefaultDeadline();
-    IntStream.range(0, KEYS).forEach(key -> put(old, "k" + key, "only copy"));
-    SimStandby.Job<Void> mirror = commands.mirror(old, west, INTERVAL, Optional.empty(), this);
-    awaitCuts();
-    mirror.kill();
-    old.nodes().subList(2, 5).forEach(node -> node.process().crash(true));
-    new RecoveryTool(old, "tool").run(true);
-
-    assertRefused(
-        commands.mirror(old, west, INTERVAL, Optional.empty(), this),
-        "either promote the standby, or");
-
-    assertThat(rows(west)).hasSize(KEYS);
   }
 
   @Test

@@ -72,9 +72,7 @@ final class ReservationTest {
   private final Caller plain =
       Caller.direct(world.simulation.network().rpc(world.simulation.node("plain")));
 
-  ReservationTest() {
-    scene.cluster().awaitLatestLevel();
-  }
+  ReservationTest() {}
 
   @Test
   void refusesOtherWritersAlsoAfterMovesAndRestarts() {

@@ -43,7 +43,6 @@ final class SharedUsersTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     client = scene.cluster().client("root", Duration.ofSeconds(30), gate::client);
     admin = client.admin();
   }

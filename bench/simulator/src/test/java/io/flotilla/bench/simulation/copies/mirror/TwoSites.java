@@ -60,7 +60,6 @@ abstract class TwoSites implements MirrorListener, LostWriteSink {
   private SimCluster born() {
     SimCluster cluster = new SimCluster(simulation, shapeOfEast());
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     return cluster;
   }
 

@@ -50,7 +50,6 @@ final class VersionFloorTest {
   void aShardThatLosesItsGroupStartsAboveIt() {
     SimCluster cluster = new SimCluster(simulation, ClusterConfig.smallest().with(3, 2));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     FlotillaClient client = cluster.operator();
     ReservationSnapshot seen = await(client.reservations().look());
     long floor = VersionFloor.above(5, 3, NOW);

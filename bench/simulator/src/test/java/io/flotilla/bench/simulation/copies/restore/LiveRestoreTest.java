@@ -438,7 +438,6 @@ final class LiveRestoreTest {
     SimCluster other =
         new SimCluster(scene.simulation, ClusterConfig.smallest().with(1, 1), "successor-");
     other.bootstrap();
-    other.awaitLatestLevel();
     return other.operator();
   }
 

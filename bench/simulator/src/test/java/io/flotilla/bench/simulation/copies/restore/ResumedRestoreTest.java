@@ -59,7 +59,6 @@ final class ResumedRestoreTest {
 
   ResumedRestoreTest() {
     target.bootstrap();
-    target.awaitLatestLevel();
     scene.bucket.onWritten(files::put);
     save(KEYS);
   }

@@ -49,7 +49,6 @@ final class HalfBrokenNodeTest {
   @BeforeEach
   void begin() {
     scene.begin();
-    cluster.awaitLatestLevel();
     keys = RequiredProgress.keyOfEachGroup(cluster.knownMap().orElseThrow(), "key/");
     write(5 * SECOND);
   }

@@ -194,7 +194,6 @@ final class FollowLoadTest {
       node.restart();
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     await(
         admin()
             .setPlacement(

@@ -39,7 +39,6 @@ final class FullTargetsTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     exceedQuota(4);
   }
 

@@ -89,7 +89,6 @@ final class LostControllerTest {
   @Test
   void laterEpochsStayAboveTheVersionsOfARestore() {
     begin(1);
-    scene.cluster().awaitLatestLevel();
     Reservations reservations = scene.operator().reservations();
     long floor = VersionFloor.above(1_000, 3, scene.cluster().trueMillis());
     ReservationSnapshot seen = scene.await(reservations.look());

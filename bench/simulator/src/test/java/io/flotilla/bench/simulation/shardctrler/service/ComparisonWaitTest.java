@@ -39,7 +39,6 @@ final class ComparisonWaitTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.moveTo(shard, 1);
     isUnanswered = true;
     scene.await(scene.operator().put(KEY, KEY));

@@ -3,7 +3,6 @@ package io.flotilla.bench.simulation.shardctrler.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
@@ -26,7 +25,7 @@ final class OtherSitesTest {
 
   @Test
   void aNoteReplacesTheEarlierOneAndOutlivesARestartUntilItIsForgotten() {
-    AdminClient admin = start(FeatureLevel.LATEST);
+    AdminClient admin = start();
     long version = await(admin.query(-1)).version();
     await(admin.recordSite(standby("west", 0)));
     await(admin.recordSite(standby("north", 5)));
@@ -43,7 +42,7 @@ final class OtherSitesTest {
 
   @Test
   void theRecordIsBounded() {
-    AdminClient admin = start(FeatureLevel.LATEST);
+    AdminClient admin = start();
     for (int site = 0; site < 32; site++) {
       await(admin.recordSite(standby("site" + site, 1)));
     }
@@ -60,32 +59,9 @@ final class OtherSitesTest {
     assertThat(await(admin.sites()).get(0).getEndpointsList()).hasSize(16);
   }
 
-  @Test
-  void aClusterBelowLevelSixRefusesANote() {
-    AdminClient admin = start(FeatureLevel.FIFTH);
-    assertFails(admin.recordSite(standby("west", 1)), Code.UNSUPPORTED);
-    assertThat(await(admin.sites())).isEmpty();
-    await(admin.forgetSite("west"));
-    assertThat(await(admin.status()).getSitesList()).isEmpty();
-  }
-
-  @Test
-  void belowLevelSixTheStatusShowsAStandbyAsLongAsItsMirrorReports() {
-    AdminClient admin = start(FeatureLevel.FIFTH);
-    assertFails(admin.recordSite(standby("west", 1)), Code.UNSUPPORTED);
-    assertThat(await(admin.status()).getSitesList()).containsExactly(standby("west", 1));
-    simulation.runFor(301 * SECOND);
-    assertThat(await(admin.status()).getSitesList()).isEmpty();
-  }
-
-  private AdminClient start(int level) {
-    for (ClusterNode node : cluster.nodes()) {
-      node.configure(config -> config.withFeatureLevel(level));
-      node.process().crash(false);
-      node.restart();
-    }
+  private AdminClient start() {
     cluster.bootstrap();
-    cluster.awaitLevel(level);
+
     simulation.runFor(5 * SECOND);
     return cluster.operator().admin();
   }

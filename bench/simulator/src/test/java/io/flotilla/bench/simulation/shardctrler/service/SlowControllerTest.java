@@ -22,7 +22,6 @@ final class SlowControllerTest {
   void repeatedRegistrationsDoNotPileUpInFrontOfAChange() {
     Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(oneEntryAtATime()));
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     for (ClusterNode node : scene.cluster().nodes()) {
       node.process().crash(false);
       node.restart();

@@ -108,7 +108,6 @@ final class TokenRotationTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     Grant admin = Grant.newBuilder().setRole(Grant.Role.ADMIN).build();
     UserChange.Builder ada = UserChange.newBuilder().setName("ada");
     change(ada.setAdd(UserChange.Add.newBuilder().addGrants(admin)));

@@ -54,7 +54,6 @@ final class DivergedPlacementTest {
   @BeforeEach
   void beginWithPausedPlacement() {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     client = cluster.client("client", Duration.ofSeconds(30));
     admin = cluster.operator().admin();
     await(client.append(KEY, MORE));

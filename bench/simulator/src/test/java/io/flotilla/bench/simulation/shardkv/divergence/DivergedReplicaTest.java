@@ -85,7 +85,6 @@ final class DivergedReplicaTest {
   @Test
   void aShrinkDoesNotChooseBetweenReplicasThatDiffer() {
     FlotillaClient client = begin();
-    cluster.awaitLatestLevel();
     AdminClient admin = cluster.operator().admin();
     await(admin.resize(ResizeRequest.newBuilder().setEnableReplicas(3).build()));
     await(admin.pin(KeySlot.shard(KEY, cluster.config().shards())));

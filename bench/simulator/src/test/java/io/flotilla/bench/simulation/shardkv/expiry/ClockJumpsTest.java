@@ -110,7 +110,6 @@ final class ClockJumpsTest {
 
   @Test
   void ttlsThatStartAfterAStepLastTheirTimeWhenItIsFollowed() {
-    scene.cluster().awaitLatestLevel();
     Duration ttl = Duration.ofSeconds(500);
     Lease renewed = scene.await(client.grantLease(bytes("renewed"), ttl));
     scene.await(client.put("renewed", "v", PutOptions.lease(renewed)));
@@ -142,7 +141,6 @@ final class ClockJumpsTest {
 
   @Test
   void aStepInDoubtKeepsNoShortTtlOrLeaseWaiting() {
-    scene.cluster().awaitLatestLevel();
     skewAll(2 * HOUR_MILLIS);
     put("short", Duration.ofSeconds(10));
     Lease lease = scene.await(client.grantLease(KEY, Duration.ofSeconds(10)));
@@ -162,7 +160,6 @@ final class ClockJumpsTest {
   @ParameterizedTest(name = "{0} of three clocks")
   @ValueSource(ints = {1, 2, 3})
   void aTtlThatStartsDuringAWrongStepStartsAgainWhenTheClocksReturn(int wrong) {
-    scene.cluster().awaitLatestLevel();
     scene.cluster().nodes().subList(0, wrong).forEach(node -> node.skewWallClock(DAY_MILLIS));
     scene.pass(3 * SECOND);
     put("hour", Duration.ofHours(1));
@@ -237,7 +234,6 @@ final class ClockJumpsTest {
     Duration ttl = Duration.ofSeconds(10);
     ClusterNode wrong = scene.cluster().nodes().get(0);
     ClusterNode down = scene.cluster().nodes().get(2);
-    scene.cluster().awaitLatestLevel();
     wrong.process().crash(false);
     wrong.skewWallClock(errorMillis);
     wrong.restart();

@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -155,7 +156,7 @@ final class ExpiringLoad {
       case 1 -> unary.get(key).thenAccept(value -> judge(item, began, value.isPresent()));
       default ->
           track(
-              reader.scan(key.substring(0, key.size() - 1), 100, Optional.empty()),
+              reader.scan(Range.prefix(key.substring(0, key.size() - 1)).pageSize(100)),
               page -> judge(item, began, !page.rows().isEmpty()));
     }
   }

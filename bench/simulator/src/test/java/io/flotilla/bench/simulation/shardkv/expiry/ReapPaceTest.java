@@ -64,7 +64,6 @@ final class ReapPaceTest {
 
   private void assertPace(int writers, long nanos, Supplier<CompletableFuture<?>> write) {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     await(write.get());
     for (long end = simulation.now() + nanos; simulation.now() < end; ) {
       Stream.generate(write).limit(writers).toList().forEach(this::await);

@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.shardkv.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
@@ -49,7 +48,7 @@ final class JournalUsersTest {
     scene.await(client.put(tag, ""));
     scene.await(
         new RangeDelete(client, new CompletableFuture<>())
-            .onBehalfOf("user:bob", false, FeatureLevel.LATEST)
+            .onBehalfOf("user:bob", false)
             .start(Range.prefix(tag)));
   }
 

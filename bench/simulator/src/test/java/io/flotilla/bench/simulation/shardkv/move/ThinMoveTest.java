@@ -43,7 +43,6 @@ final class ThinMoveTest {
                 MoveSizes.DEFAULT,
                 StoreSizes.DEFAULT));
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < ROWS; i++) {
       byte[] value = new byte[VALUE_BYTES];

@@ -57,7 +57,6 @@ final class AllReplicasDamagedTest {
   @BeforeEach
   void fill() {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     client = cluster.client("client", Duration.ofSeconds(30));
     tool = new RecoveryTool(cluster, "tool");
     IntStream.range(0, 800)

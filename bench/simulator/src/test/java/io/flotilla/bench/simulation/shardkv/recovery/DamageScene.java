@@ -82,7 +82,6 @@ final class DamageScene {
       node.restart();
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     client = cluster.client("client", Duration.ofSeconds(60));
     tool = new RecoveryTool(cluster, "tool");
     link = new RedisLink(simulation, "redis", 1, false);

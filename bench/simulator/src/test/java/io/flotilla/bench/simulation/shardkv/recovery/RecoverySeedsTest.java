@@ -124,7 +124,6 @@ final class RecoverySeedsTest {
 
   private void start(long seed) {
     outage = new Outage(seed);
-    outage.cluster.awaitLatestLevel();
     alice = outage.cluster.client("alice", Duration.ofSeconds(300));
     bob = outage.cluster.client("bob", Duration.ofSeconds(300));
     // A watch waits until its deadline for dead nodes, which may have the changes that it lacks.

@@ -6,10 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
-import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.fault.MoveStep;
 import io.flotilla.bench.simulation.scene.Outage;
 import io.flotilla.bench.simulation.scene.RecoveryTool;
@@ -26,7 +23,6 @@ import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.sim.SimNode;
-import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
@@ -70,7 +66,6 @@ final class RecoveryTest {
 
   @Test
   void continuesAboveTheFloorOfARestore() {
-    outage.cluster.awaitLatestLevel();
     Reservations reservations = outage.client.reservations();
     ReservationSnapshot seen = outage.await(reservations.look());
     long floor = VersionFloor.above(1_000, 3, outage.cluster.trueMillis());
@@ -89,7 +84,6 @@ final class RecoveryTest {
 
   @Test
   void demotedClusterStaysDemotedEvenInShardsThatStartEmpty() {
-    outage.cluster.awaitLatestLevel();
     JoinGroup doomed = JoinGroup.newBuilder().setGid(9).addNodes(5).build();
     outage.await(outage.client.admin().join(JoinRequest.newBuilder().addGroups(doomed).build()));
     outage.settle();
@@ -111,7 +105,6 @@ final class RecoveryTest {
 
   @Test
   void asksForNoDemotionWhileAGroupCannotAnswer() {
-    outage.cluster.awaitLatestLevel();
     outage.strike();
 
     assertThat(tool.run(3)).containsExactly(4);
@@ -120,32 +113,10 @@ final class RecoveryTest {
   }
 
   @Test
-  void asksNodesOfAnOlderReleaseForNoDemotion() {
-    SimCluster old = new SimCluster(new Simulation(1), ClusterConfig.smallest());
-    ClusterNode node = old.nodes().get(0);
-    node.configure(config -> config.withFeatureLevel(FeatureLevel.THIRD));
-    node.process().crash(false);
-    node.restart();
-    old.bootstrap();
-    old.awaitLevel(FeatureLevel.THIRD);
-    RecoveryTool ofOld = new RecoveryTool(old, "tool");
-    // The question is an operation, and such nodes would not answer it.
-    ofOld.sendNoOperations();
-
-    assertThat(ofOld.run()).isEmpty();
-
-    assertThat(ofOld.lines).noneMatch(line -> line.contains("demote"));
-  }
-
-  @Test
   void finishesATransactionWhoseLockAndDecisionWereBothSaved() {
     List<String> keys =
         Outage.LOST.stream().map(gid -> outage.keysOf(outage.shardsOf(gid).get(0)).get(0)).toList();
-    outage.until(
-        "all nodes allow transactions",
-        () ->
-            outage.cluster.nodes().stream()
-                .allMatch(node -> node.state().orElseThrow().level() >= FeatureLevel.THIRD));
+
     // The two leaders cannot reach each other, so the lock stays.
     outage.simulation.network().partition(List.of(outage.node(1)), List.of(outage.node(3)));
     outage.await(

@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcHandler;
@@ -428,19 +427,6 @@ class RedisForwardingTest {
     assertThat(paged.ask(4, "GET {hot}n; EVAL `" + starts + "` 1 {hot}list"))
         .isEqualTo(reply + "; [" + String.join(" ", Collections.nCopies(20, reply)) + "]");
     assertThat(paged.rowsOf("{hot}list")).hasSize(pages);
-  }
-
-  @Test
-  void nothingIsForwardedBesideNodesOfAnEarlierRelease() {
-    redis =
-        open(
-            node ->
-                node.configure(
-                    config ->
-                        node.id() == 4 ? config : config.withFeatureLevel(FeatureLevel.FIFTH)));
-
-    requireCountedOnce(new Load(OTHERS, COUNT + "; " + COUNT).await(100).stop());
-    assertThat(counted(FORWARDED)).isZero();
   }
 
   /** The host's clock has stood still, so it offers ids of a session that has expired. */

@@ -2,9 +2,7 @@ package io.flotilla.bench.simulation.shardkv.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.PageKey;
-import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.shardkv.redis.rows.LargeStrings;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -93,15 +91,5 @@ class RedisLargeStringsTest {
         .flatMap(state -> state.groups().stream())
         .map(group -> group.raft().status().last().index())
         .toList();
-  }
-
-  @Test
-  void theyWaitForTheirFeatureLevel() {
-    RedisScene old =
-        new RedisScene(
-            node -> node.configure(config -> config.withFeatureLevel(FeatureLevel.SIXTH)));
-
-    assertThat(old.ask(old.connect(1), "SET a old; SET a " + LARGE + "; STRLEN a"))
-        .matches("OK; LIMIT .* below feature level 7; .* 'a'; 3");
   }
 }

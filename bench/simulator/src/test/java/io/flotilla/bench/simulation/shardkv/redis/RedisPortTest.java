@@ -56,7 +56,6 @@ final class RedisPortTest {
       node.restart();
     }
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     until(() -> map().shards().stream().allMatch(shard -> shard.owner() != 0));
     simulation.runFor(2 * SECOND);
   }

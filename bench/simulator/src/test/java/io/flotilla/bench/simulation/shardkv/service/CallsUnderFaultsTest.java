@@ -3,10 +3,8 @@ package io.flotilla.bench.simulation.shardkv.service;
 import static io.flotilla.bench.simulation.scene.LabCluster.SECOND;
 import static io.flotilla.bench.simulation.scene.LabCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.bench.simulation.fault.Nemesis;
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.seed.Scene;
@@ -72,28 +70,6 @@ final class CallsUnderFaultsTest {
     repeat(() -> backward(reader, range.reverse().limitBytes(200), fixed.subList(5, 50)));
     disturb();
     counters.forEach(counter -> counter.judge(reader));
-  }
-
-  @Test
-  void aClusterWithAnOlderNodeRefusesTheNewWrites() {
-    scene = new Scene(new Simulation(1), 3);
-    scene
-        .cluster()
-        .nodes()
-        .get(2)
-        .configure(config -> config.withFeatureLevel(FeatureLevel.THIRD - 1));
-    scene.node(3).crash(true);
-    scene.restart(3);
-    scene.begin();
-    FlotillaClient client = scene.client("client", Duration.ofSeconds(10));
-    long version = scene.await(client.putVersioned(bytes("k"), bytes("1")));
-    for (CompletableFuture<?> call :
-        List.of(client.increment("k", 1), client.deleteIfVersion(bytes("k"), version))) {
-      assertThatThrownBy(() -> scene.await(call))
-          .cause()
-          .hasFieldOrPropertyWithValue("code", FlotillaException.Code.UNSUPPORTED);
-    }
-    assertThat(scene.await(client.get("k"))).contains("1");
   }
 
   @Test

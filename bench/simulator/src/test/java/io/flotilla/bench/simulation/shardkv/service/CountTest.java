@@ -29,9 +29,7 @@ final class CountTest {
   private final Scene scene = world.scene;
   private final FlotillaClient client = world.client;
 
-  CountTest() {
-    scene.cluster().awaitLatestLevel();
-  }
+  CountTest() {}
 
   @Test
   void theKeysOfLocksAreLeftOutWithoutAReadAlsoAfterAMoveAndACheckpoint() {

@@ -38,9 +38,7 @@ final class RangeDeleteTest {
   private final Scene scene = world.scene;
   private final FlotillaClient client = world.client;
 
-  RangeDeleteTest() {
-    scene.cluster().awaitLatestLevel();
-  }
+  RangeDeleteTest() {}
 
   @Test
   void everyKeyIsCountedOnceThroughAMoveAndAKilledLeader() {

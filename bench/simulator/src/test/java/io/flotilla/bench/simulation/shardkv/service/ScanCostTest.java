@@ -42,7 +42,6 @@ final class ScanCostTest {
             new Simulation(1),
             ClusterConfig.smallest().with(3, 2).withShards(shards).with(RaftConfig.DEFAULT));
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     FlotillaClient client = scene.operator();
     IntStream.range(0, 100)
         .mapToObj(i -> client.put("key" + i, "value"))

@@ -7,6 +7,7 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.CallReport;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -14,7 +15,6 @@ import io.flotilla.sim.ThinLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,7 +62,7 @@ final class ScanShareTest {
     long start = wide.simulation().now();
 
     crowd.stream()
-        .map(client -> client.withListener(reports::add).scan(KEY, 10, Optional.empty()))
+        .map(client -> client.withListener(reports::add).scan(Range.prefix(KEY).pageSize(10)))
         .toList()
         .forEach(wide::await);
 
@@ -73,7 +73,7 @@ final class ScanShareTest {
 
   private long scanEightMebibytes() {
     long start = scene.simulation().now();
-    Stream.generate(() -> scene.operator().scan(KEY, 1, Optional.empty()))
+    Stream.generate(() -> scene.operator().scan(Range.prefix(KEY).pageSize(1)))
         .limit(32)
         .toList()
         .forEach(scene::await);

@@ -71,7 +71,6 @@ final class DamagedCheckpointTest {
   @Test
   void replicaThatCannotDiscardItsCheckpointOnAFullDiskRecoversWhenThereIsSpace() {
     Workload workload = begin(1);
-    cluster.awaitLatestLevel();
     until("the load to end", workload::isDone);
     ClusterNode node = victim(false);
     node.process().crash(false);

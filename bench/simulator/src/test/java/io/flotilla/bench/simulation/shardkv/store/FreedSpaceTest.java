@@ -61,7 +61,6 @@ final class FreedSpaceTest {
   @BeforeEach
   void start() {
     cluster.bootstrap();
-    cluster.awaitLatestLevel();
     emptyBytes = disk(0).used();
   }
 

@@ -69,7 +69,6 @@ final class FullDiskTest {
   void aReadOfADueKeyWaitsForSpaceUnlessItIsStale() {
     Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest());
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     FlotillaClient client = scene.client("client", Duration.ofSeconds(5));
     scene.await(client.put(KEY, VALUE, PutOptions.ttl(Duration.ofSeconds(30))));
     scene.nodes(1, 3).forEach(node -> node.disk().capacity(node.disk().used()));

@@ -74,7 +74,6 @@ final class NoSpaceTest {
       node.restart();
     }
     scene.begin();
-    scene.cluster().awaitLatestLevel();
     scene.await(client.put(KEY, VALUE));
     var map = scene.await(client.admin().query(-1));
     shard = map.shardOf(KEY);

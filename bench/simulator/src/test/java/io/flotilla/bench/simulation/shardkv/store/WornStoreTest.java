@@ -124,7 +124,6 @@ final class WornStoreTest {
 
     Store() {
       cluster.bootstrap();
-      cluster.awaitLatestLevel();
       for (int each = 0; each < cluster.config().shards(); each++) {
         move(each, 1);
       }

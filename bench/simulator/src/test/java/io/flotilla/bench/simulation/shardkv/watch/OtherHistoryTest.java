@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
-import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.mix.ending.DiskRollback;
 import io.flotilla.bench.simulation.mix.ending.ForkSeries;
 import io.flotilla.bench.simulation.mix.ending.ForkedCluster;
@@ -150,22 +148,6 @@ final class OtherHistoryTest {
     site.put(KEY, "second");
     List<KeyChange> changes = site.await(client.watch(ALL.from(start)).thenCompose(Watch::next));
     assertThat(firstValue(changes.get(0).token())).isEqualTo("second");
-  }
-
-  @Test
-  void thereAreNoErasWhileANodeIsOfAnOlderRelease() {
-    SimCluster mixed = new SimCluster(simulation, ClusterConfig.smallest());
-    ClusterNode old = mixed.nodes().get(0);
-    old.configure(config -> config.withFeatureLevel(FeatureLevel.FOURTH));
-    old.process().crash(false);
-    old.restart();
-    mixed.bootstrap();
-    mixed.awaitLevel(FeatureLevel.FOURTH);
-    CompletableFuture<Cut> cut =
-        mixed.operator().put(KEY, "1").thenCompose(done -> mixed.operator().cut());
-
-    assertThat(simulation.runUntil(cut::isDone, 20 * SECOND)).isTrue();
-    assertThat(cut.join().eras()).containsOnly(0);
   }
 
   @Test

@@ -172,7 +172,6 @@ final class PlainWatchTest extends WatchScene {
 
   @Test
   void anyNodeServesAFeedThatResumesFromItsCuts() {
-    scene.cluster().awaitLatestLevel();
     FeedRequest.Builder feed = FeedRequest.newBuilder().setIntervalMs(100);
     FeedResponse first = open(1, "Feed", feed.build(), FeedResponse.parser()).frames.get(0);
     put(KEY, "one");

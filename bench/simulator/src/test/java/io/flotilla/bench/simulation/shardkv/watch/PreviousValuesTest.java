@@ -153,7 +153,6 @@ final class PreviousValuesTest extends WatchScene {
     scene.nodes(1, 6).forEach(node -> node.crash(true));
     IntStream.rangeClosed(1, 6).forEach(scene::restart);
     scene.settle();
-    scene.cluster().awaitLatestLevel();
     return scene.await(client.cut()).token();
   }
 

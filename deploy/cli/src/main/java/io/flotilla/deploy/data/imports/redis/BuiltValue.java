@@ -41,13 +41,11 @@ final class BuiltValue {
 
   private final Rows rows;
 
-  /** An absent value, for a cluster at this feature level. */
-  BuiltValue(int level) {
+  /** An absent value. */
+  BuiltValue() {
     NavigableMap<ByteString, GetResponse> absent = new TreeMap<>(KeyOrder.UNSIGNED);
     absent.put(KEY, GetResponse.getDefaultInstance());
-    rows =
-        new Rows(
-            absent, Map.of(), 0, new KnownPages(NO_PAGES, NO_LIMIT, level, 0), Optional.empty());
+    rows = new Rows(absent, Map.of(), 0, new KnownPages(NO_PAGES, NO_LIMIT, 0), Optional.empty());
   }
 
   /** Runs a command with the words that follow its key. */

@@ -44,7 +44,7 @@ final class DatabaseReader {
   private final Database database;
   private final SourceLink link;
   private final Exclusions exclusions;
-  private final int level;
+
   private final Runnable onPart;
   private final Consumer<List<SourceKey>> onBatch;
   private final List<SourceKey> batch = new ArrayList<>();
@@ -53,13 +53,12 @@ final class DatabaseReader {
   DatabaseReader(
       Database database,
       Exclusions exclusions,
-      int level,
       Runnable onPart,
       Consumer<List<SourceKey>> onBatch) {
     this.database = database;
     this.link = new SourceLink(database.source(), database.number());
     this.exclusions = exclusions;
-    this.level = level;
+
     this.onPart = onPart;
     this.onBatch = onBatch;
   }
@@ -188,7 +187,7 @@ final class DatabaseReader {
     FieldTtls fieldTtls = database.fieldTtls();
     try {
       fieldTtls.requireNone(firstTtls);
-      BuiltValue value = new BuiltValue(level);
+      BuiltValue value = new BuiltValue();
       SourceReply part = firstPart;
       while (reader.add(part, value)) {
         onPart.run();

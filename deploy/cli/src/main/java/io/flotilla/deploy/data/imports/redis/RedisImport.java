@@ -52,7 +52,7 @@ public final class RedisImport {
   private Exclusions exclusions = new Exclusions(List.of());
   private Progress progress;
   private String verb = "";
-  private int level;
+
   private long read;
   private long written;
   private long same;
@@ -77,7 +77,7 @@ public final class RedisImport {
           "%s; nothing was imported; wait until the source is stable, or repair it with 'redis-cli --cluster fix'",
           layout.obstacle().get());
     }
-    level = target.level();
+
     List<SourceServer> servers = survey(source, layout);
     Supplier<SourceChanges> changes =
         () -> new SourceChanges(source, layout, servers, this::hasLostKeys);
@@ -262,8 +262,7 @@ public final class RedisImport {
       for (Database database : databases) {
         scanned.put(
             database,
-            new DatabaseReader(
-                    database, exclusions, level, this::showProgress, step.andThen(this::count))
+            new DatabaseReader(database, exclusions, this::showProgress, step.andThen(this::count))
                 .run());
       }
       excluded = exclusions.takeCount();

@@ -2,7 +2,6 @@ package io.flotilla.deploy.data.imports.redis;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.AdaptiveBatchSize;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
@@ -62,12 +61,6 @@ final class Target {
 
   private LiveWriter newWriter() {
     return new LiveWriter(client, random.nextLong(), System::nanoTime, !overwrites);
-  }
-
-  /** Older nodes do not tell their level, but refuse the collections that they cannot store. */
-  int level() {
-    int level = Await.end(client.reservations().role()).getFeatureLevel();
-    return level == 0 ? FeatureLevel.COLLECTIONS : level;
   }
 
   /** Returns how many of the keys were written. */

@@ -1,0 +1,45 @@
+package io.flotilla.bench.simulation.workload;
+
+import io.flotilla.base.runtime.CallerLoop;
+import io.flotilla.client.FunctionRunner;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Nesting;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A simulated store that has no loop, and so no feeds and locks. Functions run on their caller. */
+public interface LooplessStore extends KeyValueStore {
+  /** What all variants of this store share. */
+  Object identity();
+
+  @Override
+  default FunctionRunner runner() {
+    return FunctionRunner.immediate(
+        identity(),
+        any -> false,
+        Nesting.JOIN,
+        /* hasConsistentReads= */ true,
+        new CallerLoop(),
+        Optional.of(Runnable::run),
+        () -> false,
+        () -> 0);
+  }
+
+  @Override
+  default KeyValueStore withConsistentReads(boolean isOn) {
+    throw new AssertionError("its reads are always consistent");
+  }
+
+  @Override
+  default CompletableFuture<Feed> feed(FeedSpec spec) {
+    throw new AssertionError("it has no loop");
+  }
+
+  @Override
+  default Coordination coordination() {
+    throw new AssertionError("it has no loop");
+  }
+}
