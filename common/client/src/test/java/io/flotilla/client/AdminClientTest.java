@@ -12,7 +12,6 @@ import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.handoff.PendingWork;
-import io.flotilla.v1.ResizeRequest;
 import io.flotilla.v1.StatusResponse;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,28 +66,6 @@ final class AdminClientTest {
 
     answers.forEach(answer -> assertThat(cluster.await(answer)).isCompleted());
     assertThat(network.asked()).hasSize(silent + 1);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "INVALID_ARGUMENT, the controller has no flotilla.v1.Controller/Resize, INVALID_ARGUMENT",
-    "UNIMPLEMENTED, the node does not know this kind of call, UNAVAILABLE"
-  })
-  void requestThatAnOldReleaseLacksAdvisesTheUpgrade(
-      RpcFailure.Code sent, String words, Code code) {
-    FakeCluster cluster = new FakeCluster(1, 1);
-    ClientSeams real = cluster.seams();
-    AdminClient admin =
-        admin(
-            new ClientSeams(real.loop(), new HalfDead(new RpcFailure(sent, words)), real.random()),
-            new Endpoints(List.of("alive:1", "dead:1"), real.random()),
-            FakeCluster.SECOND);
-
-    CompletableFuture<?> resize = cluster.await(admin.resize(ResizeRequest.getDefaultInstance()));
-
-    Throwable failure = catchThrowableOfType(CompletionException.class, resize::join).getCause();
-    assertThat(failure.getMessage()).contains("upgrade all nodes").doesNotContain("flotilla.v1");
-    assertThat(((FlotillaException) failure).code()).isEqualTo(code);
   }
 
   /** The {@code silent} nodes that are asked first never answer. */

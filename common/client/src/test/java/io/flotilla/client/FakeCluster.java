@@ -84,9 +84,6 @@ public final class FakeCluster {
   /** Calls that clients have cancelled. */
   final List<Long> cancelled = new ArrayList<>();
 
-  /** Whether scans support the options added after release 0.1.0. */
-  boolean isNew = true;
-
   /** Value bytes in scan responses. */
   long valueBytesSent;
 
@@ -274,7 +271,7 @@ public final class FakeCluster {
       if (!key.startsWith(request.getPrefix()) || !covered.contains(map.shardOf(key))) {
         continue;
       }
-      if (isNew && !request.getTo().isEmpty() && ORDER.compare(key, request.getTo()) >= 0) {
+      if (!request.getTo().isEmpty() && ORDER.compare(key, request.getTo()) >= 0) {
         break;
       }
       bytes += key.size() + rows.get(key).size();
@@ -284,7 +281,7 @@ public final class FakeCluster {
         break;
       }
       values += rows.get(key).size();
-      boolean isWhole = !isNew || !request.hasValueBytes() || values <= request.getValueBytes();
+      boolean isWhole = !request.hasValueBytes() || values <= request.getValueBytes();
       response.addRows(row(key, isWhole));
     }
     return Outcome.newBuilder().setScan(response).build();

@@ -151,15 +151,6 @@ final class PacingTest {
   }
 
   @Test
-  void olderServersCanCountButGiveNoRowsInTheWrongOrder() {
-    cluster.isNew = false;
-    cluster.rows.putAll(rows(10));
-    assertThat(cluster.await(client.count(Range.all().to("k7"))).join()).isEqualTo(7);
-    assertThat(codeOf(client.scan(Range.all().reverse()))).isEqualTo(Code.UNSUPPORTED);
-    assertThat(codeOf(client.count(Range.all().from("k3")))).isEqualTo(Code.UNSUPPORTED);
-  }
-
-  @Test
   void aShardThatMovesBetweenTwoPagesIsCountedOnce() {
     cluster.rows.putAll(rows(25_000));
     cluster.script =

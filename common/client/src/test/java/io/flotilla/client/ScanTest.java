@@ -138,11 +138,10 @@ final class ScanTest {
     assertThat(scanAll(cluster, text("k"), 100, () -> {})).isEqualTo(keys(cluster, text("k")));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void largeValuesComeWholeAndInOrder(boolean isNew) {
+  @Test
+  void largeValuesComeWholeAndInOrder() {
     FakeCluster cluster = new FakeCluster(1, 3);
-    cluster.isNew = isNew;
+
     long all = 0;
     for (int i = 0; i < 60; i++) {
       ByteString value = ByteString.copyFrom(new byte[i % 3 == 0 ? 1 << 20 : i * 5_000]);
@@ -166,11 +165,7 @@ final class ScanTest {
       token = page.next();
     } while (token.isPresent());
     assertThat(keys).isEqualTo(List.copyOf(cluster.rows.keySet()));
-    if (isNew) {
-      assertThat(cluster.valueBytesSent)
-          .as("what was returned, and little more")
-          .isLessThan(2 * all);
-    }
+    assertThat(cluster.valueBytesSent).as("what was returned, and little more").isLessThan(2 * all);
   }
 
   @Test
@@ -249,11 +244,9 @@ final class ScanTest {
     assertThat(cluster.await(page).join().rows()).hasSize(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void keysBelowABoundAreTheSameFromOldAndNewServers(boolean isNew) {
+  @Test
+  void keysBelowABoundComeWithoutTheirValues() {
     FakeCluster cluster = new FakeCluster(1, 3);
-    cluster.isNew = isNew;
     for (int i = 10; i < 90; i++) {
       cluster.rows.put(text("k" + i), VALUE);
     }
@@ -264,7 +257,7 @@ final class ScanTest {
         .hasSize(3)
         .allMatch(row -> row.getValue().isEmpty() && row.getOmittedBytes() == 1);
     assertThat(page.getMore()).isFalse();
-    assertThat(cluster.valueBytesSent == 0).isEqualTo(isNew);
+    assertThat(cluster.valueBytesSent).isZero();
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.flotilla.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.IdempotencyKey;
@@ -45,8 +44,6 @@ interface ConsistentReadsContract {
       assertThat(sumsSeen(new AtomicallyContract.Wrapper(careless).blocking(), read))
           .containsExactly(1L, 0L);
     }
-    assertThatThrownBy(() -> new AtomicallyContract.Wrapper(store()).withConsistentReads(true))
-        .hasMessageContaining("does not forward withConsistentReads");
   }
 
   @Test

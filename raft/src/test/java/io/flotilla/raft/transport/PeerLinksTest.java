@@ -209,6 +209,7 @@ class PeerLinksTest {
   private void receive(FrameHeader header) {
     FrameWriter writer = new FrameWriter(header);
     writer.add(GROUP, header.from(), header.to(), HEARTBEAT);
+    PeerReleases.mark(writer);
     wire.listener.orElseThrow().onFrame(writer.frame(), () -> {});
     simulation.runFor(1_000_000);
   }

@@ -324,9 +324,19 @@ class ExporterTest {
             new Change.Put(ByteString.copyFromUtf8(value))));
   }
 
+  private static PieceRequest unpacked(PieceRequest piece) {
+    try {
+      return piece.getPacked().isEmpty()
+          ? piece
+          : PieceRequest.parseFrom(PackedPieces.unpack(piece));
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new AssertionError(malformed);
+    }
+  }
+
   private void answerOne() {
     Asked next = asked.remove();
-    KvCommand piece = MoveMessages.piece(next.piece()).orElseThrow();
+    KvCommand piece = MoveMessages.piece(unpacked(next.piece())).orElseThrow();
     KvResult.Received received = (KvResult.Received) destination.apply(piece);
     next.reply()
         .answer(

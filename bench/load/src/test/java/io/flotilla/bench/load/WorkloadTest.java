@@ -4,15 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
-import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.page.Origin;
-import io.flotilla.bench.stats.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,38 +60,26 @@ final class WorkloadTest {
   }
 
   @Test
-  void aResultOfRelease07IsStillABaselineAndItsFieldsAreStillWritten() throws IOException {
-    String released = released();
-    JsonNode result = result(load(B, FIXED));
-
-    Baseline.Change change = baseline(released, load(B, FIXED)).compare(result, 10);
-
-    assertThat(change.verdict()).isEqualTo(Verdict.SLOWER);
-    assertThat(change.baseline()).isEqualTo(new Baseline.Means(1, 2_018.5, 277, 4_686));
-    assertThat(change.warnings()).anyMatch(warning -> warning.startsWith("one baseline cannot"));
-    for (var field : new ObjectMapper().readTree(released).properties()) {
-      assertThat(result.path(field.getKey()).getNodeType())
-          .as(field.getKey())
-          .isEqualTo(field.getValue().getNodeType());
-    }
-  }
-
-  @Test
   void aBaselineOfAnotherWorkloadIsRefused() throws IOException {
     String own = result(load(OWN, RANGE)).toString();
 
     baseline(own, load(OWN, RANGE));
     assertUnfit(
-        released(),
+        result(load(B, FIXED)).toString(),
         load(OWN, FIXED),
         "its load is '--workload b', not '--mix get=80,put=20 --distribution zipfian'");
     assertUnfit(
         own,
         load(B, RANGE),
         "its load is '--mix get=80,put=20 --distribution zipfian', not '--workload b'");
-    assertUnfit(released(), load(Workload.PUT, FIXED), "its --workload is b, not put");
     assertUnfit(
-        released(), load(B, new ValueSizes(128, 256)), "its --value-bytes is 128, not 128-256");
+        result(load(B, FIXED)).toString(),
+        load(Workload.PUT, FIXED),
+        "its --workload is b, not put");
+    assertUnfit(
+        result(load(B, FIXED)).toString(),
+        load(B, new ValueSizes(128, 256)),
+        "its --value-bytes is 128, not 128-256");
     assertUnfit(own, load(OWN, ValueSizes.of(100)), "its --value-bytes is 100-4096, not 100");
     assertUnfit(
         own,
@@ -108,37 +92,12 @@ final class WorkloadTest {
   }
 
   @Test
-  void anEarlierReleaseIsRefusedOnlyWhereItCutItsScansShort() throws IOException {
-    Workload e = Workload.named("e");
-    LoadConfig large = load(e, ValueSizes.of(100 << 10));
-    LoadConfig middling = load(e, ValueSizes.of(6 << 10));
-    String cut = "release 0.8.0 cut scans of such large rows short; save a new baseline";
-
-    baseline(result(large).toString(), large);
-    baseline(earlier(middling).toString(), middling);
-    baseline(earlier(load(B, large.valueSizes())).toString(), load(B, large.valueSizes()));
-    assertUnfit(earlier(large).toString(), large, cut);
-    String manyGroups = "a at b (9 nodes of release 0.8.0, 64 groups, 256 shards)";
-    assertUnfit(earlier(middling).put("cluster", manyGroups).toString(), middling, cut);
-  }
-
-  @Test
-  void anEarlierReleaseIsRefusedOnlyWhereItsInsertsDidOtherWork() throws IOException {
-    LoadConfig d = load(Workload.named("d"), FIXED);
-    LoadConfig few = load(Workload.named("e"), FIXED, 10);
-    String overwrote =
-        "release 0.8.0 overwrote keys instead of inserting them, after its first measurement; save a new baseline";
-    ObjectNode otherPoint = earlier(d).put("concurrency", 8);
-
-    assertThat(baseline(earlier(d) + "\n" + otherPoint, d).compare(result(d), 10).warnings())
-        .anyMatch(warning -> warning.contains("were overwrites if"));
-    baseline(result(d).put("warmup", "steady").toString(), d);
-    assertUnfit(otherPoint + "\n" + earlier(d), d, overwrote);
-    assertUnfit(earlier(d).put("warmup", "steady").toString(), d, overwrote);
+  void aBaselineFromBeforeRelease09IsRefused() {
+    LoadConfig load = load(B, FIXED);
     assertUnfit(
-        earlier(few).toString(),
-        few,
-        "release 0.8.0 filled the last hundred of keys by its inserts, and so scanned more rows; save a new baseline");
+        earlier(load).toString(),
+        load,
+        "release 0.8.0 counted other work as an operation; save a new baseline");
   }
 
   @Test
@@ -155,7 +114,7 @@ final class WorkloadTest {
         .isThrownBy(() -> baseline(partial.toString(), load).requireSameKeys(List.of()))
         .withMessageStartingWith("the work differs, because only in the baseline keys are absent");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> baseline(released(), load).requireSameKeys(absent))
+        .isThrownBy(() -> baseline(result(load).toString(), load).requireSameKeys(absent))
         .withMessageStartingWith("the work differs, because only in this run keys are absent");
     assertUnfit(emptied.toString(), load, "it is not comparable, because reads found no key");
   }
@@ -229,12 +188,6 @@ final class WorkloadTest {
     baseline.read(
         new ByteArrayInputStream(saved.getBytes(StandardCharsets.UTF_8)), FORMAT, List.of(load));
     return baseline;
-  }
-
-  /** Written by {@code bench --save} before workloads could be described. */
-  private static String released() throws IOException {
-    return Resources.toString(
-        Resources.getResource(WorkloadTest.class, "saved-by-0.7.jsonl"), StandardCharsets.UTF_8);
   }
 
   private static ObjectNode earlier(LoadConfig load) {

@@ -41,7 +41,7 @@ final class MeasureTest {
   }
 
   @Test
-  void aRemovedPartNamesWhatReplacesIt() {
+  void anUnknownPartIsRefusedWithTheKnownOnes() {
     PrintStream usual = System.err;
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
@@ -51,7 +51,7 @@ final class MeasureTest {
       System.setErr(usual);
     }
     assertThat(said.toString(StandardCharsets.UTF_8))
-        .contains("there is no part release; use `bench/run millions --previous DIR`");
+        .contains("there is no part release; use one of [start, millions,");
   }
 
   @Test

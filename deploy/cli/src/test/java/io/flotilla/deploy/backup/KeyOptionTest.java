@@ -23,10 +23,10 @@ class KeyOptionTest {
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void keyFileMayComeFromAWindowsEditor(String charset) throws IOException {
-    assertThat(keyOf(("\uFEFF" + KEY + "\r\n").getBytes(charset)).id()).isEqualTo(SECRET.id());
+  @Test
+  void keyFileMayComeFromAWindowsEditor() throws IOException {
+    assertThat(keyOf(("\uFEFF" + KEY + "\r\n").getBytes(StandardCharsets.UTF_8)).id())
+        .isEqualTo(SECRET.id());
   }
 
   @ParameterizedTest

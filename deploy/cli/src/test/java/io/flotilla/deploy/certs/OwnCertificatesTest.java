@@ -10,7 +10,6 @@ import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.cli.CommandResult;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -81,7 +80,7 @@ final class OwnCertificatesTest {
     for (String both :
         List.of(chain + own.key(), "Bag Attributes\n" + own.key() + chain + "# ops")) {
       write(root.pem(), both, both);
-      Files.writeString(files.ca(), root.pem(), StandardCharsets.UTF_16);
+      Files.writeString(files.ca(), "\ufeff" + root.pem().replace("\n", "\r\n"));
       new TlsFiles(files.ca(), files.key(), files.key()).checkForNode(1);
     }
   }
@@ -115,7 +114,7 @@ final class OwnCertificatesTest {
     refused(root.pem(), node.key(), node.pem(), "it holds only PRIVATE KEY");
     refused(root.pem() + node.pem().substring(0, 99), node.pem(), node.key(), "ca.crt is cut off");
     refused(root.pem(), node.pem().replaceFirst("\n.", "\n!"), node.key(), "damaged certificate");
-    refused("MIIB", node.pem(), node.key(), "ca.crt is not a certificate: it is not in PEM");
+    refused("MIIB", node.pem(), node.key(), "ca.crt is not a certificate: it is not PEM");
     refused("", node.pem(), node.key(), "ca.crt is empty");
     String cut = Issuer.pem("EC PRIVATE KEY", new byte[] {0x30, 0x77, 2});
     refused(root.pem(), node.pem(), cut, "tls.key is damaged");

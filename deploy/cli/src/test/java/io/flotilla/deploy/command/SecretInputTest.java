@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +28,9 @@ final class SecretInputTest {
   @ValueSource(strings = {"%s", "%s\n", "%s\r\n", "%s\r", "%s\n\n", "\n%s\r\n\r\n \r\n"})
   void aTextFileGivesThePasswordThatOneTypes(String form) {
     String text = form.replace("%s", PASSWORD);
-    for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      byte[] file = ("\ufeff" + text).getBytes(charset);
-      assertThat(read(file).toStringUtf8()).isEqualTo(PASSWORD);
-      assertThat(readNew(file).toStringUtf8()).isEqualTo(PASSWORD);
-    }
+    byte[] file = ("\ufeff" + text).getBytes(UTF_8);
+    assertThat(read(file).toStringUtf8()).isEqualTo(PASSWORD);
+    assertThat(readNew(file).toStringUtf8()).isEqualTo(PASSWORD);
     assertThat(readNew(text.getBytes(UTF_8)).toStringUtf8()).isEqualTo(PASSWORD);
     assertThat(err.size()).isZero();
   }
@@ -42,7 +39,7 @@ final class SecretInputTest {
   void textThatNobodyCouldTypeIsNoNewPassword() {
     assertThatThrownBy(() -> readNew("# ada\nhunter22\n".getBytes(UTF_8)))
         .hasMessageContaining("several lines");
-    for (String text : List.of("hunter22", "hunter22\r\n")) {
+    for (String text : List.of("hunter22", "hunter22\r\n", "\ufeffhunter22\r\n")) {
       assertThatThrownBy(() -> readNew(text.getBytes(UTF_16LE))).hasMessageContaining("UTF-16");
       assertThatThrownBy(() -> readNew(text.getBytes(UTF_16BE))).hasMessageContaining("UTF-16");
     }

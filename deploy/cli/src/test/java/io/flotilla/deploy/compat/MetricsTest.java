@@ -66,7 +66,6 @@ final class MetricsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "../samples/1/metrics.txt",
         "../monitoring/alerts.yaml",
         "../monitoring/dashboard.json",
         "../../docs/reference/metrics.md",

@@ -167,7 +167,7 @@ final class PlanFileTest {
           drain:          | drian:                | 13: unknown step 'drian'; did you mean 'drain'?
           kill:           | explode:              | 7: unknown step 'explode'; the steps are kill,
           max-pause       | max_pause             | 4: unknown key 'max_pause'; did you mean 'max-pause'?
-          "  - kill"      | "\t- kill"            | 7: found a tab
+          "  - kill"      | "\t- kill"            | 7: not YAML: found a tab
           kill: 1         | kill 1                | 7: a step has a colon
           kill: 1         | kill:                 | 7: 'kill' needs a value
           kill: 1         | kill: db1             | 7: 'kill' takes a node's id

@@ -252,7 +252,7 @@ final class SetupCommandTest {
           [db1, db2, db3]| db1 db2 db3          | must be a list
           prod           | ../prod              | :1: 'cluster' takes
           cluster: prod  | ~~                   | 'cluster' is missing
-          ~backup: ~     | backup=              | found '='
+          ~backup: ~     | backup=              | could not find expected ':'
           backup         | cluster              | duplicate key
           /srv/backups   | backups              | absolute path or s3://
           /srv/backups   | gs://bucket          | absolute path or s3://

@@ -148,12 +148,10 @@ public final class YamlDocument {
           malformed.getProblemMark().getLine() + 1L,
           "not YAML: " + problem(malformed) + advice(malformed));
     } catch (ReaderException control) {
+      String before = whole.substring(0, whole.indexOf(control.getCodePoint()));
       throw new TextException(
-          1,
-          String.format(
-              Locale.ROOT,
-              "the file has the control character U+%04X: save it as UTF-8 text",
-              control.getCodePoint()));
+          CharMatcher.is('\n').countIn(before) + 1L,
+          String.format(Locale.ROOT, "found the control character U+%04X", control.getCodePoint()));
     } catch (YAMLException beyondLimits) {
       throw new TextException(1, "not YAML: " + beyondLimits.getMessage());
     }
@@ -185,7 +183,8 @@ public final class YamlDocument {
       return "found a tab; use spaces";
     }
     if (problem.startsWith("mapping values") || problem.startsWith("expected <block end>")) {
-      return "wrong indentation, or a value that needs quotes around all of it";
+      return "wrong indentation, a key without ': ' here or just above, or a value that needs quotes"
+          + " around all of it";
     }
     if (malformed.getContext() == null || malformed.getContextMark() == null) {
       return problem;

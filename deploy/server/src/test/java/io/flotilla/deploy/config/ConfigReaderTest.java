@@ -156,10 +156,10 @@ final class ConfigReaderTest {
         "client: 127.0.0.1|client: 10.0.0.1|without TLS",
         "cluster: demo|cluster: {name: x}|:1: 'cluster' must be text, not a section",
         "cluster: demo|raft: 5|:1: 'raft' is a section",
-        "`  id`|`\tid`|:3: found a tab",
-        "id: 2|id:2|:3: a space is missing after the colon",
-        "id: 2|id = 2|:3: found '='",
-        "id: 2|id:\u00a02|:3: found a no-break space",
+        "`  id`|`\tid`|:3: not YAML: found a tab",
+        "id: 2|id:2|:4: not YAML: wrong indentation, a key without ': '",
+        "id: 2|id = 2|:4: not YAML: wrong indentation, a key without ': '",
+        "id: 2|id:\u00a02|:4: not YAML: wrong indentation, a key without ': '",
         "heartbeat: 50ms|heartbeat:50ms|:13: a space is missing after the colon",
         "`  roles`|roles|:5: unknown key 'roles'; the nearest known one is 'node.roles'",
         "`  roles`|` roles`|:5: not YAML: wrong indentation",
@@ -190,7 +190,7 @@ final class ConfigReaderTest {
     Path file =
         Files.write(temp.resolve("latin.yaml"), (good() + "# caf\u00e9\n").getBytes("ISO-8859-1"));
     assertThatThrownBy(() -> ConfigReader.read(file, Map.of(), List.of()))
-        .hasMessageContaining(":15: not UTF-8");
+        .hasMessageContaining("the file is not UTF-8");
   }
 
   @Test

@@ -83,14 +83,6 @@ final class CheckupTest {
   }
 
   @Test
-  void whatAnOlderReleaseDoesNotReportIsNoted() {
-    node.clearFitness();
-
-    assertThat(checkup().status()).isEqualTo(Status.OK);
-    assertThat(problems()).singleElement().asString().contains("nodes [1]", "not checked");
-  }
-
-  @Test
   void aFullPortIsNamed() {
     node.setPortFull("the Redis API is full");
 

@@ -64,12 +64,14 @@ final class StandbyComparisonTest {
 
   @Test
   void whatCannotBeComparedGetsNoAdvice() {
-    assertThat(compare("east", 50, 50)).contains("may be ahead", "older release");
+
+    survivor.addCounters(50).addCounters(50);
     assertThat(compare("north", 50, 50)).contains("is not a standby of this one");
   }
 
   @Test
   void aPromotedStandbyIsNamedAsSuchButADetachedOneIsNot() {
+    survivor.addCounters(50).addCounters(50);
     ReservationResponse.Builder open = ReservationResponse.newBuilder();
     open.getLineageBuilder().setPromotions(1);
     assertThat(compare(open.build())).contains("is not a standby of this one");

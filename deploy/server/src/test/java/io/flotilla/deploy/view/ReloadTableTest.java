@@ -28,7 +28,7 @@ final class ReloadTableTest {
         .containsExactly(
             "nodes result setting detail",
             "1,2,1001 unchanged",
-            "3 too old this release needs a restart",
+            "3 refused no such call",
             "4 unknown timed out",
             "5 unreachable no response from db5:7101");
   }

@@ -104,23 +104,6 @@ final class ExpiryGateTest {
   }
 
   @Test
-  void commandsAreNotDatedBelowTheFourthLevel() {
-    operations.execute(
-        Operation.newBuilder()
-            .setIncrement(IncrementRequest.newBuilder().setKey(KEY))
-            .setGroup(1)
-            .setShardCount(1)
-            .build(),
-        loop.nanoTime() + MILLI,
-        outcome -> {});
-
-    assertThat(group.uncommitted())
-        .map(entry -> KvCommandCodec.decode(entry).orElseThrow())
-        .singleElement()
-        .isInstanceOf(KvCommand.Mutate.class);
-  }
-
-  @Test
   void dueKeyGetsNoFurtherLock() {
     assertThat(compare(1).hasVote()).isTrue();
     assertThat(compare(2).hasVote()).isTrue();
@@ -213,7 +196,7 @@ final class ExpiryGateTest {
     group.grantReads();
     simulation.runFor(MILLI);
     assertThat(group.uncommitted())
-        .map(entry -> KvCommandCodec.decode(entry).orElseThrow())
+        .map(entry -> KvCommandCodec.decode(entry).orElseThrow().bare())
         .filteredOn(KvCommand.ReapKey.class::isInstance)
         .as("the two calls share one removal")
         .hasSize(1);

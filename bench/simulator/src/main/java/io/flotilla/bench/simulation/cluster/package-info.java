@@ -17,6 +17,7 @@
  * FailingNetwork                       lets what a node sends fail within its process
  * FramedBatches                        runs the batch streams as frames
  * HealthRounds                         asks the nodes as health and may-stop do
+ * LooplessStore                        what the simulated stores without a loop share
  * Liveness                             waits until the cluster has recovered
  * </pre>
  */

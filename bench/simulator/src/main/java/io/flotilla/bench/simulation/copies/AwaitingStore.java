@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.copies;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.bench.simulation.workload.LooplessStore;
+import io.flotilla.bench.simulation.cluster.LooplessStore;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;

@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.Method;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.bench.simulation.cluster.LooplessStore;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;

@@ -1,4 +1,4 @@
-package io.flotilla.bench.simulation.workload;
+package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.client.FunctionRunner;
