@@ -19,7 +19,6 @@ import java.util.Optional;
  * @param disk how full the sender's disk is
  * @param notes see {@link PeerNotes}
  * @param speed see {@link PeerSpeeds}
- * @param isMarked see {@link PeerReleases}
  */
 public record Frame(
     FrameHeader header,
@@ -27,8 +26,7 @@ public record Frame(
     Stamps stamps,
     DiskReport disk,
     List<ByteString> notes,
-    Optional<SpeedReport> speed,
-    boolean isMarked) {
+    Optional<SpeedReport> speed) {
   /** First bytes of every frame: a name and the format's version. */
   static final int MAGIC = 0x464c5435; // "FLT5"
 
@@ -86,12 +84,10 @@ public record Frame(
       DiskReport disk = DiskReport.ROOM;
       List<ByteString> notes = new ArrayList<>(0);
       Optional<SpeedReport> speed = Optional.empty();
-      boolean isMarked = false;
       while (!in.isAtEnd()) {
         GroupId group = new GroupId(in.readInt32(), in.readInt64());
         Item item = new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in));
         if (item.from() == Stamps.NO_REPLICA) {
-          isMarked |= PeerReleases.isMark(item);
           stamps = stamps.with(item);
           disk = DiskReport.of(item).orElse(disk);
           PeerNotes.of(item).ifPresent(notes::add);
@@ -100,7 +96,7 @@ public record Frame(
           items.add(item);
         }
       }
-      return Optional.of(new Frame(header, items, stamps, disk, notes, speed, isMarked));
+      return Optional.of(new Frame(header, items, stamps, disk, notes, speed));
     } catch (IOException malformed) {
       return Optional.empty();
     }

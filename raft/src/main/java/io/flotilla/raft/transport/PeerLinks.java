@@ -72,7 +72,7 @@ public final class PeerLinks {
       Meter meter,
       RefusalLog refusals) {
     this.self = new FrameHeader(cluster, node.node(), node.store(), 0, 0, 0, 0, promiseNanos);
-    this.life = boot << LIFE_OF_BOOT_BITS;
+    this.life = (boot << LIFE_OF_BOOT_BITS) | PeerReleases.MARK;
     this.wire = wire;
     this.directory = directory;
     this.meter = meter;
@@ -232,7 +232,7 @@ public final class PeerLinks {
       due.forEach(probe -> probe.addTo(frame));
       speeds.ifPresent(carrier -> carrier.addTo(to, frame));
     }
-    PeerReleases.mark(frame);
+
     disk.addTo(frame);
     notes.ifPresent(waiting -> waiting.addTo(to, frame));
     Optional<NodeAddress> peer = directory.find(to);
@@ -261,7 +261,7 @@ public final class PeerLinks {
       return;
     }
     // SAFETY unknown-releases-are-not-heard: a leader would count on a replica that it cannot reach
-    if (!releases.admits(frame.orElseThrow(), header.life() >>> LIFE_OF_BOOT_BITS)) {
+    if (!releases.admits(header, header.life() >>> LIFE_OF_BOOT_BITS)) {
       return;
     }
     Life now = new Life(header.fromStore(), header.life());

@@ -1,7 +1,5 @@
 package io.flotilla.raft.transport;
 
-import io.flotilla.raft.GroupId;
-import io.flotilla.raft.core.message.Message;
 import java.util.TreeMap;
 
 /**
@@ -9,9 +7,10 @@ import java.util.TreeMap;
  * of theirs. Owned by the node's loop.
  *
  * <p>A frame of release 0.9 looks like one of any earlier release, so its sender must be examined
- * after each of its starts. Later releases mark their frames. Until a peer is known to be fit, the
- * messages to it are <i>veiled</i>: the number of the sending replica is inverted. A release that
- * marks its frames reads such a message, and so never waits for an examination. All others skip it.
+ * after each of its starts. Later releases mark their frames, by a bit of the life number that
+ * earlier ones never set. Until a peer is known to be fit, the messages to it are <i>veiled</i>:
+ * the number of the sending replica is inverted. A release that marks its frames reads such a
+ * message, and so never waits for an examination. All others skip it.
  */
 public final class PeerReleases {
   /** Asks a peer for its release. */
@@ -20,9 +19,8 @@ public final class PeerReleases {
     void examine(int node, long store, Runnable onFit);
   }
 
-  private static final int KIND = 8;
-  private static final GroupId NO_GROUP = new GroupId(0, 0);
-  private static final Message MARK = new Message.HeartbeatReply(0, 0);
+  /** No run of a node closes so many replicas. */
+  static final long MARK = 1L << 31;
 
   /** One run of a node. */
   private record Start(long store, long boot) {}
@@ -35,13 +33,13 @@ public final class PeerReleases {
   }
 
   /** Whether the frame's sender is fit. */
-  boolean admits(Frame frame, long boot) {
-    int node = frame.header().from();
-    Start start = new Start(frame.header().fromStore(), boot);
+  boolean admits(FrameHeader header, long boot) {
+    int node = header.from();
+    Start start = new Start(header.fromStore(), boot);
     if (start.equals(fit.get(node))) {
       return true;
     }
-    if (frame.isMarked()) {
+    if ((header.life() & MARK) != 0) {
       fit.put(node, start);
       return true;
     }
@@ -63,14 +61,5 @@ public final class PeerReleases {
   /** The replica that has sent an item. */
   static int senderOf(Frame.Item item) {
     return item.from() < 0 ? ~item.from() : item.from();
-  }
-
-  static void mark(FrameWriter frame) {
-    frame.add(NO_GROUP, Stamps.NO_REPLICA, KIND, MARK);
-  }
-
-  /** Whether an item from replica 0 is the mark. */
-  static boolean isMark(Frame.Item item) {
-    return item.to() == KIND;
   }
 }

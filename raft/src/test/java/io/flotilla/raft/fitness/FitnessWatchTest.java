@@ -66,7 +66,8 @@ class FitnessWatchTest {
       transferTo(2 - change % 2);
       assertThat(lagSeconds(1 + change % 2)).isLessThanOrEqualTo(1);
     }
-    write(15);
+    // The new leader counts from its election until a response has crossed the full link.
+    write((int) Fitness.LAG_MAX.toSeconds() - 2);
 
     assertThat(lagSeconds(3)).isGreaterThan(Fitness.LAG_MAX.toSeconds());
   }

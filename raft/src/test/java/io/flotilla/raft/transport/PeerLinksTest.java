@@ -207,9 +207,19 @@ class PeerLinksTest {
   }
 
   private void receive(FrameHeader header) {
-    FrameWriter writer = new FrameWriter(header);
+    FrameWriter writer =
+        new FrameWriter(
+            new FrameHeader(
+                header.cluster(),
+                header.from(),
+                header.fromStore(),
+                header.life() | PeerReleases.MARK,
+                header.to(),
+                header.toStore(),
+                header.writeDelayMillis(),
+                header.promiseNanos()));
     writer.add(GROUP, header.from(), header.to(), HEARTBEAT);
-    PeerReleases.mark(writer);
+
     wire.listener.orElseThrow().onFrame(writer.frame(), () -> {});
     simulation.runFor(1_000_000);
   }

@@ -1,10 +1,12 @@
 package io.flotilla.shardctrler.service;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.raft.transport.Frame;
 import io.flotilla.raft.transport.LinkProbe;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 
 /**
@@ -13,8 +15,8 @@ import java.util.function.IntConsumer;
  * @param onMessage gets the sender of each frame with a message that such a release would read
  */
 record OldWire(Wire wire, IntConsumer onMessage) implements Wire {
-  /** Group 0 and incarnation 0, from replica 0, and the kind of the mark. */
-  private static final byte[] MARK = {0, 0, 0, 8};
+
+  private static final long MARK = 1L << 31;
 
   @Override
   public void listen(Listener listener) {
@@ -41,20 +43,13 @@ record OldWire(Wire wire, IntConsumer onMessage) implements Wire {
         });
   }
 
-  /** Turns the mark into an item of a kind that nobody knows. */
   @Override
   public boolean send(String address, ByteString frame) {
+    long life = Frame.parse(frame).orElseThrow().header().life();
     byte[] bytes = frame.toByteArray();
-    for (int at = bytes.length - MARK.length; at >= 0; at--) {
-      if (Arrays.equals(bytes, at, at + MARK.length, MARK, 0, MARK.length)) {
-        byte[] changed = bytes.clone();
-        changed[at + MARK.length - 1] = 99;
-        ByteString other = ByteString.copyFrom(changed);
-        if (Frame.parse(other).filter(read -> !read.isMarked()).isPresent()) {
-          return wire.send(address, other);
-        }
-      }
-    }
-    throw new AssertionError("a frame has no mark");
+    int at = Bytes.indexOf(bytes, Longs.toByteArray(Long.reverseBytes(life)));
+    return wire.send(
+        address,
+        ByteString.copyFrom(ByteBuffer.wrap(bytes).putLong(at, Long.reverseBytes(life & ~MARK))));
   }
 }

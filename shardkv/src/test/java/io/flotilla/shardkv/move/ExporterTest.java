@@ -324,19 +324,9 @@ class ExporterTest {
             new Change.Put(ByteString.copyFromUtf8(value))));
   }
 
-  private static PieceRequest unpacked(PieceRequest piece) {
-    try {
-      return piece.getPacked().isEmpty()
-          ? piece
-          : PieceRequest.parseFrom(PackedPieces.unpack(piece));
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError(malformed);
-    }
-  }
-
   private void answerOne() {
     Asked next = asked.remove();
-    KvCommand piece = MoveMessages.piece(unpacked(next.piece())).orElseThrow();
+    KvCommand piece = MoveMessages.piece(next.piece()).orElseThrow();
     KvResult.Received received = (KvResult.Received) destination.apply(piece);
     next.reply()
         .answer(
@@ -375,7 +365,13 @@ class ExporterTest {
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
       try {
-        asked.add(new Asked(PieceRequest.parseFrom(request), reply));
+        PieceRequest piece = PieceRequest.parseFrom(request);
+        asked.add(
+            new Asked(
+                piece.getPacked().isEmpty()
+                    ? piece
+                    : PieceRequest.parseFrom(PackedPieces.unpack(piece)),
+                reply));
       } catch (InvalidProtocolBufferException malformed) {
         throw new AssertionError(malformed);
       }

@@ -18,7 +18,7 @@ final class Checkout {
   static final String FOLDERS = "\\.build|\\.ci|bench|common|deploy|docs|raft|shardctrler|shardkv";
 
   private static final Pattern INCLUDED =
-      Pattern.compile("(" + FOLDERS + ")(/.*)?|README\\.md|CONTRIBUTING\\.md|pom\\.xml");
+      Pattern.compile("(" + FOLDERS + ")(/.*)?|(README|CONTRIBUTING|CHANGELOG)\\.md|pom\\.xml");
   private static final Pattern EXCLUDED = Pattern.compile(".*(/target|\\.png|\\.zip|\\.patch)");
 
   /** Contents by path, relative to the root. */
@@ -26,8 +26,12 @@ final class Checkout {
 
   private Checkout() {}
 
+  /** All but the changelog, which names what is gone. */
   static List<Page> pages() {
-    return FILES.keySet().stream().filter(path -> path.endsWith(".md")).map(Page::of).toList();
+    return FILES.keySet().stream()
+        .filter(path -> path.endsWith(".md") && !path.equals("CHANGELOG.md"))
+        .map(Page::of)
+        .toList();
   }
 
   /** The sources of all classes with this name, which may start with folders. */

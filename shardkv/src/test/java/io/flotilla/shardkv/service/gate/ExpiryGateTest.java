@@ -115,12 +115,9 @@ final class ExpiryGateTest {
   @Test
   void countLeavesOutADueKey() {
     call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
-    Operation.Builder count =
-        Operation.newBuilder()
-            .setScan(ScanRequest.newBuilder().addShards(0).setLimit(9).setCountOnly(true));
-    assertThat(call(count).getScan().getSkipped()).isEqualTo(2);
+    assertThat(count(ScanRequest.newBuilder())).isEqualTo(2);
     millis += 61_000;
-    assertThat(call(count).getScan().getSkipped()).isEqualTo(1);
+    assertThat(count(ScanRequest.newBuilder())).isEqualTo(1);
   }
 
   @Test
