@@ -60,16 +60,16 @@ class FitnessWatchTest {
 
   @Test
   void changesOfLeadersNeitherHideALagNorInventOne() {
-    linkOf(3, 14_000, 0);
+    ThinLink link = linkOf(3, 14_000, 0);
     for (int change = 0; change < 6; change++) {
       write(20);
       transferTo(2 - change % 2);
       assertThat(lagSeconds(1 + change % 2)).isLessThanOrEqualTo(1);
     }
-    // The new leader counts from its election until a response has crossed the full link.
-    write((int) Fitness.LAG_MAX.toSeconds() - 2);
-
-    assertThat(lagSeconds(3)).isGreaterThan(Fitness.LAG_MAX.toSeconds());
+    // The new leader counts from its election until a response has crossed the link.
+    link.rate(FAST);
+    assertThat(simulation.runUntil(() -> lagSeconds(3) > Fitness.LAG_MAX.toSeconds(), 2 * SECOND))
+        .isTrue();
   }
 
   @Test

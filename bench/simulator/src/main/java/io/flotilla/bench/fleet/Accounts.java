@@ -56,7 +56,7 @@ final class Accounts {
             RpcReply.of(
                 response -> {
                   ends.forEach(end -> of(end).callBytes += response.size());
-                  of(caller).fetchedBytes += response.size();
+                  of(caller).fetchedBytes += caller.equals(ends.get(1)) ? 0 : response.size();
                   reply.answer(response);
                 },
                 reply::fail));

@@ -7,7 +7,7 @@ final class Usage {
   /** Of requests and responses, without headers. */
   long callBytes;
 
-  /** Of the responses to its own calls. */
+  /** Of the responses that other processes have sent it. */
   long fetchedBytes;
 
   /** Raft frames sent. */

@@ -55,11 +55,11 @@ final class FleetCostTest {
   }
 
   @Test
-  void aRestartOfAllNodesCostsEachOfThemThreeMaps() {
+  void aRestartOfAllNodesCostsEachOfThemTwoMaps() {
     play(FleetEvent.FULL_RESTART);
 
-    // A node's data role, its own client and its relay each follow the map.
-    assertThat(fleet.accounts.of(fleet.plainNode().name()).fetchedBytes).isLessThan(4 * mapBytes);
+    // A node's relay follows the map, and its own client may ask before the relay has one.
+    assertThat(fleet.accounts.of(fleet.plainNode().name()).fetchedBytes).isLessThan(3 * mapBytes);
   }
 
   @Test
