@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -206,7 +207,8 @@ final class RollingSettingsTest {
     assertThatThrownBy(() -> start(1, settings))
         .hasMessageContaining(way)
         .matches(failure -> !(failure instanceof IOException io && StartFaults.mayPass(io)));
-    running.remove(1).close();
+    // A mistake in the file is refused before there is a server.
+    Optional.ofNullable(running.remove(1)).ifPresent(ServerProcess::close);
   }
 
   private void start(int node, Map<Keys, Object> settings) throws Exception {

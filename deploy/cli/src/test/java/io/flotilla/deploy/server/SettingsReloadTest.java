@@ -166,7 +166,7 @@ final class SettingsReloadTest {
     assertThat(reload.apply(server.socket()).succeeded().out()).contains("unchanged");
     CommandResult withoutSocket = reload.apply(dir.resolve("none"));
     assertThat(withoutSocket.exit()).isEqualTo(3);
-    assertThat(withoutSocket.err()).hasLineCount(1).contains("needs a restart");
+    assertThat(withoutSocket.err()).hasLineCount(1).contains("cannot reach a server");
   }
 
   @Test
