@@ -35,10 +35,11 @@ public final class PeerReleases {
   /** Whether the frame's sender is fit. */
   boolean admits(FrameHeader header, long boot) {
     int node = header.from();
-    Start start = new Start(header.fromStore(), boot);
-    if (start.equals(fit.get(node))) {
+    Start known = fit.get(node);
+    if (known != null && known.store() == header.fromStore() && known.boot() == boot) {
       return true;
     }
+    Start start = new Start(header.fromStore(), boot);
     if ((header.life() & MARK) != 0) {
       fit.put(node, start);
       return true;

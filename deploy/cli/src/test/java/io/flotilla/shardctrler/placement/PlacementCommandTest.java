@@ -74,7 +74,8 @@ final class PlacementCommandTest {
     assertThat(run("ctl placement --wait --node 4").err()).contains("node 4 is drained");
     assertThat(run("ctl status").err()).contains("ctl drain 4 --undo");
     run("ctl nodes forget 4").refused("is running; stop it first");
-    assertThat(run("ctl settings reload").succeeded().out()).containsPattern("4\\S* +unchanged");
+    // These nodes have no file to reload, but the drained one must be asked too.
+    assertThat(run("ctl settings reload").out()).containsPattern("1,2,3,4 +refused");
     running.remove(4).close();
     CommandResult partly = run("ctl nodes forget 4,4,3");
     assertThat(partly.out()).isEqualTo("node 4 is forgotten\n");

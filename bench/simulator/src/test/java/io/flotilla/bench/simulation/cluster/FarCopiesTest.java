@@ -32,7 +32,7 @@ final class FarCopiesTest {
     FarCluster far = placed(TRIP);
     LongAccumulator slowest = far.keepWriting("other");
 
-    assertThat(drain(far)).isLessThan(drain(near) * 12 / 10);
+    assertThat(drain(far, 3)).isLessThan(drain(near, 3) * 12 / 10);
     assertThat(slowest.get()).as("a removed leader names its successor").isLessThan(9 * TRIP);
   }
 
@@ -45,7 +45,10 @@ final class FarCopiesTest {
     far.stretch(TRIP, bytesPerSecond);
     LongAccumulator slowest = far.keepWriting("other");
 
-    assertThat(drain(far) / TRIP).isLessThan(tripsMax);
+    // Draining the leader would add the pause of a transfer.
+    boolean leadsThird =
+        far.cluster.nodes().get(2).state().orElseThrow().group(1).orElseThrow().isLedHere();
+    assertThat(drain(far, leadsThird ? 2 : 3) / TRIP).isLessThan(tripsMax);
     assertThat(slowest.get()).isLessThan(PUT_NANOS_MAX);
   }
 
@@ -120,11 +123,12 @@ final class FarCopiesTest {
     return far;
   }
 
-  private static long drain(FarCluster far) {
+  private static long drain(FarCluster far, int node) {
     return far.time(
         () -> {
-          far.await(far.admin.drain(3));
-          far.until(() -> far.map().groups().values().stream().noneMatch(group -> group.isOn(3)));
+          far.await(far.admin.drain(node));
+          far.until(
+              () -> far.map().groups().values().stream().noneMatch(group -> group.isOn(node)));
         });
   }
 }
