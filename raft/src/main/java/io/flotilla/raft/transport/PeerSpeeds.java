@@ -53,7 +53,7 @@ public final class PeerSpeeds {
     own = next;
   }
 
-  /** The last report of {@code node}; empty if it is silent . */
+  /** The last report of {@code node}; empty if it is silent. */
   public Optional<SpeedReport> of(int node) {
     return fresh(node).map(peer -> peer.report);
   }
