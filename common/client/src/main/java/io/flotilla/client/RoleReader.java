@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads the role of one cluster, with a client that stays there. Owned by the loop. */
@@ -51,16 +52,19 @@ final class RoleReader {
       return;
     }
     isAsking = true;
-    Operation.Builder request = Operation.newBuilder().setRole(RoleRequest.getDefaultInstance());
-    Futures.whenDone(
-        core.seams.loop(),
-        core.keys.call(options, 0, () -> request, Outcome::getRole),
-        (found, failure) -> {
+    Consumer<Optional<ReservationResponse>> report =
+        found -> {
           isAsking = false;
           reports++;
-          role = Optional.ofNullable(found);
+          role = found;
           then.run();
-        });
+        };
+    Operation.Builder request = Operation.newBuilder().setRole(RoleRequest.getDefaultInstance());
+    Futures.continueOn(
+        core.seams.loop(),
+        core.keys.call(options, 0, () -> request, Outcome::getRole),
+        found -> report.accept(Optional.of(found)),
+        failure -> report.accept(Optional.empty()));
   }
 
   /** The result of the last read. If it is present, so is the map. */

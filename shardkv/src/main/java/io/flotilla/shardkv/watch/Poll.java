@@ -84,7 +84,7 @@ final class Poll {
     return version > 0 && (isSameEpoch ? version <= positions[0] : version == positions[0]);
   }
 
-  /** Whether the changes of locks' keys are left out . */
+  /** Whether the changes of locks' keys are left out. */
   boolean omitsLockKeys() {
     return request.getIsPrefix()
         && !request.getWithLockKeys()

@@ -67,7 +67,7 @@ public final class RedisWorkers {
   }
 
   /**
-   * On a healthy cluster . No worker has a timeout now, so a push that wakes nobody stays in its
+   * On a healthy cluster. No worker has a timeout now, so a push that wakes nobody stays in its
    * list.
    */
   public void finish() {
