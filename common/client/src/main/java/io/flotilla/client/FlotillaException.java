@@ -58,7 +58,14 @@ public final class FlotillaException extends RuntimeException {
     /** A codec cannot read a stored key or value. Nothing was changed. */
     UNREADABLE,
     /** The sum of an increment in a transaction is outside its bounds. Nothing was changed. */
-    OUT_OF_BOUNDS
+    OUT_OF_BOUNDS,
+    /** Another row of a table has the same tuple in a unique index. The row was not written. */
+    DUPLICATE,
+    /**
+     * A query needs an index that is not built, or a writer lacks an index that its table has. No
+     * row was changed.
+     */
+    NO_INDEX
   }
 
   private final Code code;
@@ -172,7 +179,7 @@ public final class FlotillaException extends RuntimeException {
 
   /**
    * The whole key whose bounds or conflicts have ended a call of {@code atomically}, or the prefix
-   * of such a range. It is empty for other failures.
+   * of such a range. After DUPLICATE, it is that of the other row. It is empty for other failures.
    */
   public Optional<ByteString> key() {
     return getCause() instanceof FlotillaException cause

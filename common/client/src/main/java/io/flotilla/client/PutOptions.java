@@ -59,6 +59,18 @@ public final class PutOptions {
     return new PutOptions(expiry, OptionalLong.of(expected));
   }
 
+  /** The lifetime alone. */
+  @Internal
+  public PutOptions withoutCondition() {
+    return new PutOptions(expiry, OptionalLong.empty());
+  }
+
+  /** Whether a key with the version {@code current} meets the condition. */
+  @Internal
+  public boolean admits(long current) {
+    return version.orElse(current) == current;
+  }
+
   Expiry expiry() {
     return expiry;
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.client.request.Utf8;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Write;
 import java.time.Instant;
 import java.util.Collection;
@@ -119,7 +120,26 @@ public final class TransactionScope {
 
   /** Reads many keys in one round trip. The result has those that exist, in the same order. */
   public CompletableFuture<Map<ByteString, ByteString>> getAll(Collection<ByteString> all) {
-    return keys.active().readAll(all);
+    return keys.active().readAll(all, (value, version) -> value);
+  }
+
+  /** The same with versions. Keys that this run has written have version 0. */
+  @Internal
+  public CompletableFuture<Map<ByteString, VersionedValue>> getAllVersioned(
+      Collection<ByteString> all) {
+    return keys.active().readAll(all, VersionedValue::new);
+  }
+
+  /** The lifetime of {@code key} after this run's writes. A stored lease has only its id. */
+  @Internal
+  public CompletableFuture<Expiry> lifetime(ByteString key) {
+    return keys.active().lifetime(key);
+  }
+
+  /** Buffers any write. */
+  @Internal
+  public void write(Write write) {
+    keys.active().write(write);
   }
 
   /** The stored version of {@code key}, or 0 if it is absent. This counts as a read of the key. */

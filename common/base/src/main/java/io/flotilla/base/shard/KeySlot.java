@@ -68,7 +68,7 @@ public final class KeySlot {
    * {@code start} with two more bytes, which give the whole the checksum of {@code slot}. Neither
    * is a closing brace, so they make no tag.
    */
-  static ByteString completed(ByteString start, int slot) {
+  public static ByteString completed(ByteString start, int slot) {
     int crc = crc16(start, 0, start.size());
     // Four checksums give the slot, and their corrections differ in both bytes. So two of them fit.
     for (int wanted = slot; ; wanted += SLOTS) {

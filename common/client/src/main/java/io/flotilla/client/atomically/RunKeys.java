@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -243,11 +244,16 @@ public final class RunKeys {
     }
   }
 
-  /** Reads {@code keys} side by side. The result has those that exist, in the same order. */
-  public CompletableFuture<Map<ByteString, ByteString>> readAll(Collection<ByteString> keys) {
+  /**
+   * Reads {@code keys} side by side. The result has those that exist, in the same order.
+   *
+   * @param convert gets the value and the version, which is 0 if this run has written the key
+   */
+  public <T> CompletableFuture<Map<ByteString, T>> readAll(
+      Collection<ByteString> keys, BiFunction<ByteString, Long, T> convert) {
     enter();
     try {
-      Map<ByteString, Supplier<Optional<ByteString>>> values = new LinkedHashMap<>();
+      Map<ByteString, Supplier<Optional<T>>> values = new LinkedHashMap<>();
       Map<ByteString, CompletableFuture<?>> answers = new LinkedHashMap<>();
       for (ByteString key : keys) {
         KeyWrites own = writesOf(key);
@@ -258,7 +264,15 @@ public final class RunKeys {
         if (own.needsStored()) {
           answers.put(key, before);
         }
-        values.put(key, () -> own.after(before.join().map(row -> row.valueOf(key))));
+        values.put(
+            key,
+            () -> {
+              Optional<VersionedValue> found = before.join();
+              long version =
+                  own.writes().isEmpty() ? found.map(VersionedValue::version).orElse(0L) : 0;
+              return own.after(found.map(row -> row.valueOf(key)))
+                  .map(value -> convert.apply(value, version));
+            });
       }
       CompletableFuture<Void> answered =
           CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new));
@@ -271,9 +285,8 @@ public final class RunKeys {
     }
   }
 
-  private static Map<ByteString, ByteString> existing(
-      Map<ByteString, Supplier<Optional<ByteString>>> values) {
-    Map<ByteString, ByteString> found = new LinkedHashMap<>();
+  private static <T> Map<ByteString, T> existing(Map<ByteString, Supplier<Optional<T>>> values) {
+    Map<ByteString, T> found = new LinkedHashMap<>();
     values.forEach((key, value) -> value.get().ifPresent(bytes -> found.put(key, bytes)));
     return found;
   }
@@ -307,6 +320,31 @@ public final class RunKeys {
     } finally {
       leave();
     }
+  }
+
+  /** The lifetime of {@code key} after the earlier writes of this run. */
+  public CompletableFuture<Expiry> lifetime(ByteString key) {
+    enter();
+    try {
+      CompletableFuture<Expiry> lifetime =
+          writesOf(key)
+              .expiry()
+              .map(CompletableFuture::completedFuture)
+              .orElseGet(() -> checked(stored.deadline(key)).thenApply(RunKeys::lifetimeOf));
+      return deliver(lifetime).delivered.thenApply(same -> same).toCompletableFuture();
+    } finally {
+      leave();
+    }
+  }
+
+  private static Expiry lifetimeOf(GetResponse row) {
+    Expiry.Builder lifetime = Expiry.newBuilder();
+    if (row.getLease() != 0) {
+      lifetime.getLeaseBuilder().setId(row.getLease());
+    } else if (row.getExpiresAtMs() != 0) {
+      lifetime.setAtMs(row.getExpiresAtMs());
+    }
+    return lifetime.build();
   }
 
   private static CompletableFuture<Long> deadlineOf(Expiry expiry) {

@@ -89,6 +89,23 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
         store, waits, new KeyspaceLayout<>(below(prefix), keys, values), ttl);
   }
 
+  /**
+   * Opens the table below {@code prefix}, which follows the prefix of this store. This makes no
+   * request. A prefix with a {@code {tag}} keeps the whole table in one shard.
+   *
+   * @param indexes all that the table has or is about to get, if this process writes to it
+   * @throws FlotillaException INVALID_ARGUMENT for a prefix with a brace but no tag, or for two
+   *     indexes with one name
+   */
+  public <L, W> Table<L, W> table(
+      String prefix, Codec<L> keys, Codec<W> values, List<Index<W>> indexes) {
+    TableLayout<L, W> table = new TableLayout<>(below(prefix), keys, values, indexes);
+    return new Table<>(
+        table,
+        new TableSource.OfStore(store, waits),
+        new BlockingStore<>(store, waits, table.rows, ttl));
+  }
+
   @Override
   public <L, W> BlockingStore<L, W> on(BlockingStore<L, W> other) {
     requireOwn(other.store, "store");

@@ -33,6 +33,16 @@ public final class BlockingView<K, V> implements AutoCloseable {
     return new BlockingView<>(view, store.withLayoutOf(other));
   }
 
+  /**
+   * A table as it was at this view's moment.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a table of another client
+   */
+  public <L, W> TableReader<L, W> on(Table<L, W> table) {
+    store.requireOwn(table.store.store(), "table");
+    return new TableReader.InView<>(table.layout, new TableSource.OfView(view, waits));
+  }
+
   /** The moment that this view shows. A watch from its token sees every later change. */
   public Cut cut() {
     return view.cut();

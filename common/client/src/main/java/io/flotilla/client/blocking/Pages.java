@@ -26,10 +26,16 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.layout = layout;
     this.read = read;
-    this.next = Optional.of(layout.range(range));
+    this.next = Optional.of(range);
   }
 
   static <K, V> Stream<Row<K, V>> stream(
+      KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
+    return streamWhole(layout, layout.range(range), read);
+  }
+
+  /** The same for a range of whole keys, which need not be those of the rows. */
+  static <K, V> Stream<Row<K, V>> streamWhole(
       KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
     return StreamSupport.stream(new Pages<>(layout, range, read), false);
   }
@@ -47,10 +53,20 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
       int rows,
       Optional<String> cursor,
       Function<Range, ScanPage> read) {
+    return pageWhole(layout, layout.range(range), rows, cursor, read);
+  }
+
+  /** The same for a range of whole keys, which need not be those of the rows. */
+  static <K, V> Page<K, V> pageWhole(
+      KeyspaceLayout<K, V> layout,
+      Range range,
+      int rows,
+      Optional<String> cursor,
+      Function<Range, ScanPage> read) {
     if (range.rowsMax().isPresent()) {
       throw Requests.invalid("a page has its own number of rows, so its range cannot have first()");
     }
-    Range whole = layout.range(range).pageSize(rows);
+    Range whole = range.pageSize(rows);
     ScanRequest scan = whole.request();
     ScanPage page =
         read.apply(cursor.map(text -> whole.after(PageCursor.read(scan, text))).orElse(whole));

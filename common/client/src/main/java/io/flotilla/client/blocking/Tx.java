@@ -47,6 +47,16 @@ public final class Tx<K, V> implements Keyspace<K, V> {
     return new Tx<>(scope, store.withLayoutOf(other));
   }
 
+  /**
+   * A table in this transaction.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a table of another client
+   */
+  public <L, W> TableTx<L, W> on(Table<L, W> table) {
+    store.requireOwn(table.store.store(), "table");
+    return new TableTx<>(table, scope);
+  }
+
   /** Runs {@code function} as a part of this transaction. If it throws, its writes are dropped. */
   @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {

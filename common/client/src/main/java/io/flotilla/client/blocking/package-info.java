@@ -44,6 +44,11 @@
  * <p>A transaction inside another joins it. A method that takes a {@link Keyspace} accepts both a
  * store and a {@link Tx}.
  *
+ * <h2>Find rows by another field</h2>
+ *
+ * <p>{@link BlockingStore#table} opens a {@link Table}, which keeps each {@link Index} in step with
+ * its rows.
+ *
  * <h2>Follow changes</h2>
  *
  * <p>Poll a {@link BlockingWatch} for each {@link Change}, or give it a listener. {@link

@@ -388,7 +388,14 @@ public final class CommandTree implements Commands {
     String afterEffect = effect.isEmpty() ? "; " : effect + ": ";
     return message
         + switch (refused.code()) {
-          case INVALID_ARGUMENT, RESERVED, INTERRUPTED, UNREADABLE, OUT_OF_BOUNDS -> effect;
+          case INVALID_ARGUMENT,
+              RESERVED,
+              INTERRUPTED,
+              UNREADABLE,
+              OUT_OF_BOUNDS,
+              DUPLICATE,
+              NO_INDEX ->
+              effect;
           case UNAVAILABLE -> "; check --endpoints and that the cluster runs, then try again";
           case UNAUTHENTICATED -> "; check --cert, --user or --token-file";
           case PERMISSION_DENIED -> "; an admin can run 'ctl user grant'";

@@ -1,0 +1,230 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.KeyText;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.Write;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The keys of a table, and the entries of its rows; see docs/formats/tables.md. Pure. */
+final class TableLayout<K, V> {
+  /** With one copy in each of the default shards, no key is hot and a write stays in its shard. */
+  private static final int COPIES = 256;
+
+  /**
+   * An entry outlives its row by this time. Equal deadlines are not enough, because keys are
+   * removed one by one, and each group goes by its own clocks.
+   */
+  private static final long GRACE_MILLIS = 60_000;
+
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+  private static final ByteString ONE = ByteString.copyFrom(new byte[] {1});
+  private static final ByteString OPEN = ByteString.copyFromUtf8("{");
+  private static final ByteString CLOSE = ByteString.copyFromUtf8("}");
+  private static final ByteString PLAIN_OPEN = ByteString.copyFromUtf8("\5{");
+
+  final ByteString prefix;
+  final KeyspaceLayout<K, V> rows;
+  final List<Index<V>> indexes;
+  private final boolean isTagged;
+  private final ByteString definitions;
+
+  TableLayout(ByteString prefix, Codec<K> keys, Codec<V> values, List<Index<V>> indexes) {
+    this.prefix = prefix;
+    this.rows = new KeyspaceLayout<>(below("row/"), keys, values);
+    this.indexes = List.copyOf(indexes);
+    this.isTagged = KeySlot.hasTag(prefix);
+    this.definitions = below("definition/");
+    if (!isTagged && prefix.toStringUtf8().contains("{")) {
+      throw Requests.invalid("the prefix of " + this + " has a '{' that begins no whole {tag}");
+    }
+    if (indexes.stream().map(Index::name).distinct().count() < indexes.size()) {
+      throw Requests.invalid("two indexes of " + this + " have the same name");
+    }
+  }
+
+  void requireDeclared(Index<V> index) {
+    if (!indexes.contains(index)) {
+      throw Requests.invalid(index + " is not one of those with which " + this + " was opened");
+    }
+  }
+
+  boolean declares(TableDefinition.Stored stored) {
+    return indexes.stream()
+        .anyMatch(each -> each.name().equals(stored.name()) && each.isUnique == stored.isUnique());
+  }
+
+  /** The copy of the definition that is nearest to {@code key}. */
+  ByteString copyFor(ByteString key) {
+    return copy(isTagged ? 0 : KeySlot.shard(key, COPIES));
+  }
+
+  /** The copy that whoever changes the definition reads. */
+  ByteString firstCopy() {
+    return copy(0);
+  }
+
+  List<ByteString> copies() {
+    return IntStream.range(0, isTagged ? 1 : COPIES).mapToObj(this::copy).toList();
+  }
+
+  private ByteString copy(int number) {
+    return definitions.concat(tagOfSlot(number * (KeySlot.SLOTS / COPIES)));
+  }
+
+  /** Holds the key of a lease, which a write needs and a read of the row does not tell. */
+  ByteString leaseNote(ByteString row, long lease) {
+    return below("lease/" + lease + "/").concat(KeySlot.tag(row).orElse(ByteString.EMPTY));
+  }
+
+  ByteString entries(String index) {
+    return below("index/" + index + "/");
+  }
+
+  /** The entries of a range of tuples. */
+  Range entries(Index<V> index, Range tuples) {
+    ScanRequest given = tuples.request();
+    ScanRequest.Builder escaped =
+        given.toBuilder()
+            .clearValueBytes()
+            .setPrefix(escaped(given.getPrefix()))
+            .setFrom(escaped(given.getFrom()))
+            .setTo(escaped(given.getTo()))
+            .setAfter(escaped(given.getAfter()));
+    return new KeyspaceLayout<>(entries(index.name()), Codec.TEXT, Codec.TEXT)
+        .range(new Range(escaped.build()));
+  }
+
+  /** The key of the row's entry, if the index has one. Throws if the row cannot be indexed. */
+  Optional<ByteString> entry(Index<V> index, ByteString row, V value) {
+    Optional<ByteString> tuple;
+    try {
+      tuple = index.tupleOf(value).map(Tuple::bytes);
+    } catch (RuntimeException failure) {
+      String what = "the function of " + index + " fails for " + KeyText.quoted(row);
+      throw new FlotillaException(Code.INVALID_ARGUMENT, what + ": " + failure, failure);
+    }
+    Optional<ByteString> entry = tuple.map(bytes -> entryKey(index, row, bytes));
+    if (entry.isPresent() && !KeyLimits.isKey(entry.get())) {
+      throw Requests.invalid(
+          "the entry of "
+              + KeyText.quoted(row)
+              + " in "
+              + index
+              + " has "
+              + entry.get().size()
+              + " bytes, and a key has at most "
+              + KeyLimits.KEY_BYTES_MAX);
+    }
+    return entry;
+  }
+
+  /**
+   * The same for a stored row. One that cannot be indexed is older than the index, and has none.
+   */
+  Optional<ByteString> storedEntry(Index<V> index, ByteString row, Optional<VersionedValue> found) {
+    Optional<V> value = found.map(stored -> rows.valueOf(row, stored.valueOf(row)));
+    try {
+      return value.flatMap(decoded -> entry(index, row, decoded));
+    } catch (FlotillaException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  boolean fits(Index<V> index, ByteString entry, ByteString row, Optional<VersionedValue> found) {
+    return storedEntry(index, row, found).equals(Optional.of(entry));
+  }
+
+  private ByteString entryKey(Index<V> index, ByteString row, ByteString tuple) {
+    if (index.isUnique) {
+      return entries(index.name()).concat(escaped(tuple));
+    }
+    // No part begins with a zero, so a tuple sorts before the longer ones that begin with it.
+    ByteString key = TupleEncoding.write(List.of(row.substring(rows.prefix().size())));
+    ByteString entry = entries(index.name()).concat(escaped(tuple.concat(ZERO).concat(key)));
+    return KeySlot.hasTag(entry)
+        ? entry
+        : entry.concat(KeySlot.tag(row).orElseGet(() -> tagOfSlot(KeySlot.slot(row))));
+  }
+
+  /** Sets the entry of a row that has {@code lifetime}. Throws if it cannot share the lease. */
+  Write put(Index<V> index, ByteString entry, ByteString row, Expiry lifetime) {
+    boolean mayEnd = lifetime.hasTtlMs() || lifetime.hasAtMs() || lifetime.hasLease();
+    ByteString value = (mayEnd ? ONE : ZERO).concat(row.substring(rows.prefix().size()));
+    Write.Builder put = Transaction.put(entry, value).toBuilder();
+    if (!lifetime.getLease().getKey().isEmpty()) {
+      if (!KeySlot.tag(entry).equals(KeySlot.tag(row))) {
+        throw Requests.invalid(
+            KeyText.quoted(row)
+                + " cannot have a lease, because its entry in "
+                + index
+                + " does not have its {tag}");
+      }
+      put.setExpiry(lifetime);
+    } else if (lifetime.hasTtlMs()
+        && lifetime.getTtlMs() < ExpiryLimits.TTL_MILLIS_MAX - GRACE_MILLIS) {
+      put.setExpiry(Expiry.newBuilder().setTtlMs(lifetime.getTtlMs() + GRACE_MILLIS));
+    } else if (lifetime.hasAtMs()
+        && lifetime.getAtMs() < ExpiryLimits.TIME_MILLIS_MAX - GRACE_MILLIS) {
+      put.setExpiry(Expiry.newBuilder().setAtMs(lifetime.getAtMs() + GRACE_MILLIS));
+    }
+    return put.build();
+  }
+
+  /** The row that the value of an entry names. */
+  ByteString rowOf(VersionedValue entry) {
+    ByteString value = entry.storedBytes();
+    return rows.prefix().concat(value.substring(Math.min(1, value.size())));
+  }
+
+  /**
+   * Whether the row of an entry has a lifetime, so that it can end without a write of the table.
+   */
+  static boolean mayOutliveRow(VersionedValue entry) {
+    return !entry.storedBytes().startsWith(ZERO);
+  }
+
+  @Override
+  public String toString() {
+    return "the table " + KeyText.quoted(prefix);
+  }
+
+  private ByteString below(String text) {
+    return prefix.concat(ByteString.copyFromUtf8(text));
+  }
+
+  private static ByteString tagOfSlot(int slot) {
+    return OPEN.concat(KeySlot.completed(ByteString.EMPTY, slot)).concat(CLOSE);
+  }
+
+  /**
+   * Removes each opening brace, which would begin the tag, and keeps order and prefixes. A tag that
+   * is the tuple's first part stays, because it is meant to select the shard.
+   */
+  private static ByteString escaped(ByteString tuple) {
+    boolean isInTag = tuple.startsWith(OPEN) || tuple.startsWith(PLAIN_OPEN);
+    ByteString.Output out = ByteString.newOutput();
+    for (byte each : tuple.toByteArray()) {
+      if (!isInTag && (each == '{' || each == '|')) {
+        out.write('|');
+        out.write(each == '{' ? '0' : '1');
+      } else {
+        out.write(each);
+      }
+      isInTag &= each != '}';
+    }
+    return out.toByteString();
+  }
+}
