@@ -1,62 +1,62 @@
 package io.flotilla.recipes;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.flotilla.client.Transaction.delete;
-import static io.flotilla.client.Transaction.version;
-import static io.flotilla.client.Transaction.when;
-
-import com.google.protobuf.ByteString;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
 import io.flotilla.client.Range;
-import io.flotilla.client.ScanPage;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Index;
+import io.flotilla.client.blocking.Row;
+import io.flotilla.client.blocking.Table;
+import io.flotilla.client.blocking.Tuple;
 import java.time.Duration;
-import java.util.Locale;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
-/** A queue whose jobs return when a worker's claim expires. Each job runs at least once. */
-record JobQueue(KeyValueStore store, String name) {
-  record Claim(ByteString id, String payload, long token) {}
+/** A queue whose jobs are due again when a worker's claim runs out. Each job runs at least once. */
+final class JobQueue {
+  /** A job is a tuple of the time at which it is due, and its payload. */
+  private static final Index<Tuple> BY_DUE = Index.of("due", job -> Tuple.of(job.number(0)));
 
-  void add(String payload) {
-    long number = store.increment(prefix("last"), 1).join();
-    ByteString id = copyFromUtf8(String.format(Locale.ROOT, "%019d", number));
-    store.put(prefix("job").concat(id), copyFromUtf8(payload)).join();
+  private final BlockingStore<String, Long> counters;
+  private final Table<Tuple, Tuple> jobs;
+  private final InstantSource clock;
+
+  record Claim(Tuple id, String payload, long version) {}
+
+  /** The tag keeps the queue in one shard, so that a query asks only one group. */
+  JobQueue(KeyValueStore store, String name, InstantSource clock) {
+    this.counters = store.blocking().typed("{" + name + "}/", Codec.TEXT, Codec.LONG);
+    this.jobs = counters.table("jobs/", Codec.TUPLE, Codec.TUPLE, List.of(BY_DUE));
+    this.clock = clock;
   }
 
-  /** Claims the oldest free job among the first thousand. */
+  void add(String payload, Instant due) {
+    jobs.put(Tuple.of(counters.increment("last", 1)), Tuple.of(due.toEpochMilli(), payload));
+  }
+
+  /** Claims the job that has been due for the longest time. */
   Optional<Claim> claim(Duration ttl) {
-    ByteString jobs = prefix("job");
-    for (ScanPage.Row row :
-        store.scan(Range.prefix(jobs).keysOnly().pageSize(1_000)).join().rows()) {
-      ByteString id = row.key().substring(jobs.size());
-      PutResult claim =
-          store
-              .put(prefix("claim").concat(id), ByteString.EMPTY, PutOptions.ttl(ttl).ifAbsent())
-              .join();
-      // Another worker may have finished the job since the scan.
-      Optional<ByteString> payload =
-          claim.stored() ? store.get(row.key()).join() : Optional.empty();
-      if (payload.isPresent()) {
-        return Optional.of(new Claim(id, payload.get().toStringUtf8(), claim.version()));
+    long now = clock.millis();
+    Range due = BY_DUE.bounds().to(Tuple.of(now + 1)).range().pageSize(16);
+    for (Iterator<Row<Tuple, Tuple>> rows = jobs.find(BY_DUE, due).iterator(); rows.hasNext(); ) {
+      Row<Tuple, Tuple> job = rows.next();
+      String payload = job.value().text(1);
+      Tuple later = Tuple.of(now + ttl.toMillis(), payload);
+      PutResult claim = jobs.put(job.key(), later, PutOptions.forever().ifVersion(job.version()));
+      if (claim.stored()) {
+        return Optional.of(new Claim(job.key(), payload, claim.version()));
       }
     }
     return Optional.empty();
   }
 
-  /** Removes the job. False means that the claim has expired, so the job runs again. */
+  /** Removes the job. False means that another worker has claimed it since. */
   boolean finish(Claim claim) {
-    ByteString claimKey = prefix("claim").concat(claim.id());
-    ByteString jobKey = prefix("job").concat(claim.id());
-    return store
-        .transact(when(version(claimKey, claim.token())).then(delete(claimKey), delete(jobKey)))
-        .join()
-        .succeeded();
-  }
-
-  /** The tag keeps the queue in one shard, where a transaction is one log entry. */
-  private ByteString prefix(String kind) {
-    return copyFromUtf8("{" + name + "}/" + kind + "/");
+    return jobs.deleteIfVersion(claim.id(), claim.version());
   }
 }

@@ -8,6 +8,7 @@ import io.flotilla.client.Range;
 import io.flotilla.testkit.FakeFlotilla;
 import io.flotilla.testkit.FlotillaCluster;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,11 @@ final class RecipesTest {
     void passTime() {
       LockSupport.parkNanos(SHORT.toNanos());
     }
+
+    @Override
+    Instant now() {
+      return Instant.now();
+    }
   }
 
   /** Its clock also allows tests of exact deadlines. */
@@ -53,6 +59,11 @@ final class RecipesTest {
     @Override
     void passTime() {
       advance(SHORT);
+    }
+
+    @Override
+    Instant now() {
+      return ((FakeFlotilla) store).now();
     }
 
     @Test
@@ -83,6 +94,8 @@ final class RecipesTest {
 
     abstract void passTime();
 
+    abstract Instant now();
+
     @Test
     void sessionEndsWhenClosedOrIdle() {
       SessionCache sessions = new SessionCache(store, LONG);
@@ -98,9 +111,11 @@ final class RecipesTest {
 
     @Test
     void eachJobIsFinishedOnceAlsoAfterItsWorkerDies() {
-      JobQueue queue = new JobQueue(store, "mail");
+      JobQueue queue = new JobQueue(store, "mail", this::now);
       List<String> jobs = IntStream.range(0, 12).mapToObj(number -> "job" + number).toList();
-      jobs.forEach(queue::add);
+      queue.add("later", now().plus(LONG));
+      Instant start = now();
+      jobs.forEach(job -> queue.add(job, start));
       JobQueue.Claim abandoned = queue.claim(SHORT).orElseThrow();
       List<String> finished = new CopyOnWriteArrayList<>();
       await(

@@ -100,13 +100,13 @@ final class IndexQuery<K, V> {
     Optional<Stored> before = ready(table.known.get());
     for (int scans = 0; scans < SCANS_MAX; scans++) {
       if (before.isEmpty()) {
-        Optional<TableDefinition> stored = table.definition(copy);
+        Optional<TableDefinition> stored = table.definition();
         if (stored.isEmpty() && !table.source.hasAny(layout.rows.prefix())) {
           range.check();
           return new Step(new ScanPage(List.of(), Optional.empty()), Collections.emptyMap());
         }
         // The table's first write may have come between those two reads.
-        before = ready(stored.or(() -> table.definition(copy)));
+        before = ready(stored.or(table::definition));
       }
       Stored expected = before.orElseThrow(this::notBuilt);
       ScanPage entries = scan.apply(range);
@@ -117,7 +117,7 @@ final class IndexQuery<K, V> {
           .forEach(entry -> keys.add(layout.rowOf(entry)));
       Map<ByteString, VersionedValue> found = table.source.getAll(keys);
       before =
-          ready(Optional.ofNullable(found.get(copy)).map(now -> table.remember(now.valueOf(copy))));
+          ready(Optional.ofNullable(found.get(copy)).map(table::remember).or(table::definition));
       // SAFETY pages-check-the-generation: a drop or a build may have run during the scan
       if (before.equals(Optional.of(expected))) {
         return new Step(entries, found);

@@ -172,7 +172,7 @@ final class IndexUpkeep<K, V> {
   }
 
   private Optional<Stored> stored(TableTx<K, V> tx, String name) {
-    return tx.definition(layout.firstCopy()).flatMap(definition -> definition.find(name));
+    return tx.definition().flatMap(definition -> definition.find(name));
   }
 
   private <T> T inRun(Function<TableTx<K, V>, T> function) {

@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
+import io.flotilla.client.VersionedValue;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -91,9 +92,9 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
     return new IndexQuery<>(this, index).count(layout.entries(index, tuples));
   }
 
-  /** Reads one copy of the definition. */
-  Optional<TableDefinition> definition(ByteString copy) {
-    return source.get(copy).map(found -> remember(found.valueOf(copy)));
+  /** Reads the first copy of the definition, which also stands for each copy that is absent. */
+  Optional<TableDefinition> definition() {
+    return source.get(layout.firstCopy()).map(this::remember);
   }
 
   /**
@@ -102,15 +103,15 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
    * commit, although the look at the rows is not compared.
    */
   TableDefinition storedOrFirst() {
-    return definition(layout.firstCopy())
+    return definition()
         .orElseGet(
             () ->
                 TableDefinition.first(
                     layout.prefix, layout.indexes, !source.hasAny(layout.rows.prefix())));
   }
 
-  TableDefinition remember(ByteString definition) {
-    TableDefinition read = TableDefinition.read(layout.prefix, definition);
+  TableDefinition remember(VersionedValue copy) {
+    TableDefinition read = TableDefinition.read(layout.prefix, copy.storedBytes());
     known.set(Optional.of(read));
     return read;
   }

@@ -64,8 +64,7 @@ public final class TableTx<K, V> extends TableReader<K, V> {
     Optional<VersionedValue> before = Optional.ofNullable(found.get(row));
     Optional<Write> write = decision.apply(before);
     if (write.isPresent()) {
-      Optional<TableDefinition> stored =
-          Optional.ofNullable(found.get(copy)).map(value -> remember(value.valueOf(copy)));
+      Optional<TableDefinition> stored = Optional.ofNullable(found.get(copy)).map(this::remember);
       TableDefinition definition = stored.orElseGet(this::storedOrFirst);
       Expiry asked = write.get().getExpiry();
       Expiry lifetime = asked.hasKeep() ? lifetimes(List.of(row)).get(0) : asked;
@@ -73,7 +72,7 @@ public final class TableTx<K, V> extends TableReader<K, V> {
       List<Move<V>> moves =
           change.moves(definition).stream().map(move -> checked(row, move)).toList();
       if (stored.isEmpty()) {
-        store(definition);
+        setCopy(copy, definition);
       }
       change.writes(moves).forEach(scope::write);
     }
@@ -140,12 +139,19 @@ public final class TableTx<K, V> extends TableReader<K, V> {
   TableDefinition define(UnaryOperator<TableDefinition> change) {
 
     TableDefinition next = change.apply(storedOrFirst());
-    store(next);
+    ByteString bytes = next.bytes();
+    layout.copies().forEach(copy -> scope.put(copy, bytes));
     return next;
   }
 
-  private void store(TableDefinition definition) {
-    ByteString bytes = definition.bytes();
-    layout.copies().forEach(copy -> scope.put(copy, bytes));
+  /**
+   * A write sets only the copy that it needs. Setting all would lock a new table once for each of
+   * the writers that start together.
+   */
+  private void setCopy(ByteString copy, TableDefinition definition) {
+    if (source.get(layout.firstCopy()).isEmpty()) {
+      scope.put(layout.firstCopy(), definition.bytes());
+    }
+    scope.put(copy, definition.bytes());
   }
 }
