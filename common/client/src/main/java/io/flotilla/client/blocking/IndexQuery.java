@@ -96,7 +96,7 @@ final class IndexQuery<K, V> {
   }
 
   private Step step(Range range, Predicate<VersionedValue> needsRow) {
-    ByteString copy = layout.copyFor(range.request().getPrefix());
+
     Optional<Stored> before = ready(table.known.get());
     for (int scans = 0; scans < SCANS_MAX; scans++) {
       if (before.isEmpty()) {
@@ -110,11 +110,14 @@ final class IndexQuery<K, V> {
       }
       Stored expected = before.orElseThrow(this::notBuilt);
       ScanPage entries = scan.apply(range);
-      List<ByteString> keys = new ArrayList<>(List.of(copy));
+      List<ByteString> keys = new ArrayList<>();
       entries.rows().stream()
           .map(ScanPage.Row::value)
           .filter(needsRow)
           .forEach(entry -> keys.add(layout.rowOf(entry)));
+      // The copy beside a row exists, and its group is asked anyway.
+      ByteString copy = layout.copyFor(keys.isEmpty() ? range.request().getPrefix() : keys.get(0));
+      keys.add(copy);
       Map<ByteString, VersionedValue> found = table.source.getAll(keys);
       before =
           ready(Optional.ofNullable(found.get(copy)).map(table::remember).or(table::definition));

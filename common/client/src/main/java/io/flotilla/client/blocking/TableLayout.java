@@ -14,6 +14,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.Write;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -215,16 +216,15 @@ final class TableLayout<K, V> {
    */
   private static ByteString escaped(ByteString tuple) {
     boolean isInTag = tuple.startsWith(OPEN) || tuple.startsWith(PLAIN_OPEN);
-    ByteString.Output out = ByteString.newOutput();
+    ByteBuffer out = ByteBuffer.allocate(2 * tuple.size());
     for (byte each : tuple.toByteArray()) {
       if (!isInTag && (each == '{' || each == '|')) {
-        out.write('|');
-        out.write(each == '{' ? '0' : '1');
+        out.put((byte) '|').put((byte) (each == '{' ? '0' : '1'));
       } else {
-        out.write(each);
+        out.put(each);
       }
       isInTag &= each != '}';
     }
-    return out.toByteString();
+    return ByteString.copyFrom(out.flip());
   }
 }

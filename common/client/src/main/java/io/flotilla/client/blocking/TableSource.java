@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /** Where a table reads its keys: in the store, in a transaction or in a view. */
 interface TableSource {
-  /** The keys that exist. */
+  /** Those of {@code keys} that exist. */
   Map<ByteString, VersionedValue> getAll(List<ByteString> keys);
 
   /** Reads the pages of one scan. */

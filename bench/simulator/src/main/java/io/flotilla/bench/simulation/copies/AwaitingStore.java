@@ -100,6 +100,12 @@ public record AwaitingStore(KeyValueStore store, SimProcess process) implements 
     return new AwaitingStore(store.withDeadline(deadline), process);
   }
 
+  /** Consistent reads also serve a caller that does not need them. */
+  @Override
+  public KeyValueStore withConsistentReads(boolean isOn) {
+    return this;
+  }
+
   @Override
   public void close() {
     store.close();

@@ -48,7 +48,8 @@ public enum Feature {
   ROLLING_SETTINGS(15),
   ZONES(17),
   TYPED_ROWS(20),
-  CLIENT_TROUBLES(20);
+  CLIENT_TROUBLES(20),
+  TABLES(15);
 
   private final int percent;
 

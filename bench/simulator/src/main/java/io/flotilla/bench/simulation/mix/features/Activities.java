@@ -13,6 +13,7 @@ import io.flotilla.bench.simulation.mix.library.Functions;
 import io.flotilla.bench.simulation.mix.library.LockHolders;
 import io.flotilla.bench.simulation.mix.library.MovedLocks;
 import io.flotilla.bench.simulation.mix.library.StarvedHolder;
+import io.flotilla.bench.simulation.mix.library.Tables;
 import io.flotilla.bench.simulation.mix.library.TroubledClient;
 import io.flotilla.bench.simulation.mix.library.WideCalls;
 import io.flotilla.bench.simulation.mix.users.Users;
@@ -64,6 +65,7 @@ public final class Activities {
       case FUNCTIONS -> new Functions(random);
       case CLIENT_TROUBLES -> new TroubledClient(random);
       case APPLICATION -> new Application(random);
+      case TABLES -> new Tables(random);
       case WIDE_CALLS -> new WideCalls(random);
       case COUNTS -> new Counts(random);
       case MOVED_LOCKS -> new MovedLocks(random);

@@ -1,0 +1,158 @@
+package io.flotilla.bench.simulation.mix.library;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.copies.AwaitingStore;
+import io.flotilla.bench.simulation.copies.SimProcess;
+import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Index;
+import io.flotilla.client.blocking.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A deployment that never ends: {@link TableUser writers} of one table use its old or its new code,
+ * while operators build and drop the new indexes, and are killed in the middle.
+ */
+public final class Tables implements Activity {
+  private static final String BUILT = "index built beside writers";
+
+  /** What the seeds must reach. */
+  public static final List<String> SITUATIONS =
+      List.of(BUILT, TableUser.REFUSED, TableUser.DUPLICATE, TableUser.QUERIED, TableUser.EXPIRED);
+
+  private static final int WRITERS = 2;
+  private static final int OPERATORS = 2;
+  private static final int THINK_MILLIS_MAX = 200;
+  private static final int CALM_STEPS = 15;
+
+  /** About the calls of a build, so that it is killed at any of them, or not at all. */
+  private static final int KILL_STEPS_MAX = 120;
+
+  private final RandomGenerator random;
+  private final List<SimProcess> processes = new ArrayList<>();
+  private final List<Index<String>> kept;
+  private boolean isCalm;
+
+  public Tables(RandomGenerator random) {
+    this.random = random;
+    this.kept = random.nextInt(3) == 0 ? TableUser.NAMED : List.of();
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    for (int number = 0; number < WRITERS; number++) {
+      launch(run, "table-writer", (process, store) -> write(run, process, store));
+    }
+    for (int number = 0; number < OPERATORS; number++) {
+      operate(run, Optional.empty());
+    }
+  }
+
+  private void write(Run run, SimProcess process, BlockingStore<String, String> store) {
+    TableUser writer = new TableUser(run, store, process.name(), kept, random);
+    for (int calmSteps = 0; calmSteps < CALM_STEPS; calmSteps += isCalm ? 1 : 0) {
+      process.pause(Duration.ofMillis(isCalm ? 0 : random.nextInt(THINK_MILLIS_MAX)));
+      writer.step();
+    }
+  }
+
+  /** Starts the next operator when the last has ended. A killed process cannot do that itself. */
+  private void operate(Run run, Optional<SimProcess> last) {
+    if (!isCalm) {
+      SimProcess current =
+          last.filter(SimProcess::isRunning)
+              .orElseGet(
+                  () ->
+                      launch(
+                          run, "table-operator", (process, store) -> change(run, process, store)));
+      long nanos = Duration.ofMillis(random.nextInt(15 * THINK_MILLIS_MAX)).toNanos();
+      run.simulation.at(nanos, "an operator of a table", () -> operate(run, Optional.of(current)));
+    }
+  }
+
+  private void change(Run run, SimProcess process, BlockingStore<String, String> store) {
+    Table<String, String> table = newCode(store);
+    Index<String> index = TableUser.ADDED.get(random.nextInt(TableUser.ADDED.size()));
+    process.killAfter(1 + random.nextInt(KILL_STEPS_MAX));
+    try {
+      if (random.nextInt(3) == 0) {
+        TableUser.ADDED.forEach(each -> table.drop(each.name()));
+      } else {
+        table.build(index);
+        run.reached(BUILT, 1);
+      }
+    } catch (FlotillaException failure) {
+      if (failure.code() != Code.NO_INDEX) {
+        Application.requireOfFaults(failure);
+      }
+    }
+  }
+
+  private SimProcess launch(
+      Run run, String role, BiConsumer<SimProcess, BlockingStore<String, String>> work) {
+    SimProcess process = new SimProcess(run.simulation, role + "-" + processes.size());
+    KeyValueStore client = run.cluster.client(process.name(), Duration.ofSeconds(isCalm ? 10 : 3));
+    BlockingStore<String, String> store = new AwaitingStore(client, process).blocking();
+    processes.add(process);
+    process.start(() -> work.accept(process, store), () -> Application.requireSuccess(process));
+    return process;
+  }
+
+  @Override
+  public void finish(Run run) {
+    isCalm = true;
+    run.await("the users of a table have ended", this::haveEnded);
+    launch(run, "table-judge", (process, store) -> verify(process, newCode(store)));
+    run.await("a table is verified", this::haveEnded);
+  }
+
+  /** It builds only the indexes that are unready, because a build would also repair the others. */
+  private static void verify(SimProcess process, Table<String, String> table) {
+    while (true) {
+      try {
+        for (Index<String> index : TableUser.ADDED) {
+          if (TableUser.unlessUnready(() -> table.count(index, Range.all())).isEmpty()) {
+            table.build(index);
+          }
+        }
+        List<String> differences = table.verify();
+        Check.that(differences.isEmpty(), "tables: verify finds %s", differences);
+        return;
+      } catch (FlotillaException failure) {
+        if (failure.code() != Code.NO_INDEX) {
+          Application.requireOfFaults(failure);
+        }
+        process.pause(Duration.ofSeconds(1));
+      }
+    }
+  }
+
+  private Table<String, String> newCode(BlockingStore<String, String> store) {
+    return TableUser.open(store, TableUser.withAdded(kept));
+  }
+
+  private boolean haveEnded() {
+    return processes.stream().noneMatch(SimProcess::isRunning);
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    SITUATIONS.forEach(situation -> run.reached(situation, 0));
+  }
+
+  @Override
+  public void close() {
+    processes.forEach(SimProcess::kill);
+  }
+}
