@@ -46,6 +46,7 @@ abstract class StoreContract
         NestingContract,
         JoiningContract,
         CommitContract,
+        TableContract,
         LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");

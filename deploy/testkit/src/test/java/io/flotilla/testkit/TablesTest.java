@@ -143,6 +143,11 @@ final class TablesTest {
         Code.INVALID_ARGUMENT,
         "unique index 'name' does not have its {tag}",
         () -> named.put("{w}named", "c rome", PutOptions.lease(lease)));
+    Lease untagged = bare.grantLease("plain", HOUR);
+    assertFails(
+        Code.INVALID_ARGUMENT,
+        "needs a {tag}",
+        () -> users.put("plain", "d rome", PutOptions.lease(untagged)));
     store.revoke(lease);
     assertThat(bytes.count(Range.prefix("user/"))).isEqualTo(256);
   }

@@ -97,7 +97,7 @@ final class IndexQuery<K, V> {
 
   private Step step(Range range, Predicate<VersionedValue> needsRow) {
 
-    Optional<Stored> before = ready(table.known.get());
+    Optional<Stored> before = ready(table.guess());
     for (int scans = 0; scans < SCANS_MAX; scans++) {
       if (before.isEmpty()) {
         Optional<TableDefinition> stored = table.definition();

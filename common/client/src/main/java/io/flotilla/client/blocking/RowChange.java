@@ -1,10 +1,13 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -25,6 +28,10 @@ record RowChange<V>(
   List<Move<V>> moves(TableDefinition stored) {
     requireAll(stored);
     ByteString row = write.getKey();
+    if (write.getExpiry().hasLease() && !KeySlot.hasTag(row)) {
+      throw Requests.invalid(
+          KeyText.quoted(row) + " is a row, so it needs a {tag} to have a lease");
+    }
     // Readers see the decoded value, and a codec may round or drop what an index function uses.
     Optional<V> value =
         Optional.of(write).filter(Write::hasPut).map(put -> layout.rows.valueOf(row, put.getPut()));

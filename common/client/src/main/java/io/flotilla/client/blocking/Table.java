@@ -61,7 +61,8 @@ public final class Table<K, V> extends TableReader<K, V> {
    *     too long. Nothing is written then.
    */
   public long put(K key, V value) {
-    return put(key, value, PutOptions.forever()).version();
+    Write put = Transaction.put(layout.rows.key(key), layout.rows.value(value));
+    return write(put.getKey(), any -> Optional.of(put)).version();
   }
 
   /**
@@ -162,14 +163,15 @@ public final class Table<K, V> extends TableReader<K, V> {
 
   private PutResult write(ByteString row, Decision decision) {
     requireNoTransaction();
-    return known
-        .get()
-        .filter(
-            guess ->
-                guess.indexes().stream()
-                    .allMatch(each -> !each.isUnique() && layout.declares(each)))
+    return guess()
+        .filter(this::allowsBlindEntries)
         .flatMap(guess -> writeAtOnce(row, decision, guess))
         .orElseGet(() -> writeInRuns(row, decision));
+  }
+
+  /** A unique entry must be read first. A guess that refuses this writer may be out of date. */
+  private boolean allowsBlindEntries(TableDefinition guess) {
+    return guess.indexes().stream().allMatch(each -> !each.isUnique() && layout.declares(each));
   }
 
   /** One read and one commit. Empty if the write needs more reads, or a compare has failed. */

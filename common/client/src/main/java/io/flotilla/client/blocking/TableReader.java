@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.VersionedValue;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -90,6 +91,10 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
   /** Counts the rows of a query. It scans their entries, and reads only rows with a lifetime. */
   public long count(Index<V> index, Range tuples) {
     return new IndexQuery<>(this, index).count(layout.entries(index, tuples));
+  }
+
+  Optional<TableDefinition> guess() {
+    return Objects.requireNonNull(known.get());
   }
 
   /** Reads the first copy of the definition, which also stands for each copy that is absent. */

@@ -42,7 +42,8 @@ public final class TableTx<K, V> extends TableReader<K, V> {
 
   /** Sets a row without a TTL or lease. It fails as {@link Table#put(Object, Object)} does. */
   public void put(K key, V value) {
-    put(key, value, PutOptions.forever());
+    Write put = Transaction.put(layout.rows.key(key), layout.rows.value(value));
+    write(put.getKey(), any -> Optional.of(put));
   }
 
   /** Sets a row with a lifetime. The options must have no condition. */
