@@ -138,7 +138,6 @@ public final class TableTx<K, V> extends TableReader<K, V> {
    * Changes the definition. It sets all copies in any case, because an import may have mixed them.
    */
   TableDefinition define(UnaryOperator<TableDefinition> change) {
-
     TableDefinition next = change.apply(storedOrFirst());
     ByteString bytes = next.bytes();
     layout.copies().forEach(copy -> scope.put(copy, bytes));
