@@ -163,10 +163,23 @@ public final class Table<K, V> extends TableReader<K, V> {
 
   private PutResult write(ByteString row, Decision decision) {
     requireNoTransaction();
+    if (guess().isEmpty() && definition().isEmpty()) {
+      decision.apply(Optional.empty()).ifPresent(this::createFor);
+    }
     return guess()
         .filter(this::allowsBlindEntries)
         .flatMap(guess -> writeAtOnce(row, decision, guess))
         .orElseGet(() -> writeInRuns(row, decision));
+  }
+
+  /**
+   * Stores the first definition, unless {@code write} is invalid. As a part of each write, this
+   * would line up all writers that start together in transactions across shards.
+   */
+  private void createFor(Write write) {
+    TableDefinition first = storedOrFirst();
+    var unused = new RowChange<>(layout, Optional.empty(), write, write.getExpiry()).moves(first);
+    store.waits().write(() -> store.store().putIfVersion(layout.firstCopy(), first.bytes(), 0));
   }
 
   /** A unique entry must be read first. A guess that refuses this writer may be out of date. */

@@ -66,14 +66,18 @@ public final class TableTx<K, V> extends TableReader<K, V> {
     Optional<Write> write = decision.apply(before);
     if (write.isPresent()) {
       Optional<TableDefinition> stored = Optional.ofNullable(found.get(copy)).map(this::remember);
-      TableDefinition definition = stored.orElseGet(this::storedOrFirst);
+      Optional<TableDefinition> existing = stored.or(this::peekFirst);
+      TableDefinition definition = existing.orElseGet(this::storedOrFirst);
       Expiry asked = write.get().getExpiry();
       Expiry lifetime = asked.hasKeep() ? lifetimes(List.of(row)).get(0) : asked;
       RowChange<V> change = new RowChange<>(layout, before, write.get(), lifetime);
       List<Move<V>> moves =
           change.moves(definition).stream().map(move -> checked(row, move)).toList();
+      if (existing.isEmpty()) {
+        scope.put(layout.firstCopy(), definition.bytes());
+      }
       if (stored.isEmpty()) {
-        setCopy(copy, definition);
+        scope.put(copy, definition.bytes());
       }
       change.writes(moves).forEach(scope::write);
     }
@@ -145,13 +149,12 @@ public final class TableTx<K, V> extends TableReader<K, V> {
   }
 
   /**
-   * A write sets only the copy that it needs. Setting all would lock a new table once for each of
-   * the writers that start together.
+   * The first copy, for a write whose own is absent. Each change of the definition sets all copies,
+   * so the commit need not compare this one, and stays in its shard.
    */
-  private void setCopy(ByteString copy, TableDefinition definition) {
-    if (source.get(layout.firstCopy()).isEmpty()) {
-      scope.put(layout.firstCopy(), definition.bytes());
-    }
-    scope.put(copy, definition.bytes());
+  private Optional<TableDefinition> peekFirst() {
+    return waits
+        .read(() -> scope.peek(layout.firstCopy()))
+        .map(bytes -> TableDefinition.read(layout.prefix, bytes));
   }
 }
