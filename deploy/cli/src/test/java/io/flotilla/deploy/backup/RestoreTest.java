@@ -304,9 +304,7 @@ final class RestoreTest {
     old.run("ctl", "restore", backup, "--replace-all", "--prefix=a/").refused("takes neither");
     old.run("ctl", "restore", backup, "--accept-empty").refused("needs --prefix");
     assertThat(old.run("get", "a/1").out()).isEqualTo("new");
-
-    assertThat(old.run("ctl", "restore", backup, "--force").succeeded().err())
-        .contains("--force is deprecated");
+    old.run("ctl", "restore", backup, "--overwrite").succeeded();
     assertThat(old.run("get", "a/1").out()).isEqualTo("secret");
   }
 

@@ -90,7 +90,10 @@ final class MixedEndpointsTest {
   @Test
   void aDrillKeepsToThePinnedCluster() {
     String drill =
-        "drill manual --seconds 1 --report " + temp + " --endpoints " + staging.endpoint();
+        "drill manual --no-strict --seconds 1 --report "
+            + temp
+            + " --endpoints "
+            + staging.endpoint();
     CommandResult wrong =
         CommandResult.run(Map.of("FLOTILLA_CLUSTER_ID", prodId), new byte[0], drill.split(" "));
     assertThat(wrong.exit()).isEqualTo(3);

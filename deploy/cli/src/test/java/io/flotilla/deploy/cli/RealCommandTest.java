@@ -25,31 +25,10 @@ final class RealCommandTest {
   @TempDir Path temp;
 
   @Test
-  void bytesAreAsTypedInALocaleThatIsNotInstalled() throws Exception {
-    Said said = run(FLOTILLA + "lab \"$(printf 'k\\377\\303\\274')\"");
+  void anArgumentThatIsNotUtf8IsRefused() throws Exception {
+    Said said = run(FLOTILLA + "get \"$(printf 'k\\377')\" --endpoints 127.0.0.1:1");
     assertThat(said.exit()).isEqualTo(2);
-    // In Latin 1 each byte is a character.
-    assertThat(said.text()).contains("\"k\u00ff\u00c3\u00bc\"").hasLineCount(1);
-  }
-
-  @Test
-  void fileIsFoundByTheBytesOfItsName() throws Exception {
-    Said said =
-        run("name=$(printf 'k\\377\\303\\274'); : >\"$name\"; " + FLOTILLA + "check \"$name\"");
-    assertThat(said).isEqualTo(new Said(0, ""));
-  }
-
-  @Test
-  void relativePathWorksInADirectoryWhoseNameIsNotUtf8() throws Exception {
-    String enter = "d=$(printf 'k\\377'); mkdir \"$d\"; cd \"$d\"; : >h; ";
-    assertThat(
-            run(
-                enter
-                    + FLOTILLA.replace("xx_XX", "C")
-                    + "check \"../$d/h\" && "
-                    + FLOTILLA.replace("xx_XX", "C")
-                    + "check h"))
-        .isEqualTo(new Said(0, ""));
+    assertThat(said.text()).contains("an argument is not UTF-8").hasLineCount(1);
   }
 
   @Test

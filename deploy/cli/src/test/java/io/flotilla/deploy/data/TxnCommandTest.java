@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code flotilla txn} on a real node with two groups. In the inputs, ' stands for a JSON quote.
@@ -95,18 +95,19 @@ final class TxnCommandTest {
     txn("{'then':[{'put':'timed','value':'x','ttl':'0s'}]}").refused("TTL");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void readsFilesAsEditorsSaveThem(String encoding) throws IOException {
+  @Test
+  void readsFilesAsEditorsSaveThem() throws IOException {
+    Path file = temp.resolve("my txn.json");
     for (String end : List.of("\n", "\r\n", "\r")) {
-      String text = "\ufeff{|\t'then': [|{'append': '" + encoding + "', 'value': 'ö😀'}|]|}||";
-      Path file =
-          Files.write(
-              temp.resolve("my txn.json"),
-              text.replace("|", end).replace('\'', '"').getBytes(encoding));
-      node.run("txn", file.toString()).succeeded();
+      String text =
+          "\ufeff{|\t'then': [|{'append': 'saved', 'value': 'ö😀'}|]|}||"
+              .replace("|", end)
+              .replace('\'', '"');
+      node.run("txn", Files.writeString(file, text).toString()).succeeded();
+      node.run("txn", Files.writeString(file, text, StandardCharsets.UTF_16LE).toString())
+          .refused("not UTF-8");
     }
-    assertThat(node.run("get", encoding).out().strip()).isEqualTo("ö😀".repeat(3));
+    assertThat(node.run("get", "saved").out().strip()).isEqualTo("ö😀".repeat(3));
   }
 
   @ParameterizedTest

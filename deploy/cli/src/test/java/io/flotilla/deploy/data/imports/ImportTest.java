@@ -219,14 +219,14 @@ final class ImportTest {
   }
 
   @Test
-  void compressedFileIsNamedAsSuch() throws IOException {
+  void compressedFileIsRefused() throws IOException {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
       out.write(JSONL.getBytes(UTF_8));
     }
     Path file = Files.write(temp.resolve("rows.jsonl.gz"), packed.toByteArray());
-    node.run("import", file.toString()).refused("is compressed (gzip)", "zcat");
-    node.run("check", file.toString()).refused("is compressed (gzip)", "zcat");
+    node.run("import", file.toString()).refused("not UTF-8");
+    node.run("check", file.toString()).refused("not UTF-8");
   }
 
   @Test

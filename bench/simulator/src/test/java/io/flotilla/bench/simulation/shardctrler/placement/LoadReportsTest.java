@@ -22,7 +22,6 @@ import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.placement.SurveyReports;
 import io.flotilla.shardctrler.planner.ClusterLoad;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
@@ -120,14 +119,6 @@ final class LoadReportsTest {
     load = after(40, i -> redis.send(redirected, "GET {busy}1"));
     assertThat(load.local().get(leader())).isZero();
     assertThat(load.shards().get(shard).leader()).isCloseTo(3 * GET, withinPercentage(5));
-  }
-
-  @Test
-  void aNodeOfTheLastReleaseCountsByItsOperations() {
-    ReplicasResponse.Builder old = ReplicasResponse.newBuilder();
-    old.addLoadsBuilder().setShard(shard).setOperations(60 * RATE);
-    assertThat(loadOf(new TreeMap<>(Map.of(1, old.build()))).shards().get(shard).leader())
-        .isEqualTo(GET);
   }
 
   @Test

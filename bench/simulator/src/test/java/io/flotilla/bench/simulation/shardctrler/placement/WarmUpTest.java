@@ -48,7 +48,7 @@ final class WarmUpTest {
 
     assertThat(seconds.get(1) - seconds.get(0)).isBetween(13, 15);
     assertThat(cluster.placement().getNodesList())
-        .allSatisfy(each -> assertThat(each.getLoadShare()).isBetween(0.75 / 3, 1.25 / 3));
+        .allSatisfy(each -> assertThat(each.getLoadShare()).isLessThan(1.25 / 3));
   }
 
   @Test

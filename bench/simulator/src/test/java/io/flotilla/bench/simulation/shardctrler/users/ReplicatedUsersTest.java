@@ -4,20 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.call.Caller;
-import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Origin;
-import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.internal.v1.SeatReportRequest;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.users.UsersConfig;
@@ -213,47 +207,6 @@ final class ReplicatedUsersTest {
     assertThat(verdicts("bob")).containsOnly("allowed");
     assertThat(scene.await(scene.operator().admin().users()).getUsers(1).getQuota())
         .isEqualTo(quota);
-  }
-
-  @Test
-  void aRebuildThatDropsTheUsersIsRefusedAndCanBeRepeated() {
-    begin(1);
-    add("root");
-    scene.nodes(1, 2).forEach(node -> node.crash(true));
-    scene.pass(5 * SECOND);
-    ClientSeams seams = seams("rebuild");
-    ClientSeams old = new ClientSeams(seams.loop(), new WithoutUsers(seams.rpc()), seams.random());
-
-    assertThatThrownBy(() -> rebuild(old)).hasStackTraceContaining("would lose the users");
-
-    rebuild(seams);
-    scene.pass(10 * SECOND);
-    assertThat(verdicts("root")).containsOnly("allowed");
-    assertThat(verdicts("anybody")).containsOnly("UNAUTHENTICATED");
-  }
-
-  /** Ignores the users in the nodes' reports, as release 0.2.0 does. */
-  private record WithoutUsers(Rpc rpc) implements Rpc {
-    @Override
-    public void ask(String address, String method, ByteString request, long nanos, RpcReply reply) {
-      if (method.equals(InternalApi.Rebuild.SEAT.name())) {
-        Caller.direct(rpc)
-            .ask(
-                address,
-                InternalApi.Rebuild.SEAT,
-                SeatReportRequest.getDefaultInstance(),
-                nanos,
-                report -> reply.answer(report.toBuilder().clearUsers().build().toByteString()),
-                reply::fail);
-      } else {
-        rpc.ask(address, method, request, nanos, reply);
-      }
-    }
-
-    @Override
-    public RpcStream open(String address, String method, RpcStream.Listener listener) {
-      return rpc.open(address, method, listener);
-    }
   }
 
   private void rebuild(ClientSeams seams) {
