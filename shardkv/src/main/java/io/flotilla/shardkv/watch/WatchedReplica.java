@@ -232,6 +232,11 @@ final class WatchedReplica implements KeyListener {
   private void turnToEntry() {
     // While an entry is applied, the applied index stays at an earlier one and so identifies it.
     if (lastApplied != group.machine().applied().index()) {
+      if (previousBytes > 0) {
+        // Small entries can keep large values, and those of a whole step could exceed the history.
+        disk.ifPresent(DiskHistory::applied);
+      }
+
       lastApplied = group.machine().applied().index();
       shardsOfEntry.clear();
       previousBytes = 0;

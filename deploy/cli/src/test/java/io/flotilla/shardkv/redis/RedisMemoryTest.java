@@ -180,7 +180,9 @@ final class RedisMemoryTest {
     }
     exec.add(Request.of("EXEC"));
     List<Form> fitting = new ArrayList<>();
-    if (ask(exec).get(exec.size() - 1) instanceof Reply.Array replies) {
+    // WATCH is not queued, and does not abort the transaction either.
+    if (ask(exec).get(exec.size() - 1) instanceof Reply.Array replies
+        && replies.items().size() == exec.size() - 2) {
       IntStream.range(0, TRIALS)
           .filter(i -> !(replies.items().get(places.get(i)) instanceof Reply.Failure))
           .forEach(i -> fitting.add(tried.get(i)));
