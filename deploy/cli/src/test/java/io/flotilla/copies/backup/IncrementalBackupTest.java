@@ -118,7 +118,8 @@ final class IncrementalBackupTest {
         IntStream.range(0, 60_000)
             .mapToObj(i -> "{b}" + Integer.toString(i, 36) + "\t\n")
             .collect(Collectors.joining());
-    node.run(rows.getBytes(StandardCharsets.UTF_8), "import", "--format", "tsv", "-").succeeded();
+    node.run(rows.getBytes(StandardCharsets.UTF_8), "import", "--no-header", "--format", "tsv", "-")
+        .succeeded();
     try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
       assertThat(firstShard(client, 0).hasMore()).isTrue();
     }

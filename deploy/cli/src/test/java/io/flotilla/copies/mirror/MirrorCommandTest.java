@@ -116,7 +116,9 @@ final class MirrorCommandTest {
       assertThat(run(successor, "ctl promote --dry-run" + from).succeeded().out())
           .contains("lacks 1 write of the primary");
       // Without --from, it lacks the CA of the primary.
-      assertThat(run(successor, "ctl promote").succeeded().err()).contains("later writes are lost");
+      assertThat(run(successor, "ctl promote").err()).contains("--from-*", "--accept-loss");
+      assertThat(run(successor, "ctl promote --accept-loss").succeeded().err())
+          .contains("later writes are lost");
       assertThat(run(successor, "ctl promote" + from).err())
           .contains("takes no writes", "--lost-writes");
       assertThat(run(successor, "ctl promote" + from).err()).contains("--lost-writes");
