@@ -149,7 +149,7 @@ final class ClientCore {
             runs,
             config.nesting(),
             parts);
-    this.keys = new KeyCalls(seams, admission, flushes, transactions, inbox, clustersLeft::get);
+    this.keys = new KeyCalls(seams, admission, flushes, inbox, clustersLeft::get);
     watch.onUndone(router::forget);
     watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);

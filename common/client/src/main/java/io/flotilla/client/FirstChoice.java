@@ -218,7 +218,7 @@ final class FirstChoice {
     }
     List<String> others = new ArrayList<>(discovery.endpoints());
     others.removeAll(discovery.endpointsOf(home()));
-    others.removeAll(Set.copyOf(chooser.nodes()));
+    others.removeAll(chooser.nodes());
     return others;
   }
 

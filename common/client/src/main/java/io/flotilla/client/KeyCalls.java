@@ -22,7 +22,6 @@ final class KeyCalls {
   private final ClientSeams seams;
   private final CallAdmission admission;
   private final Flushes flushes;
-  private final TransactionCalls transactions;
   private final Inbox<PendingCall> inbox;
   private final IntSupplier clustersLeft;
   private final AtomicLong rangeDeletes = new AtomicLong();
@@ -31,13 +30,11 @@ final class KeyCalls {
       ClientSeams seams,
       CallAdmission admission,
       Flushes flushes,
-      TransactionCalls transactions,
       Inbox<PendingCall> inbox,
       IntSupplier clustersLeft) {
     this.seams = seams;
     this.admission = admission;
     this.flushes = flushes;
-    this.transactions = transactions;
     this.inbox = inbox;
     this.clustersLeft = clustersLeft;
   }
