@@ -103,6 +103,21 @@ final class TablesTest {
   }
 
   @Test
+  void aPageOfLargeRowsEndsEarlyAndTheNextGoesOn() {
+    String large = "x rome " + "v".repeat(1 << 18);
+    for (int i = 100; i < 200; i++) {
+      users.put("" + i, large, PutOptions.ttl(HOUR));
+    }
+
+    Page<String, String> first = users.page(BY_CITY, Range.all(), 300);
+    Page<String, String> last = users.page(BY_CITY, Range.all(), 300, first.next().orElseThrow());
+    assertThat(first.rows()).hasSize(64);
+    assertThat(keys(last.rows().stream())).startsWith("164").hasSize(36);
+    assertThat(users.find(BY_CITY, Range.all().first(70)).count()).isEqualTo(70);
+    assertThat(users.count(BY_CITY, Range.all())).isEqualTo(100);
+  }
+
+  @Test
   void conditionalWritesCompareTheVersionOfTheRow() {
     long version = users.put("1", "ada rome");
 

@@ -20,9 +20,6 @@ import java.util.function.Consumer;
 final class IndexCheck<K, V> {
   private static final int DIFFERENCES_MAX = 100;
 
-  /** Each entry of a page costs a read of its row, which may have 1 MiB. */
-  private static final int PAGE_KEYS = 256;
-
   private final TableReader<K, V> table;
   private final TableLayout<K, V> layout;
   private final TableSource.OfView view;
@@ -100,7 +97,8 @@ final class IndexCheck<K, V> {
 
   private void forEachPage(ByteString prefix, Consumer<List<KeyValue>> check) {
     ScanRequest.Builder next =
-        Range.prefix(prefix).pageSize(PAGE_KEYS).request().toBuilder().setWithoutToken(true);
+        Range.prefix(prefix).pageSize(TableSource.ROWS_MAX).request().toBuilder()
+            .setWithoutToken(true);
     while (differences.size() < DIFFERENCES_MAX) {
       ScanResponse page = view.waits().read(() -> view.view().scan(next.build()));
       check.accept(page.getRowsList());

@@ -27,6 +27,9 @@ final class IndexQuery<K, V> {
   /** The least entries to scan for the rest of a page, because many in a row may have expired. */
   private static final int REFILL_ENTRIES = 64;
 
+  /** A page ends with the row that reaches this size, unless it is for {@link Range#first}. */
+  private static final int PAGE_BYTES = 16 << 20;
+
   /** Each further scan of a page needs a whole drop and build during the one before. */
   private static final int SCANS_MAX = 4;
 
@@ -35,8 +38,52 @@ final class IndexQuery<K, V> {
   private final Index<V> index;
   private final Function<Range, ScanPage> scan;
 
-  /** A page of entries, and the rows that were read for it. */
-  private record Step(ScanPage entries, Map<ByteString, VersionedValue> rows) {}
+  /** A page of entries. It holds the rows of only a few at a time, because they may be large. */
+  private final class Step {
+    final ScanPage entries;
+    private final Predicate<VersionedValue> needsRow;
+    private Map<ByteString, VersionedValue> rows = Collections.emptyMap();
+    private int read;
+
+    Step(ScanPage entries, Predicate<VersionedValue> needsRow) {
+      this.entries = entries;
+      this.needsRow = needsRow;
+    }
+
+    /** The row that an entry stands for now. Ask in the order of the entries. */
+    Optional<ScanPage.Row> rowOf(int position) {
+      if (position >= read) {
+        rows = table.source.getAll(nextKeys());
+      }
+      ScanPage.Row entry = entries.rows().get(position);
+      ByteString row = layout.rowOf(entry.value());
+      Optional<VersionedValue> found = Optional.ofNullable(rows.get(row));
+      return found
+          .filter(any -> layout.fits(index, entry.key(), row, found))
+          .map(value -> new ScanPage.Row(row, value));
+    }
+
+    /** Reads the first rows, and with them the definition. */
+    Optional<TableDefinition> begin(ByteString prefix) {
+      List<ByteString> keys = nextKeys();
+      // The copy beside a row exists, and its group is asked anyway.
+      ByteString copy = layout.copyFor(keys.isEmpty() ? prefix : keys.get(0));
+      keys.add(copy);
+      rows = table.source.getAll(keys);
+      return Optional.ofNullable(rows.get(copy)).map(table::remember).or(table::definition);
+    }
+
+    private List<ByteString> nextKeys() {
+      List<ByteString> keys = new ArrayList<>();
+      while (read < entries.rows().size() && keys.size() < TableSource.ROWS_MAX) {
+        VersionedValue entry = entries.rows().get(read++).value();
+        if (needsRow.test(entry)) {
+          keys.add(layout.rowOf(entry));
+        }
+      }
+      return keys;
+    }
+  }
 
   IndexQuery(TableReader<K, V> table, Index<V> index) {
     table.layout.requireDeclared(index);
@@ -50,13 +97,16 @@ final class IndexQuery<K, V> {
   ScanPage page(Range range) {
     int wanted = range.request().getLimit();
     List<ScanPage.Row> rows = new ArrayList<>();
+    long bytes = 0;
     Range next = new Range(range.request().toBuilder().clearLimitBytes().build());
     while (true) {
       Step step = step(next, any -> true);
       List<ScanPage.Row> entries = step.entries.rows();
       for (int i = 0; i < entries.size(); i++) {
-        rowOf(entries.get(i), step).ifPresent(rows::add);
-        if (rows.size() == wanted) {
+        Optional<ScanPage.Row> row = step.rowOf(i);
+        row.ifPresent(rows::add);
+        bytes += row.map(found -> found.value().storedBytes().size()).orElse(0);
+        if (rows.size() == wanted || (bytes >= PAGE_BYTES && range.rowsMax().isEmpty())) {
           boolean hasMore = i + 1 < entries.size() || step.entries.next().isPresent();
           Optional<ByteString> last = Optional.of(entries.get(i).key());
           return new ScanPage(rows, last.filter(any -> hasMore && range.rowsMax().isEmpty()));
@@ -78,21 +128,14 @@ final class IndexQuery<K, V> {
     long count = 0;
     for (Optional<Range> next = Optional.of(range); next.isPresent(); ) {
       Step step = step(next.get(), TableLayout::mayOutliveRow);
-      for (ScanPage.Row entry : step.entries.rows()) {
+      List<ScanPage.Row> entries = step.entries.rows();
+      for (int i = 0; i < entries.size(); i++) {
         count +=
-            !TableLayout.mayOutliveRow(entry.value()) || rowOf(entry, step).isPresent() ? 1 : 0;
+            !TableLayout.mayOutliveRow(entries.get(i).value()) || step.rowOf(i).isPresent() ? 1 : 0;
       }
       next = step.entries.next().map(range::after);
     }
     return count;
-  }
-
-  private Optional<ScanPage.Row> rowOf(ScanPage.Row entry, Step step) {
-    ByteString row = layout.rowOf(entry.value());
-    Optional<VersionedValue> found = Optional.ofNullable(step.rows.get(row));
-    return found
-        .filter(any -> layout.fits(index, entry.key(), row, found))
-        .map(value -> new ScanPage.Row(row, value));
   }
 
   private Step step(Range range, Predicate<VersionedValue> needsRow) {
@@ -103,27 +146,17 @@ final class IndexQuery<K, V> {
         Optional<TableDefinition> stored = table.definition();
         if (stored.isEmpty() && !table.source.hasAny(layout.rows.prefix())) {
           range.check();
-          return new Step(new ScanPage(List.of(), Optional.empty()), Collections.emptyMap());
+          return new Step(new ScanPage(List.of(), Optional.empty()), needsRow);
         }
         // The table's first write may have come between those two reads.
         before = ready(stored.or(table::definition));
       }
       Stored expected = before.orElseThrow(this::notBuilt);
-      ScanPage entries = scan.apply(range);
-      List<ByteString> keys = new ArrayList<>();
-      entries.rows().stream()
-          .map(ScanPage.Row::value)
-          .filter(needsRow)
-          .forEach(entry -> keys.add(layout.rowOf(entry)));
-      // The copy beside a row exists, and its group is asked anyway.
-      ByteString copy = layout.copyFor(keys.isEmpty() ? range.request().getPrefix() : keys.get(0));
-      keys.add(copy);
-      Map<ByteString, VersionedValue> found = table.source.getAll(keys);
-      before =
-          ready(Optional.ofNullable(found.get(copy)).map(table::remember).or(table::definition));
+      Step step = new Step(scan.apply(range), needsRow);
+      before = ready(step.begin(range.request().getPrefix()));
       // SAFETY pages-check-the-generation: a drop or a build may have run during the scan
       if (before.equals(Optional.of(expected))) {
-        return new Step(entries, found);
+        return step;
       }
     }
     throw new FlotillaException(Code.BUSY, index + " of " + layout + " keeps being built anew");

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
  * @param <V> the type of the values
  */
 public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView {
-  /** Each entry of a page costs a read of its row, also if the caller stops at the first. */
-  private static final int STREAM_PAGE_ROWS = 100;
-
   final TableLayout<K, V> layout;
   final TableSource source;
 
@@ -60,7 +57,7 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
 
   /** The rows whose tuple begins with the parts of {@code start}. */
   public Stream<Row<K, V>> find(Index<V> index, Tuple start) {
-    return find(index, Range.prefix(start.bytes()).pageSize(STREAM_PAGE_ROWS));
+    return find(index, Range.prefix(start.bytes()).pageSize(TableSource.ROWS_MAX));
   }
 
   /** The rows whose tuple is in a range of {@link Index#bounds}, or in {@link Range#all}. */
@@ -69,7 +66,7 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
         layout.rows, layout.entries(index, tuples), new IndexQuery<>(this, index)::page);
   }
 
-  /** The first 1 to 10,000 of those rows. A page is full unless it is the last. */
+  /** The first 1 to 10,000 of those rows. A page is full unless it is the last, or has 16 MiB. */
   public Page<K, V> page(Index<V> index, Range tuples, int rows) {
     return page(index, tuples, rows, Optional.empty());
   }

@@ -19,6 +19,9 @@ import java.util.function.Function;
 
 /** Where a table reads its keys: in the store, in a transaction or in a view. */
 interface TableSource {
+  /** The rows to read at once. Their size is unknown before, and each may have 1 MiB. */
+  int ROWS_MAX = 64;
+
   /** Those of {@code keys} that exist. */
   Map<ByteString, VersionedValue> getAll(List<ByteString> keys);
 
@@ -70,9 +73,6 @@ interface TableSource {
   }
 
   record OfView(View view, Waits waits) implements TableSource {
-    /** Each answer may have 1 MiB. */
-    private static final int READS_MAX = 64;
-
     @Override
     public Map<ByteString, VersionedValue> getAll(List<ByteString> keys) {
       Map<ByteString, VersionedValue> found = new LinkedHashMap<>();
@@ -83,7 +83,7 @@ interface TableSource {
 
     Map<ByteString, GetResponse> responses(List<ByteString> keys) {
       Map<ByteString, GetResponse> all = new LinkedHashMap<>();
-      for (List<ByteString> some : Lists.partition(keys, READS_MAX)) {
+      for (List<ByteString> some : Lists.partition(keys, ROWS_MAX)) {
         List<GetResponse> answers =
             waits.read(() -> Futures.all(some.stream().map(view::getResponse).toList()));
         for (int i = 0; i < some.size(); i++) {
