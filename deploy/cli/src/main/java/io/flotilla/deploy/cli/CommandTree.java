@@ -336,6 +336,7 @@ public final class CommandTree implements Commands {
     return Arrays.stream(arguments)
         .takeWhile(each -> !each.equals("--"))
         .filter(each -> each.length() > 1 && each.startsWith("-"))
+        .filter(each -> failure instanceof MissingParameterException || !each.matches("--[a-z].*"))
         .filter(each -> !command.optionsMap().containsKey(each.split("=", 2)[0]))
         .findFirst()
         .map(CommandTree::withoutValue);

@@ -97,6 +97,9 @@ final class AllCommandsTest {
   @Test
   void theRefusalSaysHowToGiveSuchAValue() {
     run("put k -hello").refused("'-hello' was taken for an option: write -- before it");
+    assertThat(run("ctl restore backup --force").err())
+        .contains("Unknown option")
+        .doesNotContain("write --");
   }
 
   @ParameterizedTest
