@@ -18,7 +18,8 @@ import java.util.Set;
  *
  * <ul>
  *   <li>Half of the budget may be held for a whole {@link #sweep} interval. A burst to a caller
- *       that reads drains sooner.
+ *       that reads drains sooner. The work of running calls does not count, because its caller
+ *       would lose the reply to a write that has taken effect.
  *   <li>At three quarters, services refuse what they can.
  *   <li>Above the budget, a connection that grows is closed.
  * </ul>
@@ -132,7 +133,7 @@ public final class PortBudget {
       bytes -= holding.get(i).lowest;
       holding.get(i).close(Rejection.Reason.MEMORY, "it holds too much memory for too long");
     }
-    open.forEach(account -> account.lowest = account.excess());
+    open.forEach(account -> account.lowest = account.waiting());
   }
 
   /**
@@ -160,7 +161,9 @@ public final class PortBudget {
     private volatile boolean isClosed;
     private volatile boolean hasPlace;
 
-    /** The lowest excess since the last sweep. */
+    private long work;
+
+    /** The lowest {@link #waiting} since the last sweep. */
     private long lowest;
 
     private Account(Port port, Closer closer) {
@@ -195,6 +198,14 @@ public final class PortBudget {
       }
     }
 
+    @Override
+    public boolean addWork(long bytes) {
+      synchronized (PortBudget.this) {
+        work += bytes;
+        return add(bytes);
+      }
+    }
+
     /** The connection has ended, and its buffers are free. */
     void ended() {
       synchronized (PortBudget.this) {
@@ -218,7 +229,12 @@ public final class PortBudget {
       long others = total - excess();
       held = bytes;
       total = others + excess();
-      lowest = Math.min(lowest, excess());
+      lowest = Math.min(lowest, waiting());
+    }
+
+    /** The excess that waits for the caller. */
+    private long waiting() {
+      return Math.max(0, excess() - work);
     }
 
     private long excess() {

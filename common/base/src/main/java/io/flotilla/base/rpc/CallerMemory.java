@@ -33,4 +33,12 @@ public interface CallerMemory {
    * @return false if the connection is being closed, so that nothing more must be queued for it
    */
   boolean add(long bytes);
+
+  /**
+   * Like {@link #add}, for bytes that a running call holds until its deadline at most. However long
+   * the server takes, they are no reason to close the connection.
+   */
+  default boolean addWork(long bytes) {
+    return add(bytes);
+  }
 }

@@ -51,6 +51,22 @@ class PortBudgetTest {
   }
 
   @Test
+  void slowWorkClosesNoConnectionButItsUnreadReplyDoes() {
+    PortBudget.Account writer = open("writer");
+    writer.addWork(40 * MIB);
+    budget.sweep();
+    budget.sweep();
+    assertThat(closed).isEmpty();
+    assertThat(open("next").hasRoom(10 * MIB)).isFalse();
+
+    writer.addWork(-40 * MIB);
+    writer.add(40 * MIB);
+    budget.sweep();
+    budget.sweep();
+    assertThat(closed).containsExactly("writer MEMORY");
+  }
+
+  @Test
   void aClosedConnectionCountsUntilItsBuffersAreFree() {
     PortBudget.Account first = open("first");
     assertThat(first.add(64 * MIB)).isTrue();

@@ -84,6 +84,11 @@ final class InboundCaller implements Access, ReplyRoom {
   }
 
   @Override
+  public boolean addWork(long bytes) {
+    return memory.addWork(bytes);
+  }
+
+  @Override
   public boolean admit(long replyBytes) {
     return true;
   }

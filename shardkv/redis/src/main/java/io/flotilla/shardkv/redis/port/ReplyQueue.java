@@ -122,6 +122,11 @@ final class ReplyQueue {
     }
 
     @Override
+    public boolean addWork(long more) {
+      return memory.addWork(more);
+    }
+
+    @Override
     public boolean admit(long replyBytes) {
       // A reply above the limit becomes a short error.
       if (replyBytes > admittedBytes && (replyBytes > REPLY_BYTES_MAX || hasRoom(replyBytes))) {

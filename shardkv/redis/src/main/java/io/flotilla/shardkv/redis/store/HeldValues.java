@@ -89,10 +89,10 @@ public final class HeldValues {
       return false;
     }
     if (!isRefused && bytes + more - countedBytes > UNCOUNTED_BYTES_MAX) {
-      memory.add(-countedBytes);
+      memory.addWork(-countedBytes);
       isRefused = !memory.hasRoom(bytes + more);
       countedBytes = isRefused ? countedBytes : bytes + more;
-      isRefused |= !memory.add(countedBytes);
+      isRefused |= !memory.addWork(countedBytes);
     }
     bytes += isRefused ? 0 : more;
     return !isRefused;
@@ -115,7 +115,7 @@ public final class HeldValues {
   /** Gives all bytes back. Counting can then begin anew. */
   public void release() {
     if (countedBytes > 0) {
-      memory.add(-countedBytes);
+      memory.addWork(-countedBytes);
     }
     bytes = 0;
     countedBytes = 0;
