@@ -21,8 +21,9 @@ import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.Watchers;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * Assembles and closes the parts of a client that belong to one loop. The {@link Supervisor}
  * replaces them all together after an error. Any thread.
  */
-final class ClientCore {
+final class ClientCore implements GuidedClient {
   final ClientSeams seams;
   final CallAdmission admission;
   final Flushes flushes;
@@ -46,15 +47,15 @@ final class ClientCore {
   final Views views;
   final Uplink uplink;
 
-  final MapWatch watch;
-  final EndpointNames names;
   final Zone zone;
   final CallerIds callerIds;
   final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private final LastingParts parts;
   private final Tasks coordination;
   private final ShardRouter router = new ShardRouter();
+  private final MapWatch watch;
   private final Calls calls;
+  private final CallOptions ownCalls;
   private final boolean follows;
   final ClusterChooser chooser;
   private final Sessions sessions;
@@ -65,11 +66,6 @@ final class ClientCore {
   /** The scans, transactions and cuts, which fail if the client loses its cluster or its login. */
   private final PendingWork runs;
 
-  /** The endpoints of the cluster in use. The parts that forward calls share this list. */
-  private final List<String> entrances;
-
-  private final List<String> configured;
-  private final List<Endpoints> rotations;
   private final AtomicInteger clustersLeft = new AtomicInteger();
 
   private final Optional<Runnable> stopLoop;
@@ -82,20 +78,16 @@ final class ClientCore {
     this(seams, config, config.endpoints(), parts, Optional.of(stopLoop));
   }
 
-  /**
-   * A core on the caller's loop, which is never replaced.
-   *
-   * @param configured takes the place of the endpoints in {@code config}, and may have addresses
-   *     from {@link EndpointNames}
-   */
-  ClientCore(ClientSeams seams, ClientConfig config, List<String> configured) {
-    this(
-        seams,
-        config,
-        configured,
-        new LastingParts(seams.loop(), config, () -> {}),
-        Optional.empty());
-    parts.use(this);
+  /** A core on the caller's loop, which is never replaced. */
+  static ClientCore on(ClientSeams seams, ClientConfig config) {
+    return on(seams, config, config.endpoints());
+  }
+
+  private static ClientCore on(ClientSeams seams, ClientConfig config, List<String> configured) {
+    LastingParts parts = new LastingParts(seams.loop(), config, () -> {});
+    ClientCore core = new ClientCore(seams, config, configured, parts, Optional.empty());
+    parts.use(core);
+    return core;
   }
 
   private ClientCore(
@@ -107,34 +99,32 @@ final class ClientCore {
     this.parts = parts;
     this.coordination = parts.coordination;
     this.seams = seams;
-    this.configured = configured;
-    this.names = new EndpointNames(seams, this::replaceEndpoints);
     this.stopLoop = stopLoop;
-    this.entrances = new ArrayList<>(configured.stream().distinct().toList());
+    this.ownCalls = CallOptions.of(config).forParts();
+    Entrances entrances = new Entrances(configured);
 
     this.admission = new CallAdmission(seams.loop(), config.maxPending());
     this.runs = new PendingWork(seams.loop());
 
     this.conflicts = new ConflictBackoff(seams);
-    Endpoints endpoints = new Endpoints(configured, seams.random());
+    Endpoints endpoints = entrances.govern(new Endpoints(configured, seams.random()));
     this.watch = new MapWatch(seams, endpoints);
-    Endpoints issuers = new Endpoints(endpoints);
+    Endpoints issuers = entrances.govern(new Endpoints(endpoints));
     this.sessions = new Sessions(seams, issuers, watch);
     this.zone = new Zone(config.zone(), seams.loop(), watch, this::warn);
-    this.calls = new Calls(seams, router, sessions, watch, entrances, zone);
+    this.calls = new Calls(seams, router, sessions, watch, entrances.inUse(), zone);
     this.callerSessions = new Sessions(seams, issuers, watch);
     this.callerIds = new CallerIds(seams.loop(), router, callerSessions);
-    Endpoints controllers = new Endpoints(configured, seams.random());
+    Endpoints controllers = entrances.govern(new Endpoints(configured, seams.random()));
     this.maintenance = new Maintenance(seams, controllers, new PendingWork(seams.loop()));
     this.uplink = new Uplink(seams.loop(), maintenance.pending());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(denial -> deny(FlotillaException.denied(denial)));
     issuers.onDenied(denial -> deny(FlotillaException.denied(denial)));
-    this.watchers = new Watchers(seams, entrances, watch);
-    Endpoints cutters = new Endpoints(configured, seams.random());
-    this.rotations = List.of(endpoints, issuers, controllers, cutters);
+    this.watchers = new Watchers(seams, entrances.inUse(), watch);
+    Endpoints cutters = entrances.govern(new Endpoints(configured, seams.random()));
     this.cuts = new Cuts(seams, cutters, watch, runs);
-    this.views = new Views(seams, entrances, cuts);
+    this.views = new Views(seams, entrances.inUse(), cuts);
     this.flushes =
         new Flushes(
             seams.loop(),
@@ -151,18 +141,15 @@ final class ClientCore {
             parts);
     this.keys = new KeyCalls(seams, admission, flushes, inbox, clustersLeft::get);
     watch.onUndone(router::forget);
-    watch.onMap(this::take);
     calls.readCopies(config.onSuccessor() == OnSuccessor.READ_COPY);
     this.follows = config.onSuccessor() == OnSuccessor.FOLLOW;
-    this.chooser = guide(config, endpoints, controllers, cutters);
-    rotations.forEach(rotation -> rotation.onFailed(names::refresh));
-    seams.loop().execute(this::start);
-  }
-
-  private void start() {
-    // SAFETY restarts-keep-the-cluster: another cluster may answer at the endpoints by now
-    parts.whereabouts.ifPresent(chooser::goOnFrom);
-    names.start(configured, chooser::start);
+    this.chooser = new ClusterChooser(this, seams, config, watch, calls, entrances);
+    endpoints.barWhile(address -> chooser.objection());
+    // These calls need no map, so nothing else keeps them from the wrong cluster.
+    cutters.barWhile(
+        address -> chooser.objectionUntilSettled().or(() -> chooser.objectionTo(address)));
+    controllers.barWhile(chooser::objectionTo);
+    seams.loop().execute(chooser::start);
   }
 
   LastingParts parts() {
@@ -174,24 +161,10 @@ final class ClientCore {
     return router.map().isPresent();
   }
 
-  private ClusterChooser guide(
-      ClientConfig config, Endpoints maps, Endpoints controllers, Endpoints cutters) {
-    ClusterChooser guide = new ClusterChooser(this, calls, config, configured);
-    watch.guideBy(guide);
-    watch.onMap(guide::take);
-    if (follows) {
-      calls.onSuccessor(guide::refused);
-    }
-    maps.barWhile(address -> guide.objection());
-    // These calls need no map, so nothing else keeps them from the wrong cluster.
-    cutters.barWhile(address -> guide.objectionUntilSettled().or(() -> guide.objectionTo(address)));
-    controllers.barWhile(guide::objectionTo);
-    return guide;
-  }
-
-  /** Passes a newer map to all parts. On the loop. */
-  void take(ShardMap map) {
-    parts.whereabouts = Optional.of(new Whereabouts(chooser.home(), map, List.copyOf(entrances)));
+  @Override
+  public void take(Whereabouts now) {
+    parts.whereabouts = Optional.of(now);
+    ShardMap map = now.map();
     maintenance.controllers().learn(map);
     calls.take(map);
     watchers.mapChanged(map);
@@ -199,49 +172,41 @@ final class ClientCore {
     transactions.mapChanged(map);
   }
 
-  /** A client that has chosen its cluster first asks the new addresses which one they belong to. */
-  private void replaceEndpoints(List<String> before, List<String> now) {
-    chooser.replaceEndpoints(before, now);
-    if (!chooser.isSettled()) {
-      useEndpoints(names.addressesOf(configured));
-    }
+  @Override
+  public Optional<Whereabouts> whereabouts() {
+    return parts.whereabouts;
   }
 
-  /** Leaves out the endpoints of other clusters. On the loop. */
-  void useEndpoints(List<String> own) {
-    if (!own.isEmpty() && !own.equals(entrances)) {
-      entrances.clear();
-      entrances.addAll(own);
-      rotations.forEach(rotation -> rotation.use(own));
-    }
+  @Override
+  public CompletableFuture<Outcome> ask(Operation.Builder operation) {
+    return keys.call(ownCalls, 0, () -> operation, outcome -> outcome);
   }
 
-  /** Keeps the first requests from an endpoint that has not answered. On the loop. */
-  void startAt(List<String> alive) {
-    rotations.stream()
-        .filter(rotation -> !alive.isEmpty() && !alive.contains(rotation.current()))
-        .forEach(rotation -> rotation.prefer(alive.get(seams.random().nextInt(alive.size()))));
+  @Override
+  public GuidedClient another(
+      ClientConfig config, List<String> addresses, Optional<Whereabouts> known) {
+    ClientCore core = on(seams, config, addresses);
+    // The core starts in a later task of this loop.
+    core.parts.whereabouts = known;
+    return core;
   }
 
-  /** Ends what belongs to the old cluster, and has all else wait for the next map. On the loop. */
-  void leaveCluster() {
+  @Override
+  public void leave(String from, String to, boolean isSuccessor) {
     String reason = "the client has gone to another cluster";
     clustersLeft.incrementAndGet();
     calls.forgetCluster(reason);
     runs.startAnew();
     coordination.loseLeases(new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, reason));
     watchers.forgetCluster(new FlotillaException(FlotillaException.Code.TOO_OLD, reason));
-  }
-
-  /** Tells the log and the listeners of a change of the cluster. On the loop. */
-  void announce(String from, String to, boolean isSuccessor) {
     String target = isSuccessor ? " to its successor " + to : ", a standby, to the primary " + to;
     log(Level.INFO, "the client has gone from the cluster " + from + target);
     parts.listeners.forEach(
         listener -> coordination.tell(() -> listener.changed(from, to, isSuccessor)));
   }
 
-  void warn(String message) {
+  @Override
+  public void warn(String message) {
     log(Level.WARNING, message);
     parts.warningListeners.forEach(listener -> listener.accept(Printable.of(message)));
   }
@@ -259,7 +224,8 @@ final class ClientCore {
   }
 
   /** Fails the calls and disconnects, without waiting for that. */
-  void close() {
+  @Override
+  public void close() {
     if (stopLoop.isPresent() && seams.loop() instanceof GuardedLoop guarded) {
       guarded.noteClosed();
     }
@@ -268,7 +234,8 @@ final class ClientCore {
     seams.loop().execute(this::shutDown);
   }
 
-  void deny(FlotillaException denial) {
+  @Override
+  public void deny(FlotillaException denial) {
     calls.denyWaiting(denial);
     watchers.failAll(denial);
     runs.interrupt(denial);

@@ -1,5 +1,7 @@
 package io.flotilla.client;
 
+import static io.flotilla.client.Observations.UNKNOWN;
+
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.Scope;
@@ -9,7 +11,6 @@ import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.v1.OpenSessionRequest;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Finds out which cluster answers at each endpoint, and what its role is. Owned by the loop.
@@ -39,8 +39,7 @@ final class ClusterDiscovery {
   /** A node that has not named its cluster after this time is asked in a second way. */
   private static final long SECOND_WAY_NANOS = 50_000_000;
 
-  private static final String UNKNOWN = "";
-
+  private final GuidedClient client;
   private final ClientSeams seams;
   private final Scope scope;
   private final BiConsumer<String, String> onFound;
@@ -59,7 +58,12 @@ final class ClusterDiscovery {
    * @param onFound gets an address and the cluster that has answered there
    */
   ClusterDiscovery(
-      ClientSeams seams, Scope scope, BiConsumer<String, String> onFound, Runnable onNews) {
+      GuidedClient client,
+      ClientSeams seams,
+      Scope scope,
+      BiConsumer<String, String> onFound,
+      Runnable onNews) {
+    this.client = client;
     this.seams = seams;
     this.scope = scope;
     this.onFound = onFound;
@@ -88,18 +92,27 @@ final class ClusterDiscovery {
     unheard.remove(address);
   }
 
-  List<String> endpointsOf(String cluster) {
-    return clusterAt.keySet().stream()
-        .filter(address -> cluster.equals(clusterAt.get(address)))
-        .toList();
+  /** What is known now, together with the cluster and the nodes of the client's newest map. */
+  Observations observations(String mapped, List<String> nodes) {
+    return new Observations(
+        new LinkedHashMap<>(clusterAt), new TreeSet<>(unheard), sites(), mapped, nodes);
   }
 
-  boolean hasOnly(String cluster) {
-    return clusterAt.values().stream().allMatch(cluster::equals);
+  List<Site> sites() {
+    return readers.values().stream().map(RoleReader::site).toList();
   }
 
-  List<String> endpoints() {
-    return List.copyOf(clusterAt.keySet());
+  boolean hasOneEndpoint() {
+    return clusterAt.size() == 1;
+  }
+
+  boolean hasFoundAny() {
+    return !clusterAt.values().stream().allMatch(UNKNOWN::equals);
+  }
+
+  /** Whether each endpoint has answered, or failed promptly. */
+  boolean hasHeardAll() {
+    return unheard.isEmpty();
   }
 
   /** The cluster that last answered at an endpoint. */
@@ -107,42 +120,14 @@ final class ClusterDiscovery {
     return Optional.ofNullable(clusterAt.get(address)).filter(id -> !id.equals(UNKNOWN));
   }
 
-  /** The endpoints whose cluster is not known. */
-  List<String> unknown() {
-    return endpointsOf(UNKNOWN);
-  }
-
-  /** The endpoints that have neither answered nor failed promptly. */
-  Set<String> unheard() {
-    return unheard;
+  /** Whether this is an endpoint whose cluster is not known. */
+  boolean isUnknown(String address) {
+    return UNKNOWN.equals(clusterAt.get(address));
   }
 
   /** Whether a node at this endpoint has refused the last question. */
   boolean isRefusing(String address) {
-    return refusing.contains(address) && unknown().contains(address);
-  }
-
-  /** The endpoints that have answered, by their cluster. */
-  Map<String, List<String>> byCluster() {
-    Map<String, List<String>> found = new LinkedHashMap<>();
-    clusterAt.values().forEach(cluster -> found.computeIfAbsent(cluster, this::endpointsOf));
-    found.remove(UNKNOWN);
-    return found;
-  }
-
-  /** The clusters that answer at the endpoints. */
-  Set<String> clusters() {
-    Set<String> clusters = new TreeSet<>(clusterAt.values());
-    clusters.remove(UNKNOWN);
-    return clusters;
-  }
-
-  Optional<RoleReader> reader(String cluster) {
-    return Optional.ofNullable(readers.get(cluster));
-  }
-
-  Stream<RoleReader> readers() {
-    return readers.values().stream();
+    return refusing.contains(address) && isUnknown(address);
   }
 
   /** Asks the endpoints whose cluster is unknown, or has fallen silent and may be replaced. */
@@ -151,7 +136,8 @@ final class ClusterDiscovery {
     clusterAt.forEach(
         (address, cluster) -> {
           boolean isInDoubt =
-              cluster.equals(UNKNOWN) || reader(cluster).filter(RoleReader::isSilent).isPresent();
+              cluster.equals(UNKNOWN)
+                  || reader(cluster).filter(its -> its.site().isSilent()).isPresent();
           if (isInDoubt && asking.add(address)) {
             due.add(address);
           }
@@ -206,34 +192,54 @@ final class ClusterDiscovery {
     onNews.run();
   }
 
-  /** Gives {@code cluster} a reader, unless it has one that may still succeed. */
-  void send(String cluster, Collection<String> nodes, Optional<ShardMap> known) {
-    List<String> addresses = Stream.concat(endpointsOf(cluster).stream(), nodes.stream()).toList();
-    Optional<RoleReader> former = reader(cluster);
+  /**
+   * Keeps a reader at each of {@code clusters}, or dismisses all if there are none.
+   *
+   * @param newest the client's map, with which the reader of its cluster starts
+   */
+  void askForRoles(Set<String> clusters, Observations seen, Optional<ShardMap> newest) {
+    if (clusters.isEmpty()) {
+      dismissReaders();
+    }
+    for (String cluster : clusters) {
+      boolean isMapped = cluster.equals(seen.mapped());
+      List<String> addresses = new ArrayList<>(seen.endpointsOf(cluster));
+      addresses.addAll(isMapped ? seen.nodes() : List.of());
+      send(seen.site(cluster), addresses, newest.filter(any -> isMapped));
+    }
+  }
+
+  /** Gives {@code site} a reader, unless it has one that may still succeed. */
+  private void send(Site site, List<String> addresses, Optional<ShardMap> known) {
+    Optional<RoleReader> former = reader(site.cluster());
     boolean isNeeded =
-        former.map(old -> old.isSilent() && !old.addresses.containsAll(addresses)).orElse(true);
+        former.map(old -> site.isSilent() && !old.addresses.containsAll(addresses)).orElse(true);
     if (isNeeded && !addresses.isEmpty()) {
       former.ifPresent(RoleReader::close);
-      Optional<ShardMap> map = known.or(() -> former.flatMap(RoleReader::map));
-      RoleReader reader = new RoleReader(seams, cluster, addresses, map);
-      readers.put(cluster, reader);
-      reader.look(onNews);
+      RoleReader reader = new RoleReader(client, site.cluster(), addresses, known.or(site::map));
+      readers.put(site.cluster(), reader);
+      reader.look(seams.loop(), onNews);
     }
   }
 
   /** Forgets the roles, also those that are on their way. */
   void renewReaders() {
-    readers().forEach(RoleReader::close);
-    readers.replaceAll((cluster, old) -> new RoleReader(seams, cluster, old.addresses, old.map()));
+    readers.values().forEach(RoleReader::close);
+    readers.replaceAll(
+        (cluster, old) -> new RoleReader(client, cluster, old.addresses, old.site().map()));
   }
 
   void readRoles() {
-    readers().forEach(reader -> reader.look(onNews));
+    readers.values().forEach(reader -> reader.look(seams.loop(), onNews));
   }
 
-  void dismissReaders() {
-    readers().forEach(RoleReader::close);
+  private void dismissReaders() {
+    readers.values().forEach(RoleReader::close);
     readers.clear();
+  }
+
+  private Optional<RoleReader> reader(String cluster) {
+    return Optional.ofNullable(readers.get(cluster));
   }
 
   /**

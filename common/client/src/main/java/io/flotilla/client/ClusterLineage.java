@@ -1,8 +1,6 @@
 package io.flotilla.client;
 
-import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.v1.Lineage;
-import io.flotilla.v1.ReservationResponse;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -37,23 +35,27 @@ final class ClusterLineage {
   }
 
   /** Whether the other cluster has held the same data, before this one or after it. */
-  boolean isRelated(String other, Lineage its) {
-    return family.contains(other) || !Collections.disjoint(family, its.getPredecessorsList());
+  boolean isRelated(Site other) {
+    return family.contains(other.cluster())
+        || !Collections.disjoint(family, other.lineage().getPredecessorsList());
   }
 
-  boolean isSucceededBy(String other, ReservationResponse role) {
+  boolean isSucceededBy(Site other) {
     // SAFETY clients-never-go-back: an old primary that has returned lacks acknowledged writes
-    if (role.getLineage().getPromotions() <= promotions) {
+    if (other.lineage().getPromotions() <= promotions) {
       return false;
     }
-    return isPrimary(role) && isRelated(other, role.getLineage());
+    return other.isPrimary() && isRelated(other);
   }
 
-  private static boolean isPrimary(ReservationResponse role) {
-    return ClusterRole.of(role) == ClusterRole.PRIMARY;
-  }
-
-  static boolean isSuperseded(ReservationResponse role) {
-    return !isPrimary(role) && !role.getLineage().getSuccessor().isEmpty();
+  /** Tells the user that the client does not use {@code stranger}. */
+  String notUsed(String stranger, String address) {
+    return "the cluster "
+        + stranger
+        + " answers at "
+        + address
+        + ", but this client keeps to the cluster "
+        + cluster
+        + "; if that is gone for good, restart the client";
   }
 }

@@ -32,10 +32,12 @@ public record EndpointClusters(
 
   /** The failure of each call during a clash. */
   public FlotillaException refusal() {
-    return new FlotillaException(
-        FlotillaException.Code.INVALID_ARGUMENT,
-        "the endpoints belong to different clusters, "
-            + text()
-            + "; remove the wrong ones, or pin a cluster with --cluster or ClientConfig.withCluster");
+    return new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, reason());
+  }
+
+  String reason() {
+    return "the endpoints belong to different clusters, "
+        + text()
+        + "; remove the wrong ones, or pin a cluster with --cluster or ClientConfig.withCluster";
   }
 }

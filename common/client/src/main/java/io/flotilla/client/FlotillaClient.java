@@ -89,8 +89,7 @@ public final class FlotillaClient implements KeyValueStore {
 
   /** Creates a client on the given seams, which the caller still owns. Not for applications. */
   public static FlotillaClient over(ClientSeams seams, ClientConfig config) {
-    return new FlotillaClient(
-        new ClientCore(seams, config, config.endpoints()).parts(), CallOptions.of(config));
+    return new FlotillaClient(ClientCore.on(seams, config).parts(), CallOptions.of(config));
   }
 
   @Override

@@ -3,26 +3,17 @@ package io.flotilla.client;
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.GuardedLoop;
+import io.flotilla.client.request.Requests;
 import io.flotilla.client.view.Views;
-import io.flotilla.v1.LookRequest;
-import io.flotilla.v1.Operation;
-import io.flotilla.v1.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An old primary still serves views and watches. So a client that follows probes before each view,
- * and when a poll hints at a successor. A probe is a read of no key, which needs no right, and
- * which a cluster with a successor refuses.
+ * An old primary still serves views. So a client that follows sends a {@link Requests#probe} before
+ * each view.
  */
 final class PrimaryProbes {
 
   private PrimaryProbes() {}
-
-  /** Completes when the cluster in use has shown that it has no successor. Any thread. */
-  static CompletableFuture<Outcome> send(ClientCore core, CallOptions options) {
-    Operation.Builder look = Operation.newBuilder().setLook(LookRequest.getDefaultInstance());
-    return core.keys.call(options.forParts(), 0, () -> look, outcome -> outcome);
-  }
 
   /** Opens a view after a probe, within one deadline. Any thread. */
   static CompletableFuture<Views.Opened> openView(
@@ -32,7 +23,7 @@ final class PrimaryProbes {
         GuardedLoop.newRead(core.seams.loop(), options.deadlineNanos());
     Futures.whenDone(
         core.seams.loop(),
-        send(core, options),
+        core.keys.call(options.forParts(), 0, Requests::probe, outcome -> outcome),
         (outcome, failure) -> {
           // The view explains a lasting failure better.
           if (failure != null

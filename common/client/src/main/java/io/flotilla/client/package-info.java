@@ -54,8 +54,8 @@ package io.flotilla.client;
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
 // start the calls that CallAdmission has room for. Flushes waits for the writes, and Listeners
 // reports the calls of a variant that is observed. RevokesOnClose frees the locks of a client that
-// closes. ClusterChooser chooses the cluster, by the rules of FirstChoice, ClusterLineage and
-// Replacement, and by what ClusterDiscovery, its RoleReaders and PrimaryProbes find out. BulkCall
+// closes. ClusterChooser chooses the cluster, by the rules of ClusterChoice, and by what
+// ClusterDiscovery and its RoleReaders find out. BulkCall
 // and RangeDelete make one call out of many calls of a KeyValueStore. These classes stay here,
 // because they and FlotillaClient use each other, and a subpackage would have to make them public.
 //

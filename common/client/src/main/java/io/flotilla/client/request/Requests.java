@@ -16,6 +16,7 @@ import io.flotilla.v1.DeleteIfVersionRequest;
 import io.flotilla.v1.DeleteRequest;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.LookRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
@@ -51,6 +52,11 @@ public final class Requests {
   public static Operation.Builder append(ByteString key, ByteString value) {
     checkPair(key, value);
     return Operation.newBuilder().setAppend(AppendRequest.newBuilder().setKey(key).setValue(value));
+  }
+
+  /** A read of no key, which needs no right, and which a cluster with a successor refuses. */
+  public static Operation.Builder probe() {
+    return Operation.newBuilder().setLook(LookRequest.getDefaultInstance());
   }
 
   public static Operation.Builder delete(ByteString key) {
