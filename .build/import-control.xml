@@ -87,15 +87,15 @@
     <disallow pkg="io.flotilla.shardkv"/>
     <disallow pkg="io.flotilla.bench"/>
     <!--
-      The entrances of this package use all subpackages, and these use its public values, such as
-      FlotillaException. Releases have fixed both here. Apart from that, there is no cycle: a
+      The entry points of this package use all subpackages, and these use its public values, such
+      as FlotillaException. Applications name both. Apart from that, there is no cycle: a
       subpackage may import those values, and the subpackages before it that its rule names.
       The additions blocking and reserve are left to the list of hooks.
     -->
     <allow local-only="true" class="io\.flotilla\.client\.(?!blocking\.|reserve\.).*" regex="true"/>
-    <allow class="io\.flotilla\.client\.(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)(\..*)?" regex="true"/>
+    <allow class="io\.flotilla\.client\.(CallListener|CallReport|ClientConfig|ClusterListener|FlotillaException|Internal|Lease|Nesting|PutOptions|PutResult|Range|ReadLevel|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)(\..*)?" regex="true"/>
     <disallow class="io\.flotilla\.client\.(?!blocking\.|reserve\.).*" regex="true"/>
-    <file name="(ClientSeams|FlotillaException|GroupBackup|Internal|Lease|MapWatch|Nesting|PutOptions|PutResult|Range|ReadLevel|ReplicaDigest|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)" regex="true">
+    <file name="(CallListener|CallReport|ClientConfig|ClusterListener|FlotillaException|Internal|Lease|Nesting|PutOptions|PutResult|Range|ReadLevel|ScanPage|SumBounds|Transaction|TransactionLimits|TransactionResult|VersionedValue|Written)" regex="true">
       <allow pkg="io.flotilla.client.request"/>
       <disallow pkg="io.flotilla.client"/>
     </file>
@@ -105,46 +105,52 @@
     <subpackage name="request">
       <allow pkg="io\.flotilla\.client\.(request)" regex="true"/>
     </subpackage>
+    <subpackage name="map">
+      <allow pkg="io\.flotilla\.client\.(map|host|request)" regex="true"/>
+    </subpackage>
     <subpackage name="session">
-      <allow pkg="io\.flotilla\.client\.(session|request)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(session|host|request|map)" regex="true"/>
     </subpackage>
     <subpackage name="call">
-      <allow pkg="io\.flotilla\.client\.(call|handoff|routing|session)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(call|host|handoff|routing|map|session)" regex="true"/>
     </subpackage>
     <subpackage name="watch">
-      <allow pkg="io\.flotilla\.client\.(watch|request)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(watch|host|request|map)" regex="true"/>
     </subpackage>
     <subpackage name="delivery">
       <allow pkg="io\.flotilla\.client\.(delivery|handoff|watch)" regex="true"/>
     </subpackage>
     <subpackage name="cut">
-      <allow pkg="io\.flotilla\.client\.(cut|handoff|request|watch)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(cut|host|handoff|request|map|watch)" regex="true"/>
     </subpackage>
     <subpackage name="feed">
       <allow pkg="io\.flotilla\.client\.(feed|handoff|watch|cut)" regex="true"/>
     </subpackage>
     <subpackage name="scan">
-      <allow pkg="io\.flotilla\.client\.(scan|handoff|request|routing|call|watch)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(scan|host|handoff|request|routing|map|call|watch)" regex="true"/>
     </subpackage>
     <subpackage name="transaction">
-      <allow pkg="io\.flotilla\.client\.(transaction|handoff|routing|session|call|watch)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(transaction|host|handoff|routing|map|session|call|watch)" regex="true"/>
+    </subpackage>
+    <!-- A room that names an entry point builds on it, or implements it. -->
+    <subpackage name="admin">
+      <allow class="io.flotilla.client.View"/>
+      <allow pkg="io\.flotilla\.client\.(admin|host|handoff|request)" regex="true"/>
     </subpackage>
     <subpackage name="view">
-      <allow pkg="io\.flotilla\.client\.(view|handoff|request|call|cut|scan)" regex="true"/>
-    </subpackage>
-    <!-- These also use an entrance, which returns them or whose types they take. -->
-    <subpackage name="replica">
-      <allow class="io.flotilla.client.ReplicaClient"/>
-      <allow pkg="io\.flotilla\.client\.(replica|request)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(view|host|handoff|request|call|cut|scan|admin)" regex="true"/>
     </subpackage>
     <subpackage name="reserve">
       <allow class="io.flotilla.client.AdminClient"/>
-      <allow pkg="io\.flotilla\.client\.(reserve|handoff)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(reserve|host|handoff)" regex="true"/>
     </subpackage>
-    <!-- These build on any KeyValueStore, such as the fake of the test kit. -->
     <subpackage name="atomically">
       <allow class="io\.flotilla\.client\.(KeyValueStore|TransactionScope)(\..*)?" regex="true"/>
-      <allow pkg="io\.flotilla\.client\.(atomically|handoff|request)" regex="true"/>
+      <allow pkg="io\.flotilla\.client\.(atomically|host|handoff|request)" regex="true"/>
+    </subpackage>
+    <subpackage name="bulk">
+      <allow class="io.flotilla.client.KeyValueStore"/>
+      <allow pkg="io\.flotilla\.client\.(bulk|handoff|request)" regex="true"/>
     </subpackage>
     <subpackage name="coordination">
       <allow class="io.flotilla.client.KeyValueStore"/>
@@ -154,6 +160,20 @@
       <allow class="java\.util\.concurrent\.locks\.(Condition|Lock)" regex="true"/>
       <allow class="io\.flotilla\.client\.(FunctionRunner|IdempotencyKey|KeyValueStore|TransactionScope|View)(\..*)?" regex="true"/>
       <allow pkg="io\.flotilla\.client\.(blocking|handoff|request|watch|cut|feed|atomically|coordination)" regex="true"/>
+    </subpackage>
+    <subpackage name="intake">
+      <allow class="io.flotilla.client.KeyValueStore"/>
+      <allow pkg="io\.flotilla\.client\.(intake|host|handoff|request|routing|map|call|scan|transaction|atomically|bulk)" regex="true"/>
+    </subpackage>
+    <subpackage name="cluster">
+      <allow pkg="io\.flotilla\.client\.(cluster|host|handoff|request|map|call)" regex="true"/>
+    </subpackage>
+    <subpackage name="core">
+      <allow class="io.flotilla.client.View"/>
+      <allow pkg="io\.flotilla\.client\.(core|host|handoff|request|routing|map|session|call|watch|cut|transaction|admin|view|atomically|coordination|intake|cluster)" regex="true"/>
+    </subpackage>
+    <subpackage name="restart">
+      <allow pkg="io\.flotilla\.client\.(restart|host|handoff|core)" regex="true"/>
     </subpackage>
   </subpackage>
 

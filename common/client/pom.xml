@@ -363,21 +363,9 @@
                 <sourceFileInclude>io/flotilla/base/tls/Tls.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/tls/TlsFile*.java</sourceFileInclude>
               </sourceFileIncludes>
-              <!-- Only the server, the command and the test kit need these. Three of their records stay,
-                   because Javadoc 17 crashes on an excluded record with a type inside. -->
+              <!-- Only the server, the command and the test kit call these. -->
               <sourceFileExcludes>
-                <sourceFileExclude>io/flotilla/client/BackupView.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ClientHost.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ClientSeams.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ExpiryRequests.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/FunctionRunner.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/GroupBackup.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/KnownMap.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/MapWatch.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/RangeDelete.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ReplicaClient.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ReplicaState.java</sourceFileExclude>
-                <sourceFileExclude>io/flotilla/client/ShardMaps.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/watch/PollLinks.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/watch/WatchSink.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/watch/Watcher.java</sourceFileExclude>

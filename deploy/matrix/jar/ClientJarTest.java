@@ -156,7 +156,7 @@ class ClientJarTest {
         JarFile javadoc = new JarFile(jar.getPath().replace(".jar", "-javadoc.jar"))) {
       assertNotNull(sources.getEntry("io/flotilla/client/FlotillaClient.java"));
       assertNotNull(javadoc.getEntry("io/flotilla/client/FlotillaClient.html"));
-      assertNull(javadoc.getEntry("io/flotilla/client/MapWatch.html"));
+      assertNull(javadoc.getEntry("io/flotilla/client/map/MapWatch.html"));
       assertNull(javadoc.getEntry("io/flotilla/client/call/Calls.html"));
     }
   }

@@ -2,8 +2,16 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.admin.BackupView;
+import io.flotilla.client.admin.ReplicaClient;
 import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.bulk.BulkCall;
+import io.flotilla.client.bulk.RangeDelete;
+import io.flotilla.client.cluster.EndpointClusters;
 import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.core.ClientCore;
+import io.flotilla.client.core.ClientView;
+import io.flotilla.client.core.LastingParts;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.delivery.BufferedWatch;
@@ -12,8 +20,15 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.ResourceFuture;
+import io.flotilla.client.host.ClientHost;
+import io.flotilla.client.host.ClientSeams;
+import io.flotilla.client.host.JvmHost;
+import io.flotilla.client.intake.CallOptions;
+import io.flotilla.client.intake.Listeners;
+import io.flotilla.client.intake.TransactionCalls;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.restart.Supervisor;
 import io.flotilla.client.transaction.CallerIds;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
@@ -87,13 +102,15 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(Supervisor.start(host, config), CallOptions.of(config));
   }
 
-  /** Creates a client on the given seams, which the caller still owns. Not for applications. */
+  /** Creates a client on the given seams, which the caller still owns. */
+  @Internal
   public static FlotillaClient over(ClientSeams seams, ClientConfig config) {
     return new FlotillaClient(ClientCore.on(seams, config).parts(), CallOptions.of(config));
   }
 
   @Override
   public FlotillaClient withDeadline(Duration deadline) {
+    ClientConfig.checkDeadline(deadline);
     return new FlotillaClient(parts, options.withDeadline(deadline));
   }
 
@@ -260,7 +277,7 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(parts, options.within(new CallTrace("", reason, false)));
   }
 
-  /** The same for a node whose calls make no key larger, so that a nearly full disk takes them. */
+  /** A variant for a node whose calls make no key larger, so that a nearly full disk takes them. */
   @Internal
   public FlotillaClient addingNothing() {
     return new FlotillaClient(parts, options.within(new CallTrace("", "", true)));
@@ -311,7 +328,15 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public FunctionRunner runner() {
-    return core().transactions.runner(options);
+    TransactionCalls transactions = core().transactions;
+    return new FunctionRunner(transactions.setting(options)) {
+      @Override
+      <T> CompletableFuture<T> start(
+          KeyValueStore wrapper,
+          Function<TransactionScope, ? extends CompletionStage<T>> function) {
+        return transactions.through(wrapper, options, setting, TransactionScope.around(function));
+      }
+    };
   }
 
   @Override
@@ -321,7 +346,10 @@ public final class FlotillaClient implements KeyValueStore {
         own ->
             core()
                 .transactions
-                .atomically(own, function, new FlotillaClient(parts, own.forParts()));
+                .atomically(
+                    own,
+                    TransactionScope.around(function),
+                    new FlotillaClient(parts, own.forParts()));
     // One that joins another is no call of its own. It could wait for ever for a place in a window.
     try {
       return runner().nest(function, () -> observed("atomically", start));
@@ -439,12 +467,11 @@ public final class FlotillaClient implements KeyValueStore {
 
   /** The controller's operations. */
   public AdminClient admin() {
-    return parts.admin;
+    return new AdminClient(() -> core().maintenance, parts.deadlineNanos);
   }
 
-  /**
-   * Maintenance calls to the replicas of a group, for {@code flotilla ctl}. Not for applications.
-   */
+  /** Maintenance calls to the replicas of a group, for {@code flotilla ctl}. */
+  @Internal
   public ReplicaClient replicas() {
     return parts.replicas;
   }
@@ -455,7 +482,7 @@ public final class FlotillaClient implements KeyValueStore {
     CallOptions steps = options.forParts();
     return new Reservations(
         (slot, request) -> core().keys.call(steps, slot, () -> request, outcome -> outcome),
-        parts.admin,
+        admin(),
         () -> core().seams,
         () -> core().uplink);
   }

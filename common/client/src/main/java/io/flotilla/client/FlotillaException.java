@@ -152,7 +152,8 @@ public final class FlotillaException extends RuntimeException {
   }
 
   /** The failure of a flush. It has the code of this write, but other writes may have succeeded. */
-  FlotillaException ofFlush() {
+  @Internal
+  public FlotillaException ofFlush() {
     FlotillaException failure =
         new FlotillaException(
             code, "a write has failed, and others may have taken effect: " + reasonOf(this), this);
@@ -161,7 +162,8 @@ public final class FlotillaException extends RuntimeException {
   }
 
   /** This failure of a step, as that of a call which cannot have written. */
-  FlotillaException ofRead() {
+  @Internal
+  public FlotillaException ofRead() {
     if (code != Code.UNKNOWN_OUTCOME) {
       return this;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.atomically.ReceiptScope;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;

@@ -5,10 +5,13 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.bulk.BulkCall;
+import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.ExpiryRequests;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
@@ -196,7 +199,7 @@ public interface KeyValueStore extends AutoCloseable {
   default CompletableFuture<PutResult> put(ByteString key, ByteString value, PutOptions options) {
     return call(
         key,
-        () -> ExpiryRequests.put(key, value, options),
+        () -> ExpiryRequests.put(key, value, options.expiry(), options.version()),
         outcome -> putResult(outcome.getPutWith()));
   }
 
@@ -213,7 +216,9 @@ public interface KeyValueStore extends AutoCloseable {
   /** Gives an existing key another lifetime and a new version. The value stays. */
   default CompletableFuture<PutResult> touch(ByteString key, PutOptions options) {
     return call(
-        key, () -> ExpiryRequests.touch(key, options), outcome -> putResult(outcome.getTouch()));
+        key,
+        () -> ExpiryRequests.touch(key, options.expiry(), options.version()),
+        outcome -> putResult(outcome.getTouch()));
   }
 
   /**

@@ -1,11 +1,11 @@
 package io.flotilla.client;
 
+import io.flotilla.client.request.ExpiryRequests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.LeaseId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The lifetime of a key, and a condition on its version. Immutable. Invalid options fail the call
@@ -22,12 +22,13 @@ public final class PutOptions {
 
   /** The key ends after {@code ttl}: 1 ms to 10 years. */
   public static PutOptions ttl(Duration ttl) {
-    return of(Expiry.newBuilder().setTtlMs(millis(ttl)));
+    return of(Expiry.newBuilder().setTtlMs(ExpiryRequests.millis(ttl)));
   }
 
   /** The key ends at {@code time} by the servers' clocks. A past time removes the key. */
   public static PutOptions expiresAt(Instant time) {
-    return of(Expiry.newBuilder().setAtMs(millis(Duration.between(Instant.EPOCH, time))));
+    return of(
+        Expiry.newBuilder().setAtMs(ExpiryRequests.millis(Duration.between(Instant.EPOCH, time))));
   }
 
   /** The key ends with {@code lease}. If that is gone, the call fails with LEASE_EXPIRED. */
@@ -77,11 +78,6 @@ public final class PutOptions {
 
   OptionalLong version() {
     return version;
-  }
-
-  /** Saturates, where {@link Duration#toMillis} would throw. */
-  static long millis(Duration duration) {
-    return TimeUnit.MILLISECONDS.convert(duration);
   }
 
   private static PutOptions of(Expiry.Builder expiry) {

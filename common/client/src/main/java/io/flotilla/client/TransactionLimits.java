@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.client.request.ExpiryRequests;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.WriteOptions;
 import io.flotilla.v1.Compare;

@@ -45,30 +45,23 @@
  *
  * <p>{@link AdminClient} manages groups, nodes and users, as {@code flotilla ctl} does. {@link
  * Secrets} hashes the passwords and tokens for it.
- *
- * <p>The records for backups and digests serve {@code flotilla ctl}, and not applications.
  */
 package io.flotilla.client;
 
-// The map for contributors. ClientCore assembles the subpackages for all variants of one client,
-// and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
-// start the calls that CallAdmission has room for. Flushes waits for the writes, and Listeners
-// reports the calls of a variant that is observed. RevokesOnClose frees the locks of a client that
-// closes. ClusterChooser chooses the cluster, by the rules of ClusterChoice, and by what
-// ClusterDiscovery and its RoleReaders find out. BulkCall
-// and RangeDelete make one call out of many calls of a KeyValueStore. These classes stay here,
-// because they and FlotillaClient use each other, and a subpackage would have to make them public.
+// The map for contributors. This package has only what an application names: the entry points,
+// such as FlotillaClient and KeyValueStore, and the values, such as Range and FlotillaException.
 //
-// After an error, Supervisor replaces the ClientCore. A Life is one core with its transport, which
-// a ClientHost such as JvmHost provides. LastingParts is what stays, with the Whereabouts from
-// which the next core goes on.
-//
+//   restart       replaces the core after an error
+//   core          assembles and closes the parts of one client
+//   cluster       chooses the cluster, and follows it to a successor
+//   intake        admits the application's calls, and starts them
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   coordination  builds locks, elections and caches from those calls
+//   bulk          makes one call out of many of those calls
 //   atomically    runs an application's function until it commits
 //   reserve       writes to a cluster that is reserved for a restore or a standby
-//   replica       asks the replicas of one group, for ReplicaClient
 //   view          reads what the groups have pinned at a cut
+//   admin         asks the replicas of one group, for backups, comparisons and recoveries
 //   transaction   commits one transaction across shards
 //   scan          reads a range from all shards
 //   feed          makes a watch stop at each cut
@@ -77,12 +70,15 @@ package io.flotilla.client;
 //   watch         polls the leaders for changes
 //   call          sends one call, and retries it until its deadline
 //   session       gives each write its operation id
+//   map           keeps the shard map current
 //   routing       chooses the group and the node to ask
 //   request       checks arguments and builds requests
 //   handoff       passes work between the application's threads and the loop
+//   host          provides the loop and the network
 //
-// A subpackage uses only those below it in this list, and the values of this package, such as
-// FlotillaException. The first five also use the entrance that returns them, and none uses
-// FlotillaClient. .build/import-control.xml enforces that. Some public classes serve only the
-// server, the command and the test kit. They stay where releases published them, and pom.xml
-// leaves them out of the Javadoc.
+// The entry points use the subpackages. A subpackage uses only those below it in this list, and the
+// values. Some also use an entry point that they build on or implement, such as KeyValueStore, and
+// none uses FlotillaClient. .build/import-control.xml enforces that.
+//
+// Applications also name types of blocking, coordination, cut, feed and watch. All other
+// subpackages are internal: pom.xml neither exports them to applications nor documents them.

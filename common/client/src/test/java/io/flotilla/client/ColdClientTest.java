@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.client.host.ClientSeams;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -11,6 +11,8 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.host.ClientSeams;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.SimRpcServer;
 import io.flotilla.sim.Simulation;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Outcome;

@@ -6,8 +6,8 @@ import io.flotilla.base.call.Method;
 import io.flotilla.base.call.Retry;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.host.ClientSeams;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;

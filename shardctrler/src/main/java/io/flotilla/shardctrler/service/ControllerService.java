@@ -15,7 +15,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.client.request.PublicApi.Users;
 import io.flotilla.internal.v1.EvacuateRequest;

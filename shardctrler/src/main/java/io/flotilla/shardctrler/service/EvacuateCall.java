@@ -1,7 +1,7 @@
 package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.call.Reply;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.EvacuateResponse;
 import io.flotilla.internal.v1.MoveStamp;

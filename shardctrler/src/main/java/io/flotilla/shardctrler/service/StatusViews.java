@@ -5,7 +5,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;

@@ -11,7 +11,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.sim.Simulation;

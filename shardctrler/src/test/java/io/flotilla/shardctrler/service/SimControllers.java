@@ -13,7 +13,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.client.request.PublicApi.Controller;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;

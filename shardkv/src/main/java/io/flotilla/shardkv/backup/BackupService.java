@@ -10,7 +10,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.CollectionRows;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.client.ChangePage;
+import io.flotilla.client.admin.ChangePage;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupCloseResponse;
 import io.flotilla.internal.v1.BackupOpenRequest;

@@ -4,7 +4,7 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.resources.StoreSeams;

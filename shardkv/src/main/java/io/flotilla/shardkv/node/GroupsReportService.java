@@ -5,7 +5,7 @@ import io.flotilla.base.call.InternalApi.Rebuild;
 import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.call.Reply;
 import io.flotilla.base.runtime.Countdown;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.internal.v1.GroupsReport;
 import io.flotilla.internal.v1.GroupsReportRequest;
 import io.flotilla.internal.v1.ReplicaReport;

@@ -4,7 +4,7 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.v1.ShardMapMessage;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.EvacuateResponse;
 import io.flotilla.internal.v1.LostGroup;

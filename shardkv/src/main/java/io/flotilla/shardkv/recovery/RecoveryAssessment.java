@@ -2,7 +2,7 @@ package io.flotilla.shardkv.recovery;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.client.ReplicaState;
+import io.flotilla.client.admin.ReplicaState;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;

@@ -11,7 +11,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.ReplicaState;
+import io.flotilla.client.admin.ReplicaState;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;

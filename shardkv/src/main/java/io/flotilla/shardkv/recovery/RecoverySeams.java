@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.recovery;
 
-import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.host.ClientSeams;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 

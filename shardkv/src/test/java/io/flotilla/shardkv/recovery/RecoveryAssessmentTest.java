@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.client.ReplicaState;
+import io.flotilla.client.admin.ReplicaState;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

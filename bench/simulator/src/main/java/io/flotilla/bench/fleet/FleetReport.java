@@ -1,6 +1,6 @@
 package io.flotilla.bench.fleet;
 
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import java.util.List;
 
 /** Plays each {@link FleetEvent} on one fleet, and reports what it costs in total. */

@@ -2,7 +2,7 @@ package io.flotilla.bench.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.client.ShardMaps;
+import io.flotilla.client.map.ShardMaps;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

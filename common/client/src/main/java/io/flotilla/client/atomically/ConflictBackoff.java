@@ -2,8 +2,8 @@ package io.flotilla.client.atomically;
 
 import io.flotilla.base.call.Backoff;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.ClientSeams;
 import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.host.ClientSeams;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

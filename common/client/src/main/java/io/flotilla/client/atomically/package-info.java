@@ -17,6 +17,7 @@
  * JoinedTransaction       runs a function as a part of the run that has called it
  * └ CurrentRun            knows that run
  * StrayCall               refuses a call that would pass a run by
+ * ReceiptScope            tells which store an idempotency key belongs to
  * </pre>
  */
 package io.flotilla.client.atomically;

@@ -3,7 +3,7 @@ package io.flotilla.client.call;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -2,7 +2,7 @@ package io.flotilla.client.call;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.MapWatch;
+import io.flotilla.client.map.MapWatch;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.Outcome;

@@ -1,7 +1,7 @@
 package io.flotilla.client.call;
 
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.client.MapWatch;
+import io.flotilla.client.map.MapWatch;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.flotilla.client.call;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.MapWatch;
+import io.flotilla.client.map.MapWatch;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;

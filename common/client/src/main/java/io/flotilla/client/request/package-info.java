@@ -4,6 +4,7 @@
  * <pre>
  * Requests        builds the operation for one key, and the request of a scan
  * RangeRequests   checks and builds the ranges of deletes and transactions
+ * ExpiryRequests  builds and checks the requests for lifetimes and leases
  * WriteOptions    checks the bounds and reports of a transaction's writes
  * FirstRows       reads the first rows of a range, from as many pages as they need
  * Utf8            encodes text, and refuses what UTF-8 cannot hold

@@ -1,5 +1,5 @@
 /**
  * Chooses the group and the node for a shard, by the map and by the hints in refusals. {@code
- * MapWatch} in the parent package supplies the shard maps.
+ * MapWatch} in the package {@code map} supplies the shard maps.
  */
 package io.flotilla.client.routing;

@@ -2,9 +2,9 @@ package io.flotilla.client.scan;
 
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.MapWatch;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.map.MapWatch;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanRequest;

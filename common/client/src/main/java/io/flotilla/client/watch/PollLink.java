@@ -7,7 +7,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.client.request.PublicApi;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;

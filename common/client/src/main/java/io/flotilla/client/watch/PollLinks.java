@@ -1,7 +1,7 @@
 package io.flotilla.client.watch;
 
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.MapWatch;
+import io.flotilla.client.map.MapWatch;
 import io.flotilla.v1.PollResponse;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.command;
 
 import io.flotilla.base.text.Printable;
-import io.flotilla.client.EndpointClusters;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.cluster.EndpointClusters;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import java.io.IOException;

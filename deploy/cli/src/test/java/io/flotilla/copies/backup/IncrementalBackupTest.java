@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.ChangePage;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.GroupBackup;
+import io.flotilla.client.admin.ChangePage;
+import io.flotilla.client.admin.GroupBackup;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;
 import io.flotilla.copies.storage.Place;

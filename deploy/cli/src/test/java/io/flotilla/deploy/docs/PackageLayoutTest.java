@@ -22,19 +22,24 @@ final class PackageLayoutTest {
    */
   private static final List<String> PARTS_OF_CLIENT =
       List.of(
+          "admin",
           "atomically",
           "blocking",
+          "bulk",
           "call",
+          "cluster",
           "coordination",
+          "core",
           "cut",
           "delivery",
           "feed",
           "handoff",
-          "replica",
+          "intake",
+          "map",
           "request",
           "reserve",
+          "restart",
           "scan",
-          "session",
           "transaction",
           "view",
           "watch");

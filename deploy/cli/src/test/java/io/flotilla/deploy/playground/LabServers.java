@@ -10,7 +10,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.admin.ReplicaDigest;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;

@@ -13,7 +13,7 @@ import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
-import io.flotilla.client.RangeDelete;
+import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.internal.v1.RegisterRequest;

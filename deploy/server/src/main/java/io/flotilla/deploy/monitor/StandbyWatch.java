@@ -1,9 +1,9 @@
 package io.flotilla.deploy.monitor;
 
 import io.flotilla.client.ClientConfig;
-import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.raft.host.NodeAccess;

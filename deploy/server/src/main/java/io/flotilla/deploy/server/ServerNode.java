@@ -10,7 +10,7 @@ import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.base.tls.Tls;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;

@@ -1,6 +1,6 @@
 package io.flotilla.copies.backup;
 
-import io.flotilla.client.ChangePage;
+import io.flotilla.client.admin.ChangePage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.flotilla.copies.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.ChangePage;
+import io.flotilla.client.admin.ChangePage;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.collections.PageWalk;
 import io.flotilla.copies.line.JsonLine;

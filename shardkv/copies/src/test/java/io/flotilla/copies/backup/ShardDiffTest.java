@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.ChangePage;
+import io.flotilla.client.admin.ChangePage;
 import io.flotilla.copies.DirectSeams;
 import io.flotilla.copies.storage.DirectoryStorage;
 import io.flotilla.copies.storage.Encoding;

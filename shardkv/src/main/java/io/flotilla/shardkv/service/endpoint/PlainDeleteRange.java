@@ -6,7 +6,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.RangeDelete;
+import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;

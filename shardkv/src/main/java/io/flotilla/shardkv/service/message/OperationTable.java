@@ -2,7 +2,7 @@ package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.client.ExpiryRequests;
+import io.flotilla.client.request.ExpiryRequests;
 import io.flotilla.shardkv.rules.command.Answer;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.RequestedLifetime;

@@ -12,7 +12,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Authorization;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.sim.SimByteStream;
 import io.flotilla.sim.SimNode;
 import java.nio.ByteBuffer;

@@ -5,7 +5,7 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.fault.MoveStep;
 import io.flotilla.client.ClientConfig;
-import io.flotilla.client.ClientSeams;
+import io.flotilla.client.host.ClientSeams;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.rebuild.RebuildPlan;
 import io.flotilla.shardkv.rules.state.Phase;

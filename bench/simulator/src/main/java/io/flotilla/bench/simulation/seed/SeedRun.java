@@ -41,7 +41,7 @@ import io.flotilla.bench.simulation.workload.Mover;
 import io.flotilla.bench.simulation.workload.ReadsAtFreeze;
 import io.flotilla.bench.simulation.workload.TransactingApi;
 import io.flotilla.bench.simulation.workload.Workload;
-import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.admin.ReplicaDigest;
 import io.flotilla.raft.Slowness.Part;
 import io.flotilla.sim.Simulation;
 import java.util.List;

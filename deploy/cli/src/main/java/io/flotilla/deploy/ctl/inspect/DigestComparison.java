@@ -1,6 +1,6 @@
 package io.flotilla.deploy.ctl.inspect;
 
-import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.admin.ReplicaDigest;
 import io.flotilla.deploy.view.Table;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.MapWatch;
+import io.flotilla.client.map.MapWatch;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.RangeDelete;
+import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.Databases;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.bench.simulation.copies.backup.CopyScene;
 import io.flotilla.client.IdempotencyKey;
 import io.flotilla.client.Range;
-import io.flotilla.client.ReceiptScope;
+import io.flotilla.client.atomically.ReceiptScope;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.restore.Restore;

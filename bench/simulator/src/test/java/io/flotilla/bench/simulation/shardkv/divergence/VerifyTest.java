@@ -10,7 +10,7 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.FlippedMemory;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.admin.ReplicaDigest;
 import io.flotilla.raft.GroupId;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.flotilla.bench.simulation.scene.RedisScene;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
-import io.flotilla.client.RangeDelete;
+import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.internal.v1.JournalPart;
 import io.flotilla.internal.v1.ListJournalRequest;
 import io.flotilla.shardctrler.users.UsersConfig;
