@@ -92,9 +92,7 @@ public final class KeyCalls {
         });
   }
 
-  /**
-   * @param parts makes the calls for the single keys
-   */
+  /** Starts {@code bulk}, whose calls for the single keys go to {@code parts}. */
   public <T> CompletableFuture<T> bulk(
       CallOptions options, BulkCall<?, T> bulk, KeyValueStore parts) {
     CompletableFuture<T> result = options.newCall(seams.loop(), bulk.isWrite());
