@@ -34,9 +34,9 @@
   <!-- Monitoring -->
   <allow class="io\.flotilla\.deploy\.audit\.(AuditedCalls|AuditedLogins|AuditEntry|AuditLog|JournalLines)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.events\.(Event|Event\.Kind|EventLog)" regex="true"/>
-  <allow class="io\.flotilla\.deploy\.health\.(MonitorClient|NodeReports|RestartCheck|StopCheck)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.health\.(MonitorClient|NodeReports|StopCheck)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.http\.(Exchange|HttpPort)" regex="true"/>
-  <allow class="io\.flotilla\.deploy\.monitor\.(BackupCertificates|BundleFiles|NodeMonitor|ProcessFacts|SlowLog)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.monitor\.(BackupCertificates|BundleFiles|ConditionWatch|NodeMonitor|ProcessFacts|SlowLog)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.page\.(ClusterPage|HealthRoutes|HostCheck|Responses)" regex="true"/>
   <disallow pkg="io.flotilla.telemetry"/>
   <!-- The rest of monitoring, and the commands, which have no hook -->

@@ -47,7 +47,7 @@ public final class Fitness {
     FIT,
     /** Its node keeps crashing. */
     UNSTABLE,
-    /** Its node has another {@link NodeFault}. */
+    /** Its node responds and votes, but has a failing disk or port. */
     IMPAIRED,
     /** It is more than {@link #LAG_MAX} behind. */
     LAGGING,
@@ -62,14 +62,14 @@ public final class Fitness {
     }
   }
 
-  private final Map<Integer, LinksResponse> nodes;
+  private final Map<Integer, NodeHealth> nodes;
 
   /** The lags by group and node. */
   private final Map<GroupId, Map<Integer, Long>> lags = new TreeMap<>();
 
-  private Fitness(Map<Integer, LinksResponse> nodes) {
+  private Fitness(Map<Integer, NodeHealth> nodes) {
     this.nodes = nodes;
-    for (LinksResponse node : nodes.values()) {
+    for (NodeHealth node : nodes.values()) {
       for (FitnessReport.Lag lag : node.getFitness().getLagsList()) {
         lags.computeIfAbsent(
                 new GroupId(lag.getGid(), lag.getIncarnation()), any -> new TreeMap<>())
@@ -79,23 +79,23 @@ public final class Fitness {
   }
 
   /** From the responses to the controller's survey, by node. */
-  public static Fitness ofLinks(Map<Integer, LinksResponse> nodes) {
+  public static Fitness ofLinks(Map<Integer, LinksResponse> responses) {
+    SortedMap<Integer, NodeHealth> nodes = new TreeMap<>();
+    responses.forEach(
+        (node, links) ->
+            nodes.put(
+                node,
+                NodeHealth.newBuilder()
+                    .addAllLinksDown(links.getDownList())
+                    .setDiskFull(links.getDiskFull())
+                    .setFitness(links.getFitness())
+                    .build()));
     return new Fitness(nodes);
   }
 
   /** From the responses to a health check, by node. */
   public static Fitness ofHealth(Map<Integer, NodeHealth> reports) {
-    SortedMap<Integer, LinksResponse> nodes = new TreeMap<>();
-    reports.forEach(
-        (node, report) ->
-            nodes.put(
-                node,
-                LinksResponse.newBuilder()
-                    .addAllDown(report.getLinksDownList())
-                    .setDiskFull(report.getDiskFull())
-                    .setFitness(report.getFitness())
-                    .build()));
-    return new Fitness(nodes);
+    return new Fitness(reports);
   }
 
   /**
@@ -105,20 +105,18 @@ public final class Fitness {
    * @param replica what the voter says of itself; the default instance if it was not asked
    */
   public Verdict of(GroupId group, int leader, int node, ReplicaStatus replica) {
-    if (!nodes.containsKey(node) || reportOf(leader).getDownList().contains(node)) {
+    if (!nodes.containsKey(node) || reportOf(leader).getLinksDownList().contains(node)) {
       return Verdict.UNREACHABLE;
     }
-    if (reportOf(node).getDiskFull() || replica.getDamaged() || !replica.getStalled().isEmpty()) {
+    Verdict ofNode = Condition.verdictOf(reportOf(node));
+    if (ofNode == Verdict.BROKEN || replica.getDamaged() || !replica.getStalled().isEmpty()) {
       return Verdict.BROKEN;
     }
     // SAFETY lagging-voters-are-unfit: writes would wait for them after the next failure
     if (lag(group, node).compareTo(LAG_MAX) > 0) {
       return Verdict.LAGGING;
     }
-    if (faults(node).stream().anyMatch(fault -> fault != NodeFault.CRASHES)) {
-      return Verdict.IMPAIRED;
-    }
-    return isUnstable(node) ? Verdict.UNSTABLE : Verdict.FIT;
+    return ofNode;
   }
 
   /** The age of the oldest committed entry that a voter lacks. Zero for a learner. */
@@ -141,16 +139,16 @@ public final class Fitness {
   }
 
   /** The faults of the node. With any of them, it hands its groups to fit voters by itself. */
-  public Set<NodeFault> faults(int node) {
-    return NodeFault.of(reportOf(node).getFitness());
+  public Set<Condition> faults(int node) {
+    return Condition.faultsOf(reportOf(node));
   }
 
   /** Whether the node keeps crashing. */
   public boolean isUnstable(int node) {
-    return faults(node).contains(NodeFault.CRASHES);
+    return Condition.CRASHES.isIn(reportOf(node));
   }
 
-  private LinksResponse reportOf(int node) {
-    return nodes.getOrDefault(node, LinksResponse.getDefaultInstance());
+  private NodeHealth reportOf(int node) {
+    return nodes.getOrDefault(node, NodeHealth.getDefaultInstance());
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.raft.fitness;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.FitnessReport;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.replica.GroupRunner;
 import java.util.Collection;
@@ -99,14 +100,9 @@ public final class FitnessWatch {
     return isReady;
   }
 
-  /** Whether this node keeps crashing. */
-  public boolean isUnstable() {
-    return restarts >= Fitness.RESTARTS_UNSTABLE;
-  }
-
-  /** Whether this node has a {@link NodeFault}. */
+  /** Whether this node has a {@link Condition} that makes it hand its groups over. */
   public boolean isUnfit() {
-    return !NodeFault.of(ofNode().build()).isEmpty();
+    return !Condition.faultsOf(NodeHealth.newBuilder().setFitness(ofNode()).build()).isEmpty();
   }
 
   public LogWatch log() {

@@ -135,6 +135,14 @@ public final class GroupHealth {
     return nodesOf(voter -> verdict(voter) == verdict);
   }
 
+  /**
+   * The nodes whose voters are unfit now. Earlier crashes do not count, because a drill causes
+   * them.
+   */
+  public List<Integer> weak() {
+    return nodesOf(voter -> verdict(voter).compareTo(Verdict.UNSTABLE) > 0);
+  }
+
   /** See {@link Fitness#lag}. */
   public Duration lag(int node) {
     return fitness.lag(id, node);

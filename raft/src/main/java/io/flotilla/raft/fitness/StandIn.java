@@ -35,19 +35,19 @@ public final class StandIn {
   }
 
   /** A fault of {@code node} that {@code stopping} does not have. */
-  public static Optional<NodeFault> obstacle(NodeHealth node, NodeHealth stopping) {
-    Set<NodeFault> faults = NodeFault.of(node.getFitness());
-    Set<NodeFault> shared = NodeFault.of(stopping.getFitness());
+  public static Optional<Condition> obstacle(NodeHealth node, NodeHealth stopping) {
+    Set<Condition> faults = Condition.faultsOf(node);
+    Set<Condition> shared = Condition.faultsOf(stopping);
     // SAFETY stops-rely-on-durable-logs: a log that hangs is long, but acknowledges nothing
     if (node.getLogWaitMs() > Fitness.LOG_WAIT_MAX.toMillis()) {
-      faults.add(NodeFault.STALLED_LOG);
+      faults.add(Condition.STALLED_LOG);
     }
     // A disk that crawls still acknowledges writes, and one that hangs is no match for it.
     long allowedMillis = (long) TIMES_ALIKE * stopping.getLogWaitMs();
     if (allowedMillis > Fitness.LOG_WAIT_MAX.toMillis() && node.getLogWaitMs() <= allowedMillis) {
-      shared.add(NodeFault.STALLED_LOG);
+      shared.add(Condition.STALLED_LOG);
     } else {
-      shared.remove(NodeFault.STALLED_LOG);
+      shared.remove(Condition.STALLED_LOG);
     }
     faults.removeAll(shared);
     return faults.stream().findFirst();

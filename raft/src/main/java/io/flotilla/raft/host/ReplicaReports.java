@@ -20,6 +20,13 @@ public final class ReplicaReports {
    * so that the next report shows whether that works. On the loop.
    */
   public static NodeHealth.Builder health(RaftHost host) {
+    NodeHealth.Builder report = state(host);
+    host.fitness().log().probe();
+    return report;
+  }
+
+  /** That report without the probe, so that it changes nothing. On the loop. */
+  public static NodeHealth.Builder state(RaftHost host) {
     NodeHealth.Builder report =
         NodeHealth.newBuilder()
             .addAllLinksDown(host.linksDown())
@@ -28,7 +35,6 @@ public final class ReplicaReports {
             .addAllUnreached(host.unreachedPeers())
             .setLogWaitMs(host.fitness().log().waitMillis())
             .setFitness(host.fitness().report());
-    host.fitness().log().probe();
     Set<GroupId> damaged = new TreeSet<>(host.suspects());
     for (GroupId group : host.groups()) {
       report.addReplicas(status(host, group).setDamaged(damaged.contains(group)));

@@ -32,7 +32,7 @@ final class LeaderPolicy {
     FULL_DISK(2, 2),
     /** Trimming the log often ends the shortage meanwhile. */
     ABOVE_QUOTA(6, 6),
-    /** It has a {@code NodeFault}. Peers that have just started report theirs within the wait. */
+    /** It has a fault. Peers that have just started report theirs within the wait. */
     UNFIT(2, 10),
     /** The {@link SlownessVerdict} has waited already. */
     SLOW(1, 10),

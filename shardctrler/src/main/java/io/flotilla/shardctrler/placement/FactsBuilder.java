@@ -7,8 +7,8 @@ import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.Fitness;
-import io.flotilla.raft.fitness.NodeFault;
 import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.LoadFacts;
@@ -150,12 +150,12 @@ final class FactsBuilder {
 
   /** If load stalls the logs of many nodes, the cure is to move replicas to new ones. */
   private boolean isUnfit(int node) {
-    Predicate<Integer> isStalled = id -> fitness.faults(id).contains(NodeFault.STALLED_LOG);
+    Predicate<Integer> isStalled = id -> fitness.faults(id).contains(Condition.STALLED_LOG);
     Set<Integer> nodes = reports.links().keySet();
     return fitness.faults(node).stream()
         .anyMatch(
             fault ->
-                fault != NodeFault.STALLED_LOG
+                fault != Condition.STALLED_LOG
                     || 2 * nodes.stream().filter(isStalled).count() < nodes.size());
   }
 

@@ -10,7 +10,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
  * @param backoff why balancing gives it nothing for now; empty if no step to it has failed recently
  * @param hasFailedCopy whether such a step was the copy of a replica
  * @param slowPart names its slow disk or link; empty if it is well
- * @param isUnfit whether it keeps crashing, or has another {@code NodeFault}
+ * @param isUnfit whether it keeps crashing, or has a failing disk or port
  */
 public record NodeFacts(
     int id,

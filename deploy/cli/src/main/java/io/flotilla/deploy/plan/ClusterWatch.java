@@ -279,7 +279,7 @@ final class ClusterWatch {
       since.put(each, when);
       if (each.kind() == Kind.DIVERGENCE) {
         log.problems().accept(when + ", " + each.text());
-      } else if (each.kind() == Kind.STORAGE) {
+      } else if (each.kind() == Kind.GRAVE) {
         warn(when + ", " + each.text());
       } else if (each.kind() == Kind.SILENCE) {
         // A later command may start the node again. The check at the end requires that.

@@ -5,8 +5,9 @@ import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.raft.fitness.Fitness.Verdict;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.GroupHealth;
+import io.flotilla.raft.fitness.HealthLine.Gravity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -23,6 +24,8 @@ import java.util.function.Predicate;
  * frequent restarts are no findings, because a drill's load and steps cause them.
  */
 final class Survey {
+  private static final List<Gravity> GRAVE = List.of(Gravity.CRITICAL, Gravity.SPREADING);
+
   private final List<Integer> members;
   private final Map<Integer, NodeHealth> nodes;
   private final Map<Integer, ProcessRun> runs;
@@ -36,8 +39,8 @@ final class Survey {
     SILENCE,
     /** Replicas differ. The cluster repairs that, but it must never happen. */
     DIVERGENCE,
-    /** A fault of a node's storage. */
-    STORAGE,
+    /** A grave condition of a node, such as a full or damaged disk. */
+    GRAVE,
     /** It is normal for a moment after a step, as an election is. */
     UNSETTLED
   }
@@ -126,7 +129,7 @@ final class Survey {
         found.add(new Finding(Kind.SILENCE, "node " + node + " does not respond"));
       }
     }
-    nodes.values().forEach(report -> found.addAll(ofStorage(report)));
+    nodes.values().forEach(report -> found.addAll(ofConditions(report)));
     for (Link link : links()) {
       if (isDown(link) && responds(link.to()) && !faults.separates(link.from(), link.to())) {
         found.add(
@@ -135,28 +138,18 @@ final class Survey {
     }
     // A partition leaves nodes unready and replicas behind, on whichever side is the smaller.
     if (faults.cutOff().isEmpty()) {
-      found.addAll(ofReplicas());
+      // A grave condition may also make a node unfit, and is named once.
+      List<String> named = found.stream().map(Finding::text).toList();
+      ofReplicas().stream().filter(each -> !named.contains(each.text())).forEach(found::add);
     }
     groups.forEach(group -> found.addAll(ofGroup(group, faults)));
     return found;
   }
 
-  private static List<Finding> ofStorage(NodeHealth report) {
-    List<String> faults = new ArrayList<>();
-    if (report.getDiskFull() || !report.getNoSpace().isEmpty()) {
-      faults.add("has no space left");
-    }
-    if (report.getDamagedRecently()) {
-      faults.add("has found a damaged log or checkpoint");
-    }
-    if (report.getReplicasFailing()) {
-      faults.add("has a replica that has failed");
-    }
-    if (report.getCheckpointsFailing()) {
-      faults.add("cannot write checkpoints");
-    }
-    return faults.stream()
-        .map(fault -> new Finding(Kind.STORAGE, "node " + report.getNode() + " " + fault))
+  private static List<Finding> ofConditions(NodeHealth report) {
+    return Condition.of(report).stream()
+        .filter(each -> !each.line().isLatent() && GRAVE.contains(each.line().gravity()))
+        .map(each -> new Finding(Kind.GRAVE, "node " + report.getNode() + " " + each.phrase()))
         .toList();
   }
 
@@ -164,17 +157,21 @@ final class Survey {
     List<Finding> found = new ArrayList<>();
     nodes.forEach(
         (node, report) -> {
-          if (!report.getNotReady().isEmpty()) {
-            found.add(unsettled("node " + node + " is not ready"));
-          } else if (groups.stream().anyMatch(group -> isUnwell(group, node))) {
-            found.add(unsettled("node " + node + " has a replica that is behind or does not work"));
+          if (Condition.NOT_READY.isIn(report)) {
+            found.add(unsettled("node " + node + " " + Condition.NOT_READY.phrase()));
+          } else if (groups.stream().anyMatch(group -> group.weak().contains(node))) {
+            found.add(unsettled("node " + node + " " + weaknessOf(report)));
           }
         });
     return found;
   }
 
-  private static boolean isUnwell(GroupHealth group, int node) {
-    return group.missing().contains(node) || group.votersThatAre(Verdict.LAGGING).contains(node);
+  private static String weaknessOf(NodeHealth report) {
+    return Condition.faultsOf(report).stream()
+        .filter(fault -> fault != Condition.CRASHES)
+        .map(Condition::phrase)
+        .findFirst()
+        .orElse("has a replica that is behind or does not work");
   }
 
   private List<Finding> ofGroup(GroupHealth group, Faults faults) {

@@ -210,8 +210,11 @@ final class SimulatedReadinessTest {
           public void start(NodeAccess node) {
             ProcessFacts facts = new ProcessFacts(Map.of(), counter -> 0, Optional::empty);
             EventLog log = new EventLog(() -> Instant.EPOCH, List.of(), events::add);
-            monitors.put(id, new NodeMonitor(node, controller, data.node(), facts, log));
-            monitors.get(id).start();
+            NodeMonitor monitor = new NodeMonitor(node, controller, data.node(), facts, log);
+            ConditionWatch conditions = new ConditionWatch(log, seams.meter());
+            monitor.onSample(() -> conditions.sample(monitor.state().setNode(id).build()));
+            monitors.put(id, monitor);
+            monitor.start();
           }
 
           @Override

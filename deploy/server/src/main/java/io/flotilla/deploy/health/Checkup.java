@@ -10,6 +10,7 @@ import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
 import io.flotilla.v1.NodesResponse;
@@ -30,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * All that needs an operator, in the order of urgency: the faults of {@link ClusterHealth}, and
@@ -41,8 +43,6 @@ public final class Checkup implements JsonText {
 
   /** After this long, the archive was probably given up. */
   private static final Duration ARCHIVE_GIVEN_UP = Duration.ofDays(7);
-
-  private static final int FREE_PERCENT_MIN = 15;
 
   /** The smallest group that keeps a majority without one of its replicas. */
   private static final int REPLICAS_MIN = 3;
@@ -94,10 +94,9 @@ public final class Checkup implements JsonText {
     SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary, hasTls);
     siteCheck.ofRole().ifPresent(problems::add);
     sites.forEach(site -> siteCheck.of(site, health).ifPresent(problems::add));
-    reports.byNode().values().forEach(this::checkSpace);
-    reports.byNode().values().forEach(this::checkConnections);
-    reports.byNode().values().forEach(this::checkEarlierDamage);
-    problems.addAll(RestartCheck.problems(reports));
+    Stream.of(Condition.values())
+        .filter(condition -> condition.line().isLatent())
+        .forEach(condition -> problems.addAll(Problem.of(condition, reports)));
     problems.addAll(SettingsComparison.of(reports).problems());
     checkRedundancy();
 
@@ -178,36 +177,6 @@ public final class Checkup implements JsonText {
   private void unchecked(String text) {
     boolean isExplained = health.status() == ClusterHealth.Status.UNAVAILABLE;
     add(isExplained ? Urgency.NOTE : Urgency.WARNING, text, "run again: flotilla ctl health");
-  }
-
-  private void checkSpace(NodeHealth node) {
-    long size = node.getDiskSizeBytes();
-    long percent = size == 0 ? 100 : 100 * node.getDiskAvailableBytes() / size;
-    if (percent < FREE_PERCENT_MIN && node.getNoSpace().isEmpty() && !node.getDiskFull()) {
-      add(
-          Urgency.WARNING,
-          "the disk of node " + node.getNode() + " has only " + percent + "% of its space left",
-          Diagnosis.MAKE_ROOM);
-    }
-  }
-
-  private void checkConnections(NodeHealth node) {
-    if (!node.getPortFull().isEmpty()) {
-      add(
-          Urgency.WARNING,
-          "node " + node.getNode() + ": " + node.getPortFull(),
-          "close unused connections, or give the node more heap and open files; on the Redis"
-              + " API, use CLIENT LIST, CLIENT KILL IDLE 60 and the setting redis.idle-timeout");
-    }
-  }
-
-  private void checkEarlierDamage(NodeHealth node) {
-    if (node.getDamages() > 0 && !node.getDamagedRecently()) {
-      add(
-          Urgency.NOTE,
-          "node " + node.getNode() + " has found damage since its start, but not in the last hour",
-          Diagnosis.CHECK_DISK);
-    }
   }
 
   /** It is only a note, because a small cluster may be intended. */

@@ -108,19 +108,10 @@ public final class ClusterHealth implements JsonText {
         && out.stream().allMatch(group -> group.hasMajority() && !group.isStalled());
   }
 
-  /**
-   * Whether a voter or a link is unfit now, so that the next failure may stop a group. Earlier
-   * crashes do not count, because a drill causes them.
-   */
+  /** Whether a voter or a link is unfit now, so that the next failure may stop a group. */
   public boolean isWeakened() {
     return nodes.values().stream().anyMatch(node -> node.getLinksDownCount() > 0)
-        || groups.stream()
-            .anyMatch(
-                group ->
-                    !group.isAvailable()
-                        || group.votersThatAre(Verdict.FIT).size()
-                                + group.votersThatAre(Verdict.UNSTABLE).size()
-                            < group.voters().size());
+        || groups.stream().anyMatch(group -> !group.isAvailable() || !group.weak().isEmpty());
   }
 
   /** Whether a data group has no majority. */

@@ -3,19 +3,15 @@ package io.flotilla.deploy.health;
 import io.flotilla.base.text.Plural;
 import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
-import io.flotilla.internal.v1.FitnessReport;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
-import io.flotilla.raft.Slowness.Part;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
-import io.flotilla.raft.fitness.NodeFault;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -26,20 +22,8 @@ final class Diagnosis {
   /** Of each kind; the lists of numbers are complete. */
   private static final int GROUP_PROBLEMS_MAX = 10;
 
-  static final String MAKE_ROOM =
-      "grow the volume, add a node, or delete data that you find with: flotilla ctl usage";
-  private static final String SEE_EVENTS = "flotilla ctl events --all";
-  private static final String SET_CLOCK = "correct the clock; timedatectl shows whether NTP works";
-  static final String CHECK_DISK =
-      "node.log gives the file; run flotilla ctl verify --wait, and check or replace the disk";
-  private static final String FIND_COMMON_CAUSE =
-      "disks rarely fail together, so empty none of them; look for a common cause in node.log, and"
-          + " take a backup when all groups serve";
-  private static final String REMOVE_CAUSE =
-      "node.log gives the cause, and the replicas open by themselves once it is gone; their"
-          + " files are kept, so do not empty a disk or force a recovery";
   private static final String AWAIT_ELECTION =
-      "an election takes seconds; if it lasts: " + SEE_EVENTS;
+      "an election takes seconds; if it lasts: flotilla ctl events --all";
   private static final String MAKE_UNIQUE =
       "give that node its own node.id and addresses, and an empty data directory";
   private static final String ASK_ELSEWHERE =
@@ -72,12 +56,11 @@ final class Diagnosis {
     // A drain cannot replace the replicas of a group without a majority.
     boolean canDrain = groups.stream().allMatch(GroupHealth::hasMajority);
     down.forEach((node, address) -> addDown(node, address, reports, canDrain));
-    addStoreProblems();
+    addConditions(reports);
     addClashes();
-    health.nodesUnstable().forEach(this::addCrashes);
     addUnreached(reports.addresses());
     health.lagging().forEach(this::addLag);
-    nodes.values().forEach(this::addProblems);
+    nodes.values().forEach(this::addLinksAndWarnings);
     addGroupProblems();
     if (nodes.isEmpty()) {
       // Nothing is known about the cluster then, so no recovery may be advised.
@@ -132,24 +115,15 @@ final class Diagnosis {
     remedies.add(new Problem(Urgency.NOTE, text, remedy));
   }
 
-  /** Replication protects only from independent faults, so the same one twice is critical. */
-  private void addStoreProblems() {
-    List<Integer> damaged = nodesWhere(NodeHealth::getDamagedRecently);
-    addForNodes(
-        damaged,
-        "a log or a checkpoint was found damaged in the last hour",
-        damaged.size() > 1 ? FIND_COMMON_CAUSE : CHECK_DISK);
-    addForNodes(
-        nodesWhere(NodeHealth::getReplicasFailing),
-        "a replica has failed or could not be opened in the last five minutes",
-        REMOVE_CAUSE);
-    addForNodes(
-        nodesWhere(
-            node ->
-                node.getFitness().getCheckpointsFailing()
-                    || (node.getCheckpointsFailing() && !node.getDiskFull())),
-        "checkpoints cannot be written",
-        "flotilla ctl compact --wait reports the cause; if it hangs too, check the disk");
+  private void addConditions(NodeReports reports) {
+    // Where all logs stall, the load is the cause, and a drain would add to it.
+    boolean isEverywhere = nodes.values().stream().allMatch(Condition.STALLED_LOG::isIn);
+    for (Condition condition : Condition.values()) {
+      if (!condition.line().isLatent()) {
+        Problem.of(condition, reports, node -> isEverywhere ? "" : adviseDrain(", or", node))
+            .forEach(found -> add(found.urgency(), found.text(), found.remedy()));
+      }
+    }
   }
 
   /** A rejected node has changed nothing, so it leaves the verdict as it is. */
@@ -176,15 +150,7 @@ final class Diagnosis {
     return nodes.values().stream().filter(applies).map(NodeHealth::getNode).toList();
   }
 
-  private void addForNodes(List<Integer> hit, String text, String remedy) {
-    if (hit.size() == 1) {
-      add(Urgency.WARNING, text + " on node " + hit.get(0), remedy);
-    } else if (hit.size() > 1) {
-      add(Urgency.CRITICAL, text + " on each of the nodes " + hit, remedy);
-    }
-  }
-
-  private void addProblems(NodeHealth report) {
+  private void addLinksAndWarnings(NodeHealth report) {
     String node = "node " + report.getNode();
     for (int peer : report.getLinksDownList()) {
       if (!down.containsKey(peer)) {
@@ -194,44 +160,10 @@ final class Diagnosis {
             "check the firewall for the peer addresses in: flotilla ctl nodes");
       }
     }
-    if (!report.getNotReady().isEmpty()) {
-      add(Urgency.WARNING, node + " is not ready: " + report.getNotReady(), SEE_EVENTS);
-    }
-    if (report.getDiskFull() && report.getHeadroomBytes() > 0) {
-      long mebibytes = report.getDiskAvailableBytes() >> 20;
-      add(
-          Urgency.CRITICAL,
-          "the disk of " + node + " refuses writes, although " + mebibytes + " MiB are free",
-          "check its inodes with df -i, and the quotas of its file system");
-    } else if (!report.getNoSpace().isEmpty()) {
-      add(Urgency.CRITICAL, report.getNoSpace(), MAKE_ROOM);
-    } else if (report.getDiskFull()) {
-      add(Urgency.CRITICAL, "the disk of " + node + " is full", MAKE_ROOM);
-    }
-    report.getReplicasList().stream()
-        .map(ReplicaStatus::getStalled)
-        .filter(words -> !words.isEmpty())
-        .findFirst()
-        .ifPresent(words -> add(Urgency.WARNING, words, MAKE_ROOM));
-    if (report.getClockStepMs() > 0) {
-      long seconds = report.getClockStepMs() / 1_000;
-      add(
-          Urgency.WARNING,
-          "the clock of " + node + " has jumped ahead by " + seconds + " s",
-          SET_CLOCK);
-    }
-    if (report.getTimeAheadMs() > 0) {
-      long seconds = report.getTimeAheadMs() / 1_000;
-      add(
-          Urgency.WARNING,
-          "a shard's time is " + seconds + " s ahead of the clock of " + node,
-          SET_CLOCK);
-    }
     for (String line : report.getWarningsList()) {
       warnings.add(node + ": " + line);
       remedies.add(new Problem(Urgency.WARNING, node + ": " + line, RENEW));
     }
-    addSlowness(report);
   }
 
   private void addUnreached(Map<Integer, String> addresses) {
@@ -251,20 +183,6 @@ final class Diagnosis {
     }
   }
 
-  private void addCrashes(int node) {
-    FitnessReport report = Objects.requireNonNull(nodes.get(node)).getFitness();
-    add(
-        Urgency.WARNING,
-        "node "
-            + node
-            + " keeps crashing: "
-            + report.getUnplannedRestarts()
-            + " unplanned restarts",
-        "look for the cause in node.log and in the kernel's log; it leads again if it stays up for another "
-            + (report.getStableInMs() / 1_000 + 1)
-            + " s");
-  }
-
   private void addLag(int node, List<GroupHealth> behind) {
     String where =
         behind.size() == 1 ? Event.groupName(behind.get(0).gid()) : behind.size() + " groups";
@@ -272,27 +190,6 @@ final class Diagnosis {
         Urgency.WARNING,
         "node " + node + " is " + health.lag(node).toSeconds() + " s behind in " + where,
         "check its network, disk and CPU, or write less" + adviseDrain(", or", node));
-  }
-
-  private void addSlowness(NodeHealth report) {
-    int node = report.getNode();
-    boolean isEverywhere =
-        nodes.values().stream().allMatch(each -> each.getFitness().getLogStalled());
-    String drain = isEverywhere ? "" : adviseDrain(", or", node);
-    if (report.getFitness().getLogStalled()) {
-      add(
-          Urgency.WARNING,
-          "node " + node + " " + NodeFault.STALLED_LOG.text(),
-          "check the disk and the kernel's log, or write less" + drain);
-    } else if (report.getDiskSlow()) {
-      add(Urgency.WARNING, Part.DISK.of(node) + " is slow", "check the disk" + drain);
-    }
-    if (report.getLinkSlow()) {
-      add(
-          Urgency.WARNING,
-          Part.LINK.of(node) + " is slow",
-          "check its network and its processor, give a distant node its own node.zone" + drain);
-    }
   }
 
   /** There is nothing to drain once placement has replaced the node's replicas. */
@@ -361,11 +258,11 @@ final class Diagnosis {
 
   /** A recovery would give up writes that a failing replica still holds. */
   private String regainMajority(GroupHealth group) {
-    if (nodesWhere(NodeHealth::getReplicasFailing).stream().anyMatch(group.missing()::contains)) {
-      return REMOVE_CAUSE;
+    if (nodesWhere(Condition.FAILING_REPLICAS::isIn).stream().anyMatch(group.missing()::contains)) {
+      return Condition.FAILING_REPLICAS.line().remedy();
     }
     String recover = "flotilla ctl " + (group.gid() == 0 ? "recover-controller" : "recover");
-    if (nodesWhere(NodeHealth::getDamagedRecently).stream().anyMatch(group.missing()::contains)) {
+    if (nodesWhere(Condition.DAMAGED::isIn).stream().anyMatch(group.missing()::contains)) {
       return "if files were moved or the disks' errors have passed, put the files back and restart"
           + " those nodes, which loses nothing; otherwise: "
           + recover;

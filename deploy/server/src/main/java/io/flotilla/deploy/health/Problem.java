@@ -1,8 +1,13 @@
 package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Condition;
+import io.flotilla.raft.fitness.HealthLine;
+import io.flotilla.raft.fitness.HealthLine.Gravity;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 
 /**
  * Something that needs an operator.
@@ -10,6 +15,42 @@ import java.util.Locale;
  * @param remedy the command to run, or the next step
  */
 public record Problem(Urgency urgency, String text, String remedy) {
+  /** The lines about one condition, for the nodes that have it. */
+  public static List<Problem> of(Condition condition, NodeReports reports) {
+    return of(condition, reports, node -> "");
+  }
+
+  /**
+   * @param drain the advice to drain a node, for a condition that a drain would cure
+   */
+  static List<Problem> of(Condition condition, NodeReports reports, IntFunction<String> drain) {
+    HealthLine line = condition.line();
+    List<NodeHealth> hit =
+        reports.byNode().values().stream().filter(condition::isListedFor).toList();
+    boolean hasSpread = line.gravity() == Gravity.SPREADING && hit.size() > 1;
+    Urgency urgency =
+        switch (line.gravity()) {
+          case CRITICAL -> Urgency.CRITICAL;
+          case SPREADING, WARNING -> hasSpread ? Urgency.CRITICAL : Urgency.WARNING;
+          case NOTE -> Urgency.NOTE;
+        };
+    // Without details, one line says it for all nodes.
+    if (hasSpread && condition.details(hit.get(0)).isEmpty()) {
+      String all = "each of the nodes " + hit.stream().map(NodeHealth::getNode).toList();
+      String text = String.format(Locale.ROOT, line.text(), all);
+      return List.of(new Problem(urgency, text, line.remedyOnSeveral()));
+    }
+    return hit.stream()
+        .map(
+            node ->
+                new Problem(
+                    urgency,
+                    condition.fill(line.text(), node),
+                    condition.fill(line.remedy(), node)
+                        + (line.mayDrain() ? drain.apply(node.getNode()) : "")))
+        .toList();
+  }
+
   static Table table(List<Problem> problems) {
     return Table.of(problems)
         .column("urgency", problem -> problem.urgency().label())

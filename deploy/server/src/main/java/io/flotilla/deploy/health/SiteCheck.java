@@ -7,6 +7,7 @@ import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.v1.Lineage;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord.Lapse;
@@ -215,7 +216,7 @@ record SiteCheck(
               "if it serves, " + MEND_MIRROR + "; if it is lost: flotilla ctl promote --dry-run"));
     }
     // A full node has a finding of its own, and the mirror only waits for it.
-    if (reports.byNode().values().stream().anyMatch(node -> !node.getNoSpace().isEmpty())) {
+    if (reports.byNode().values().stream().anyMatch(Condition.NO_SPACE::isIn)) {
       return Optional.empty();
     }
     if (isWithinACut(role)) {

@@ -2,9 +2,9 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.GroupHealth;
-import io.flotilla.raft.fitness.NodeFault;
 import io.flotilla.raft.fitness.StandIn;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +44,17 @@ public final class StopCheck {
     Set<Integer> all = new TreeSet<>(own);
     reserved.forEach(other -> all.addAll(now.processOf(other)));
     return obstacle(all, earlier, now).isEmpty() ? "" : reservedFor(reserved.get(0));
+  }
+
+  /** Why the process of {@code node} might not return from a stop. */
+  public static Optional<String> startObstacle(int node, NodeReports now) {
+    Condition fault = Condition.START_FAULT;
+    return now.processOf(node).stream()
+        .map(each -> now.byNode().getOrDefault(each, NodeHealth.getDefaultInstance()))
+        .filter(fault::isIn)
+        .findFirst()
+        .map(each -> fault.fill(fault.line().text(), each))
+        .map(text -> text + "; to stop it all the same, give --skip-start-check");
   }
 
   /** The obstacle that a reservation is. */
@@ -109,13 +120,13 @@ public final class StopCheck {
     }
     for (int other : stopping) {
       NodeHealth stops = reports.byNode().getOrDefault(other, NodeHealth.getDefaultInstance());
-      Optional<NodeFault> fault = StandIn.obstacle(report, stops);
+      Optional<Condition> fault = StandIn.obstacle(report, stops);
       if (fault.isPresent()) {
-        return fault.get().text();
+        return fault.get().phrase();
       }
     }
-    return report.getDiskFull()
-        ? "has a full disk"
+    return Condition.FULL_DISK.isIn(report)
+        ? Condition.FULL_DISK.phrase()
         : "has a replica that is behind, damaged or cut off";
   }
 }

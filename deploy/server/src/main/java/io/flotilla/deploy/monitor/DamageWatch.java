@@ -1,6 +1,5 @@
 package io.flotilla.deploy.monitor;
 
-import io.flotilla.base.Meter;
 import io.flotilla.internal.v1.NodeHealth;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.function.ToLongFunction;
  * be over within a second, so a look at the replicas would miss them. Owned by the loop.
  */
 final class DamageWatch {
-  private final Meter meter;
   private final ToLongFunction<String> counters;
   private final Events damages =
       new Events(
@@ -22,10 +20,6 @@ final class DamageWatch {
               "flotilla_controller_checkpoints_damaged_total"));
   private final Events failures =
       new Events(Duration.ofMinutes(5), List.of("flotilla_shard_groups_not_opened_total"));
-
-  /** A replica repeats a failed checkpoint after ten seconds. */
-  private final Events unwritten =
-      new Events(Duration.ofSeconds(15), List.of("flotilla_store_checkpoint_failures_total"));
 
   /** The sum of some counters, and whether it has grown recently. */
   private final class Events {
@@ -50,23 +44,19 @@ final class DamageWatch {
     }
   }
 
-  DamageWatch(Meter meter, ToLongFunction<String> counters) {
-    this.meter = meter;
+  DamageWatch(ToLongFunction<String> counters) {
     this.counters = counters;
   }
 
   void sample(long nowNanos) {
     damages.sample(nowNanos);
     failures.sample(nowNanos);
-    unwritten.sample(nowNanos);
-    meter.gauge("flotilla_node_damaged_recently", damages.isRecent ? 1 : 0);
   }
 
   NodeHealth.Builder addTo(NodeHealth.Builder report) {
     return report
         .setDamages(damages.count)
         .setDamagedRecently(damages.isRecent)
-        .setReplicasFailing(failures.isRecent)
-        .setCheckpointsFailing(unwritten.isRecent);
+        .setReplicasFailing(failures.isRecent);
   }
 }

@@ -19,6 +19,5 @@ final class FitnessGauges {
             .orElse(0);
     meter.gauge("flotilla_raft_follower_lag_seconds", lagMillis / 1e3);
     meter.gauge("flotilla_node_unplanned_restarts", report.getUnplannedRestarts());
-    meter.gauge("flotilla_node_unstable", host.fitness().isUnstable() ? 1 : 0);
   }
 }

@@ -36,9 +36,6 @@ record HealthReporter(
             .addAllUsersAboveQuota(controller.usersAboveQuota())
             .addAllClashes(controller.clashes())
             .setTopology(topology(knownMapVersion));
-    data.map(DataNode::time)
-        .ifPresent(
-            time -> report.setClockStepMs(time.stepMillis()).setTimeAheadMs(time.aheadMillis()));
     data.map(running -> running.recorder().copies())
         .ifPresent(
             copies ->

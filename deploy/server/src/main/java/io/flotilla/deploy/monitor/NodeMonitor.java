@@ -10,9 +10,11 @@ import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Slowness;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.host.CatchUp;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.RaftHost;
+import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
@@ -45,14 +47,13 @@ public final class NodeMonitor {
   private final GroupEvents groupEvents;
   private final ControllerEvents controllerEvents;
   private final QuorumWatch quorums;
-  private final DiskWatch disk;
-  private final SlownessEvents slowness;
   private final ClusterWatch cluster;
   private final MissingVotes votes;
   private final ProcessFacts process;
   private final FailureWatch failures;
   private final DamageWatch damages;
   private Runnable onReadiness = () -> {};
+  private Runnable onSample = () -> {};
   private boolean hasCaughtUp;
 
   /** The applied index of the controller at its last sample; 0 before the first. */
@@ -78,12 +79,10 @@ public final class NodeMonitor {
     this.reporter = new HealthReporter(node, controller, data, process.controllers());
     this.process = process;
     this.failures = new FailureWatch(id, log, process.counters());
-    this.damages = new DamageWatch(meter, process.counters());
+    this.damages = new DamageWatch(process.counters());
     this.groupEvents = new GroupEvents(id, log, meter);
     this.controllerEvents = new ControllerEvents(log);
     this.quorums = new QuorumWatch(id, log, meter);
-    this.disk = new DiskWatch(id, log);
-    this.slowness = new SlownessEvents(id, log, meter);
     this.cluster = new ClusterWatch(node, log);
     this.votes = new MissingVotes(node, controller, data);
     this.sampledNanos = loop.nanoTime();
@@ -104,6 +103,11 @@ public final class NodeMonitor {
     onReadiness = listener;
   }
 
+  /** Sets the one listener that runs on the loop with each sample. */
+  public void onSample(Runnable listener) {
+    onSample = listener;
+  }
+
   /** Why the node is not ready; empty if it is. Any thread. */
   public String notReady() {
     return loop.nanoTime() - sampledNanos > STALLED_NANOS ? "its event loop is stalled" : notReady;
@@ -116,15 +120,34 @@ public final class NodeMonitor {
 
   /** The node's health report, without its id and readiness. */
   public NodeHealth.Builder report(long knownMapVersion) {
+    return withMeasures(reporter.report(knownMapVersion));
+  }
+
+  /** The part of that report that shows the node's conditions. Asking for it changes nothing. */
+  public NodeHealth.Builder state() {
+    return withMeasures(ReplicaReports.state(node.host()));
+  }
+
+  private NodeHealth.Builder withMeasures(NodeHealth.Builder report) {
     damages.sample(loop.nanoTime());
-    NodeHealth.Builder report = reporter.report(knownMapVersion);
     if (node.host().space().isMeasured()) {
       report.setHeadroomBytes(node.host().space().headroomBytes());
     }
+    node.host()
+        .slowness()
+        .ifPresent(
+            found ->
+                report
+                    .setDiskSlow(found.part() == Slowness.Part.DISK)
+                    .setLinkSlow(found.part() == Slowness.Part.LINK)
+                    .setSlowMs(found.millis())
+                    .setSlowPeersMs(found.peersMillis()));
+    data.map(DataNode::time)
+        .ifPresent(
+            time -> report.setClockStepMs(time.stepMillis()).setTimeAheadMs(time.aheadMillis()));
     return damages
         .addTo(report)
-        .setDiskSlow(slowness.isSlow(Slowness.Part.DISK))
-        .setLinkSlow(slowness.isSlow(Slowness.Part.LINK))
+        .setCheckpointsFailing(report.getFitness().getCheckpointsFailing())
         .addAllWarnings(process.expiryWarning().stream().toList());
   }
 
@@ -173,13 +196,9 @@ public final class NodeMonitor {
     Map<GroupId, GroupStatus> groups = host.statuses();
     groupEvents.retain(groups.keySet());
     quorums.sample(now, groups, host.linksDown());
-    disk.sample(host.isDiskFull());
-    slowness.sample(host.slowness());
     failures.sample(now);
     damages.sample(now);
-    disk.sampleQuota(host.space().shortage());
-    disk.sampleStall(
-        groups.keySet().stream().map(host.space()::stall).flatMap(Optional::stream).findFirst());
+    onSample.run();
     cluster.sample(
         now,
         controller.state().filter(any -> controller.leads()).map(state -> state.sites().all()));
@@ -224,7 +243,6 @@ public final class NodeMonitor {
         "flotilla_raft_unapplied_entries",
         (double)
             groups.stream().mapToLong(each -> each.commitIndex() - each.applied().index()).sum());
-    meter.gauge("flotilla_disk_above_quota", node.host().space().shortage().isPresent() ? 1 : 0);
     meter.gauge(
         "flotilla_disk_headroom_bytes",
         node.host().space().isMeasured()
@@ -274,7 +292,7 @@ public final class NodeMonitor {
       return fault;
     }
     if (!hasCaughtUp) {
-      return disk.hasStall()
+      return Condition.NO_SPACE_FOR_SNAPSHOT.isIn(state().build())
           ? CATCHING_UP + ", but a snapshot does not fit on its disk"
           : CATCHING_UP;
     }

@@ -5,7 +5,7 @@ import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
-import io.flotilla.raft.fitness.NodeFault;
+import io.flotilla.raft.fitness.Condition;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
@@ -38,11 +38,12 @@ record NodeResources(
     for (NodeHealth node : nodes) {
       json.writeStartObject();
       json.writeNumberField("node", node.getNode());
-      json.writeBooleanField("ready", node.getNotReady().isEmpty());
-      json.writeBooleanField("slow", node.getDiskSlow() || node.getLinkSlow());
+      json.writeBooleanField("ready", !Condition.NOT_READY.isIn(node));
+      json.writeBooleanField(
+          "slow", Condition.SLOW_DISK.isIn(node) || Condition.SLOW_LINK.isIn(node));
       json.writeBooleanField("lagging", health.nodesLagging().contains(node.getNode()));
       json.writeBooleanField("unstable", health.nodesUnstable().contains(node.getNode()));
-      json.writeBooleanField("unfit", !NodeFault.of(node.getFitness()).isEmpty());
+      json.writeBooleanField("unfit", !Condition.faultsOf(node).isEmpty());
       if (isLagKnown) {
         json.writeNumberField("lag_seconds", health.lag(node.getNode()).toSeconds());
       }

@@ -14,9 +14,9 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
-import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.monitor.BackupCertificates;
 import io.flotilla.deploy.monitor.BundleFiles;
+import io.flotilla.deploy.monitor.ConditionWatch;
 import io.flotilla.deploy.monitor.NodeMonitor;
 import io.flotilla.deploy.monitor.ProcessFacts;
 import io.flotilla.deploy.monitor.SlowLog;
@@ -65,6 +65,7 @@ final class Monitoring implements AutoCloseable {
   private final CrashMarker mark;
   private final ProcessFacts process;
   private final EventLog events;
+  private final ConditionWatch conditions;
   private final BackupCertificates backupCertificates =
       new BackupCertificates(InstantSource.system());
   private final MonitorService service = new MonitorService(backupCertificates);
@@ -75,6 +76,7 @@ final class Monitoring implements AutoCloseable {
   private Consumer<Boolean> onReadiness = isReady -> {};
   private Consumer<JournalEntry> entries = entry -> {};
   private volatile NodeHealth disk = NodeHealth.getDefaultInstance();
+  private Supplier<Optional<String>> portFull = Optional::empty;
   private String startFault = "";
   private volatile String notServing = "recovering its log";
 
@@ -88,6 +90,7 @@ final class Monitoring implements AutoCloseable {
     this.eventFile = new LineLog(logs, "events");
     this.slowFile = new LineLog(logs, "slow");
     this.events = new EventLog(InstantSource.system(), history(logs), copies.andThen(eventFile));
+    this.conditions = new ConditionWatch(events, meter);
     this.mark = new CrashMarker(logs);
     this.process = new ProcessFacts(config.controllers(), meter::total, tls::expiry);
   }
@@ -99,6 +102,7 @@ final class Monitoring implements AutoCloseable {
   /** Registers the metrics of the process and binds the Monitor service. */
   void expose(Seams seams, PrometheusRegistry registry, AuditLog audit, PortBudget clients) {
     entries = new JournalLines(events, audit);
+    portFull = clients::shortage;
     seams.fileLoop().execute(() -> measureDisk(seams));
     SystemMetrics.register(registry, () -> config, seams.disk(), () -> notReady().isEmpty());
     SystemMetrics.gauge(
@@ -122,9 +126,7 @@ final class Monitoring implements AutoCloseable {
                         .filter(address -> !address.isLoopback())
                         .map(HostPort::toString)
                         .orElse(""))
-                .setStartFault(startFault)
                 .setStopReserved(stops.isReserved())
-                .setPortFull(clients.shortage().orElse(""))
                 .build(),
         events,
         new BundleFiles(logs, () -> settings, registry),
@@ -172,6 +174,7 @@ final class Monitoring implements AutoCloseable {
         monitor = Optional.of(started);
         notServing = "";
         started.onReadiness(Monitoring.this::reportReadiness);
+        started.onSample(Monitoring.this::sampleConditions);
         started.start();
       }
 
@@ -206,12 +209,7 @@ final class Monitoring implements AutoCloseable {
   /** The node could not start again, for this reason; empty if it could. On the loop. */
   void startFault(String fault) {
     startFault = fault;
-    meter.gauge("flotilla_node_start_fault", fault.isEmpty() ? 0 : 1);
-    if (fault.isEmpty()) {
-      events.info(Kind.NODE, "the files of node %d are in order again", config.node());
-    } else {
-      events.warn(Kind.NODE, "%s", RestartCheck.text(config.node(), fault));
-    }
+    sampleConditions();
   }
 
   /** The next start will report a crash. */
@@ -252,18 +250,31 @@ final class Monitoring implements AutoCloseable {
 
   private NodeHealth report(long knownMapVersion) {
     int first = config.process().first().id();
-    return monitor
-        .map(running -> running.report(knownMapVersion))
-        .orElseGet(this::reportWithoutRoles)
-        .mergeFrom(disk)
-        .setNode(config.node())
+    return withProcess(
+            monitor
+                .map(running -> running.report(knownMapVersion))
+                .orElseGet(this::reportWithoutRoles))
         .setProcess(first == config.node() ? 0 : first)
-        .setNotReady(notReady())
         .setRelease(RELEASE)
         .addAllWarnings(backupCertificates.warnings())
         .addAllReadBuckets(meter.buckets("flotilla_shard_read_seconds"))
         .addAllWriteBuckets(meter.buckets("flotilla_shard_write_seconds"))
         .build();
+  }
+
+  private void sampleConditions() {
+    conditions.sample(
+        withProcess(monitor.map(NodeMonitor::state).orElseGet(NodeHealth::newBuilder)).build());
+  }
+
+  /** Adds what the process measures, also before the node has started its roles. */
+  private NodeHealth.Builder withProcess(NodeHealth.Builder report) {
+    return report
+        .mergeFrom(disk)
+        .setNode(config.node())
+        .setNotReady(notReady())
+        .setStartFault(startFault)
+        .setPortFull(portFull.get().orElse(""));
   }
 
   /** Names the configured controllers, so that the caller finds the cluster through them. */

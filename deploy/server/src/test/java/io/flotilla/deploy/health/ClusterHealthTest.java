@@ -292,9 +292,13 @@ final class ClusterHealthTest {
 
   @Test
   void checkpointsThatCannotBeWrittenAreNamed() {
-    ClusterHealth health = judge(node(1, 1), node(2, 1).setCheckpointsFailing(true), node(3, 1));
+    NodeHealth.Builder failing = node(2, 1);
+    failing.getFitnessBuilder().setCheckpointsFailing(true);
 
-    assertThat(health.problems()).containsExactly("checkpoints cannot be written on node 2");
+    assertThat(judge(node(1, 1), failing, node(3, 1)).problems())
+        .containsExactly(
+            "checkpoints cannot be written on node 2",
+            "group 1 is degraded: a failing disk or port on nodes [2]");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.flotilla.deploy.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.base.Meter;
 import io.flotilla.internal.v1.NodeHealth;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node remembers faults that are over. */
 final class DamageWatchTest {
   private final Map<String, Long> counters = new TreeMap<>();
-  private final DamageWatch watch =
-      new DamageWatch(Meter.NONE, name -> counters.getOrDefault(name, 0L));
+  private final DamageWatch watch = new DamageWatch(name -> counters.getOrDefault(name, 0L));
 
   @ParameterizedTest
   @ValueSource(
@@ -40,14 +38,6 @@ final class DamageWatchTest {
     assertThat(atMinute(0)).isEqualTo(NodeHealth.newBuilder().setReplicasFailing(true).build());
     assertThat(atMinute(4).getReplicasFailing()).isTrue();
     assertThat(atMinute(5).getReplicasFailing()).isFalse();
-  }
-
-  @Test
-  void checkpointsFailOnlyWhileTheirFailuresRepeat() {
-    counters.put("flotilla_store_checkpoint_failures_total", 1L);
-
-    assertThat(atMinute(0).getCheckpointsFailing()).isTrue();
-    assertThat(atMinute(1).getCheckpointsFailing()).isFalse();
   }
 
   private NodeHealth atMinute(int minute) {

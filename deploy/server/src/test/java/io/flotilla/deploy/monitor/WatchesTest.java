@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.Meter;
 import io.flotilla.deploy.events.EventLog;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
-import io.flotilla.raft.Slowness;
 import io.flotilla.sim.SimMeter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -70,8 +69,9 @@ final class WatchesTest {
 
   @Test
   void eachChangeOfTheDiskIsLoggedOnce() {
-    DiskWatch disk = new DiskWatch(1, log);
-    List.of(false, true, true, false, false).forEach(disk::sample);
+    ConditionWatch conditions = new ConditionWatch(log, meter);
+    List.of(false, true, true, false, false)
+        .forEach(isFull -> conditions.sample(report().setDiskFull(isFull).build()));
 
     assertThat(events)
         .containsExactly(
@@ -82,19 +82,41 @@ final class WatchesTest {
   @Test
   void slownessIsLoggedOnceAndExported() {
     Map<String, Double> gauges = new TreeMap<>();
-    SlownessEvents slowness = new SlownessEvents(1, log, new Labels(gauges));
-    Optional<Slowness> found = Optional.of(new Slowness(Slowness.Part.LINK, 200, 1));
-    slowness.sample(Optional.empty());
-    slowness.sample(found);
-    slowness.sample(found);
+    ConditionWatch conditions = new ConditionWatch(log, new Labels(gauges));
+    NodeHealth found = report().setLinkSlow(true).setSlowMs(200).setSlowPeersMs(1).build();
+    conditions.sample(report().build());
+    conditions.sample(found);
+    conditions.sample(found);
     assertThat(gauges).containsEntry("LINK", 1.0).containsEntry("DISK", 0.0);
 
-    slowness.sample(Optional.empty());
+    conditions.sample(report().build());
     assertThat(gauges).containsEntry("LINK", 0.0);
     assertThat(events)
         .containsExactly(
             "the link of node 1 is slow: round trips wait 200 ms, and 1 ms on its peers",
             "the link of node 1 is no longer slow");
+  }
+
+  @Test
+  void eachCauseOfAStartFaultIsLoggedButNotEachFigureOfAShortage() {
+    ConditionWatch conditions = new ConditionWatch(log, meter);
+    conditions.sample(report().setNoSpace("2 MiB are left").setStartFault("no key").build());
+    conditions.sample(report().setNoSpace("1 MiB is left").setStartFault("no log").build());
+    assertThat(meter.gauged("flotilla_disk_above_quota")).isOne();
+    assertThat(meter.gauged("flotilla_node_start_fault")).isOne();
+
+    conditions.sample(report().build());
+    assertThat(events)
+        .containsExactly(
+            "2 MiB are left; delete data, add a node or free space there",
+            "node 1 may not be able to start again: no key",
+            "node 1 may not be able to start again: no log",
+            "the disk of node 1 has enough space again",
+            "the files of node 1 are in order again");
+  }
+
+  private static NodeHealth.Builder report() {
+    return NodeHealth.newBuilder().setNode(1);
   }
 
   /** Keeps the gauges by their label. */

@@ -158,7 +158,7 @@ final class SimMachines {
 
   /** Whether {@code may-stop} counts on it, which it does not on a node that keeps crashing. */
   boolean isFit(int id) {
-    return isReady(id) && node(id).host().filter(host -> !host.fitness().isUnstable()).isPresent();
+    return isReady(id) && node(id).host().filter(host -> !host.fitness().isUnfit()).isPresent();
   }
 
   /** A node reads its settings when it starts. */

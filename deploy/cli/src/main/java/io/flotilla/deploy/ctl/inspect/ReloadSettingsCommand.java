@@ -11,10 +11,11 @@ import io.flotilla.deploy.command.NestedCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
-import io.flotilla.deploy.health.RestartCheck;
+import io.flotilla.deploy.health.Problem;
 import io.flotilla.deploy.view.ReloadTable;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReloadSettingsResponse;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.v1.NodeStatus;
 import java.io.IOException;
 import java.util.Collections;
@@ -77,7 +78,8 @@ final class ReloadSettingsCommand extends ListingCommand {
           });
       silent.forEach(table::unreachable);
       print(table.rows());
-      RestartCheck.problems(serving).forEach(fault -> shell().warn(Printable.of(fault.text())));
+      Problem.of(Condition.START_FAULT, serving)
+          .forEach(fault -> shell().warn(Printable.of(fault.text())));
       boolean isRefused = results.values().stream().anyMatch(each -> each.failure().isPresent());
       return isRefused || !silent.isEmpty() ? Exit.NO : Exit.DONE;
     }

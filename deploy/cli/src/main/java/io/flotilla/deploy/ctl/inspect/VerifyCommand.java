@@ -23,8 +23,8 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.deploy.health.Problem;
-import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.raft.fitness.Condition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -120,7 +120,7 @@ public final class VerifyCommand extends ListingCommand {
     NodeReports atEnd = reports();
     VerifyWarnings.ofShards(map, latest).forEach(shell()::warn);
     VerifyWarnings.ofNodes(atStart, atEnd).forEach(shell()::warn);
-    List<Problem> faults = RestartCheck.problems(atEnd);
+    List<Problem> faults = Problem.of(Condition.START_FAULT, atEnd);
     faults.forEach(fault -> shell().warn(Printable.of(fault.text())));
     hasFoundFault |= !faults.isEmpty();
   }

@@ -12,7 +12,6 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.inspect.MissingReports;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
-import io.flotilla.deploy.health.RestartCheck;
 import io.flotilla.deploy.health.StopCheck;
 import io.flotilla.internal.v1.ReserveStopResponse;
 import io.flotilla.raft.fitness.StandIn;
@@ -111,7 +110,7 @@ public final class MayStopCommand extends ClientCommand {
       return silence;
     }
     String obstacle =
-        RestartCheck.obstacle(node, now)
+        StopCheck.startObstacle(node, now)
             .filter(any -> !skipsStartCheck)
             .orElseGet(() -> StopCheck.obstacle(node, earlier, now));
     if (!obstacle.isEmpty()) {

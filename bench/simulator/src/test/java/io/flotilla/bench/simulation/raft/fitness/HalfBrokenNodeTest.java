@@ -13,8 +13,9 @@ import io.flotilla.bench.simulation.fault.SlowNode;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.Fitness.Verdict;
-import io.flotilla.raft.fitness.NodeFault;
+import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.sim.DiskOutage;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes, of which some respond and vote, but have a failing disk or a closed port. */
@@ -54,8 +54,8 @@ final class HalfBrokenNodeTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = Mode.EXCLUDE, names = "CRASHES")
-  void nodeIsUnfitAndLeadsNothingUntilItIsRepaired(NodeFault fault) {
+  @EnumSource(names = {"STALLED_LOG", "FAILING_CHECKPOINTS", "CLOSED_PORT"})
+  void nodeIsUnfitAndLeadsNothingUntilItIsRepaired(Condition fault) {
     int node = scene.leader(1).orElseThrow();
     strike(node, fault);
     write(25 * SECOND);
@@ -75,9 +75,9 @@ final class HalfBrokenNodeTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = Mode.EXCLUDE, names = "CRASHES")
-  void nodesThatFailAlikeKeepTheirLeadersAndMayBeRestartedInTurn(NodeFault fault) {
-    if (fault == NodeFault.STALLED_LOG) {
+  @EnumSource(names = {"STALLED_LOG", "FAILING_CHECKPOINTS", "CLOSED_PORT"})
+  void nodesThatFailAlikeKeepTheirLeadersAndMayBeRestartedInTurn(Condition fault) {
+    if (fault == Condition.STALLED_LOG) {
       // With more than such disks can take, followers need snapshots, and may-stop rightly waits.
       value = ByteString.EMPTY;
     }
@@ -106,13 +106,13 @@ final class HalfBrokenNodeTest {
     long terms = terms();
     int first = scene.leader(1).orElseThrow();
     for (int turn = 0; turn < 3; turn++) {
-      strike(1 + (first - 1 + turn) % 3, NodeFault.STALLED_LOG);
+      strike(1 + (first - 1 + turn) % 3, Condition.STALLED_LOG);
       var unused = health.groups();
       simulation.runFor(2 * SECOND);
     }
     simulation.runFor(40 * SECOND);
 
-    assertThat(faultsOf(first)).containsExactly(NodeFault.STALLED_LOG);
+    assertThat(faultsOf(first)).containsExactly(Condition.STALLED_LOG);
     assertThat(terms()).isEqualTo(terms);
   }
 
@@ -127,7 +127,7 @@ final class HalfBrokenNodeTest {
 
   @Test
   void diskThatHangsCannotStandInForOneThatCrawls() {
-    strike(1, NodeFault.STALLED_LOG);
+    strike(1, Condition.STALLED_LOG);
     scene.node(3).disk().delaySyncs(ENDLESS_NANOS, ENDLESS_NANOS);
     simulation.runFor(5 * SECOND);
     assertThat(health.mayStop(2, simulation::runFor)).isFalse();
@@ -144,7 +144,7 @@ final class HalfBrokenNodeTest {
     writeUntil(() -> !faultsOf(node).isEmpty());
     write(10 * SECOND);
 
-    assertThat(faultsOf(node)).containsExactly(NodeFault.FAILING_CHECKPOINTS);
+    assertThat(faultsOf(node)).containsExactly(Condition.FAILING_CHECKPOINTS);
     assertThat(SlowNode.leads(node(node))).isZero();
     assertThat(health.groups()).allMatch(group -> group.isAvailable());
     assertThat(mayStop()).containsExactly(node);
@@ -153,7 +153,7 @@ final class HalfBrokenNodeTest {
 
   @Test
   void groupsAreUnavailableOnceFailingCheckpointsStopAllWrites() {
-    IntStream.rangeClosed(1, 3).forEach(node -> strike(node, NodeFault.FAILING_CHECKPOINTS));
+    IntStream.rangeClosed(1, 3).forEach(node -> strike(node, Condition.FAILING_CHECKPOINTS));
     writeUntil(() -> health.groups().stream().noneMatch(group -> group.isAvailable()));
 
     CompletableFuture<?> refused = client.put(keys.get(0), value);
@@ -211,7 +211,7 @@ final class HalfBrokenNodeTest {
     }
   }
 
-  private void strike(int node, NodeFault fault) {
+  private void strike(int node, Condition fault) {
     switch (fault) {
       case STALLED_LOG -> scene.node(node).disk().delaySyncs(5 * SECOND / 2, ENDLESS_NANOS);
       case FAILING_CHECKPOINTS -> scene.node(node).disk().outage(DiskFaults.READ_ONLY);
@@ -235,8 +235,8 @@ final class HalfBrokenNodeTest {
         .toList();
   }
 
-  private Set<NodeFault> faultsOf(int node) {
-    return NodeFault.of(node(node).host().orElseThrow().fitness().report());
+  private Set<Condition> faultsOf(int node) {
+    return Condition.faultsOf(ReplicaReports.state(node(node).host().orElseThrow()).build());
   }
 
   private long terms() {
