@@ -34,7 +34,7 @@
   <!-- Monitoring -->
   <allow class="io\.flotilla\.deploy\.audit\.(AuditedCalls|AuditedLogins|AuditEntry|AuditLog|JournalLines)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.events\.(Event|Event\.Kind|EventLog)" regex="true"/>
-  <allow class="io\.flotilla\.deploy\.health\.(MonitorClient|NodeReports|StopCheck)" regex="true"/>
+  <allow class="io\.flotilla\.deploy\.health\.(MonitorClient|NodeReports)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.http\.(Exchange|HttpPort)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.monitor\.(BackupCertificates|BundleFiles|ConditionWatch|NodeMonitor|ProcessFacts|SlowLog)" regex="true"/>
   <allow class="io\.flotilla\.deploy\.page\.(ClusterPage|HealthRoutes|HostCheck|Responses)" regex="true"/>

@@ -8,6 +8,11 @@ package io.flotilla.raft;
  * @param incarnation grows each time the group is created
  */
 public record GroupId(int gid, long incarnation) implements Comparable<GroupId> {
+  /** A group as messages for operators name it. */
+  public static String nameOf(int gid) {
+    return gid == 0 ? "the controller" : "group " + gid;
+  }
+
   @Override
   public int compareTo(GroupId other) {
     int byGid = Integer.compare(gid, other.gid);

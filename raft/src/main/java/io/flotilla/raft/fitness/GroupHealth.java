@@ -57,8 +57,7 @@ public final class GroupHealth {
   }
 
   /** The health of the {@code expected} groups, by the reports of the nodes that responded. */
-  public static List<GroupHealth> of(
-      List<Topology.Group> expected, Map<Integer, NodeHealth> nodes) {
+  static List<GroupHealth> of(List<Topology.Group> expected, Map<Integer, NodeHealth> nodes) {
     Map<GroupId, Map<Integer, ReplicaStatus>> replicas = new TreeMap<>();
     nodes.forEach(
         (node, report) -> {
@@ -158,7 +157,7 @@ public final class GroupHealth {
     return members().hasQuorum(voter -> nodes.test(ReplicaNumber.node(voter)));
   }
 
-  public long commit() {
+  long commit() {
     return newest.getCommitIndex();
   }
 
@@ -168,7 +167,7 @@ public final class GroupHealth {
    *
    * @param commit the index that a voter must hold to count
    */
-  public boolean needs(Set<Integer> stopping, long commit) {
+  boolean needs(Set<Integer> stopping, long commit) {
     Predicate<Integer> stays =
         voter ->
             !stopping.contains(ReplicaNumber.node(voter)) && isPrepared(voter, stopping, commit);
@@ -183,7 +182,7 @@ public final class GroupHealth {
   /**
    * The nodes whose voters could not stand in for the {@code stopping} ones; see {@link #needs}.
    */
-  public List<Integer> unprepared(Set<Integer> stopping, long commit) {
+  List<Integer> unprepared(Set<Integer> stopping, long commit) {
     return nodesOf(voter -> !isPrepared(voter, stopping, commit));
   }
 

@@ -1,8 +1,6 @@
 package io.flotilla.raft.fitness;
 
 import io.flotilla.internal.v1.NodeHealth;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
@@ -16,26 +14,14 @@ import java.util.Set;
  * <p>A stop cannot wait for the verdict on a log, which takes ten seconds. It looks at the latest
  * write instead. Each report starts one if there is none, so a disk that hangs shows in the next.
  */
-public final class StandIn {
-  /** The pause between two rounds of reports. */
-  public static final Duration PAUSE = Duration.ofMillis(500);
-
-  /** After so many rounds, one slow fsync has ended, and a disk that hangs is past its limit. */
-  private static final int ROUNDS_MAX = 12;
-
+final class StandIn {
   /** The waits of a log under load vary by this factor, as a write may queue behind another. */
   private static final int TIMES_ALIKE = 2;
 
   private StandIn() {}
 
-  /** Whether the latest of so many rounds shows a write that may be the beginning of a hang. */
-  public static boolean needsAnotherRound(int rounds, Collection<NodeHealth> reports) {
-    return rounds < ROUNDS_MAX
-        && reports.stream().anyMatch(report -> report.getLogWaitMs() >= PAUSE.toMillis() / 2);
-  }
-
   /** A fault of {@code node} that {@code stopping} does not have. */
-  public static Optional<Condition> obstacle(NodeHealth node, NodeHealth stopping) {
+  static Optional<Condition> obstacle(NodeHealth node, NodeHealth stopping) {
     Set<Condition> faults = Condition.faultsOf(node);
     Set<Condition> shared = Condition.faultsOf(stopping);
     // SAFETY stops-rely-on-durable-logs: a log that hangs is long, but acknowledges nothing

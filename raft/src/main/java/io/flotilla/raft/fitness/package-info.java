@@ -6,6 +6,8 @@
  * Condition        the table of what can be wrong with a node; add a new condition here (pure)
  * ├ HealthLine     a row's urgency, text and remedy
  * └ Signals        a row's events and gauge
+ * StopCheck        whether a node may stop: the one rule for commands, drills and seeds (pure)
+ * └ HealthRound    the reports of one health check
  * GroupHealth      whether a group serves, and would survive that failure or a planned stop (pure)
  * ├ StandIn        whether a node is no worse than one that is about to stop (pure)
  * └ Fitness        the verdict on a replica, from its lag and its node's conditions (pure)

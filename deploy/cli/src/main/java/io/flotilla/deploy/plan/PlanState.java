@@ -8,6 +8,11 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.NodeSettings;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.fitness.HealthRound;
+import io.flotilla.raft.fitness.StopCheck;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Plan;
@@ -21,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -223,19 +229,37 @@ public final class PlanState {
   private void requireMayStop(Step step, int node) {
     Set<Integer> voters = Sets.difference(nodes.keySet(), drained);
     List<Integer> away = voters.stream().filter(id -> nodes.get(id) != Condition.RUNNING).toList();
-    boolean waits =
-        start.commands().isEmpty()
-            && replicas > 2
-            && voters.size() == replicas
-            && voters.contains(node)
-            && !away.contains(node);
+    if (start.commands().isPresent()
+        || voters.size() != replicas
+        || away.isEmpty()
+        || away.contains(node)) {
+      return;
+    }
+    HealthRound atBest = healthyExcept(away, voters);
     require(
         step,
-        !waits || replicas - away.size() - 1 > replicas / 2,
+        !StopCheck.canEverAgree(atBest.groups())
+            || StopCheck.obstacle(node, atBest, atBest).isEmpty(),
         "node %d would never be allowed to restart, because its groups have no majority without it"
             + " while nodes %s do not run",
         node,
         away);
+  }
+
+  /** What the nodes would report of a group on all voters, if nothing else were wrong. */
+  private static HealthRound healthyExcept(List<Integer> away, Set<Integer> voters) {
+    Topology.Builder topology =
+        Topology.newBuilder()
+            .addGroups(Topology.Group.newBuilder().setGid(1).addAllReplicas(voters));
+    SortedMap<Integer, NodeHealth> reports = new TreeMap<>();
+    for (int id : voters) {
+      ReplicaStatus.Builder replica = ReplicaStatus.newBuilder().setGid(1).setReplica(id);
+      reports.put(
+          id,
+          NodeHealth.newBuilder().setNode(id).setTopology(topology).addReplicas(replica).build());
+    }
+    reports.keySet().removeAll(away);
+    return () -> reports;
   }
 
   /** These settings as a node would report them. */

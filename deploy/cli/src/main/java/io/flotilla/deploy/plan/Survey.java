@@ -1,13 +1,13 @@
 package io.flotilla.deploy.plan;
 
 import com.google.common.collect.Maps;
-import io.flotilla.deploy.events.Event;
-import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.raft.fitness.HealthLine.Gravity;
+import io.flotilla.raft.fitness.StopCheck;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -62,7 +62,7 @@ final class Survey {
     this.members = List.copyOf(members);
     this.nodes = reports.byNode();
     this.runs = runs;
-    this.groups = new ClusterHealth(reports).groups();
+    this.groups = reports.groups();
   }
 
   Map<Integer, ProcessRun> runs() {
@@ -86,14 +86,14 @@ final class Survey {
 
   /** Whether a data group can keep its majority while one of its nodes restarts. */
   boolean canSpareNode() {
-    return groups.stream().anyMatch(group -> group.gid() != 0 && group.voters().size() > 2);
+    return StopCheck.canEverAgree(groups);
   }
 
   /** The groups that have no majority of running voters on one side of the partitions. */
   List<String> withoutMajority(Faults faults) {
     return groups.stream()
         .filter(group -> !hasMajority(group, faults))
-        .map(group -> Event.groupName(group.gid()))
+        .map(group -> GroupId.nameOf(group.gid()))
         .toList();
   }
 
@@ -175,7 +175,7 @@ final class Survey {
   }
 
   private List<Finding> ofGroup(GroupHealth group, Faults faults) {
-    String name = Event.groupName(group.gid());
+    String name = GroupId.nameOf(group.gid());
     List<Finding> found = new ArrayList<>();
     if (!hasMajority(group, faults)) {
       found.add(unsettled(name + " has no majority"));

@@ -8,6 +8,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Printable;
 import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.raft.GroupId;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.Replacement;
@@ -211,7 +212,7 @@ public final class ControllerEvents {
   }
 
   private static String describe(Replacement change) {
-    String group = Event.groupName(change.gid());
+    String group = GroupId.nameOf(change.gid());
     if (change.isRemoval()) {
       return "removing node " + change.from() + " from " + group;
     }

@@ -72,11 +72,6 @@ public record Event(Instant time, Level level, Kind kind, String text) {
     return TIME.format(time);
   }
 
-  /** A group as events and health reports name it. */
-  public static String groupName(int gid) {
-    return gid == 0 ? "the controller" : "group " + gid;
-  }
-
   String line() {
     return timestamp(time) + " " + level + " " + kind.label() + " " + text;
   }

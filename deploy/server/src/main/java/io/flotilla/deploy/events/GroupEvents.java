@@ -36,7 +36,7 @@ public final class GroupEvents implements HostObserver {
   @Override
   public void statusChanged(GroupId group, GroupStatus status) {
     Seen before = groups.getOrDefault(group, new Seen(status, 0));
-    String name = Event.groupName(group.gid());
+    String name = GroupId.nameOf(group.gid());
     boolean hasNewLeader = status.leader() != 0 && status.term() > before.ledTerm();
     groups.put(group, new Seen(status, hasNewLeader ? status.term() : before.ledTerm()));
     if (hasNewLeader) {
@@ -70,13 +70,13 @@ public final class GroupEvents implements HostObserver {
         Kind.TRANSFER,
         "node %d transfers the leadership of %s to node %d",
         node,
-        Event.groupName(group.gid()),
+        GroupId.nameOf(group.gid()),
         target);
   }
 
   @Override
   public void stalled(GroupId group, String state) {
-    log.warn(Kind.QUORUM, "%s makes no progress: %s", Event.groupName(group.gid()), state);
+    log.warn(Kind.QUORUM, "%s makes no progress: %s", GroupId.nameOf(group.gid()), state);
   }
 
   /** Forgets the replicas that are no longer open. */

@@ -3,13 +3,13 @@ package io.flotilla.deploy.health;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Plural;
-import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
 import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.SiteStatus;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.shardctrler.level.UpgradeCheck;
@@ -186,7 +186,7 @@ public final class Checkup implements JsonText {
             .filter(group -> group.isAvailable() && group.voters().size() < REPLICAS_MIN)
             .toList();
     if (!bare.isEmpty()) {
-      String first = Event.groupName(bare.get(0).gid());
+      String first = GroupId.nameOf(bare.get(0).gid());
       add(
           Urgency.NOTE,
           "no failure is tolerated: "

@@ -3,7 +3,6 @@ package io.flotilla.deploy.health;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
@@ -24,7 +23,7 @@ public final class ClusterHealth implements JsonText {
   private final SortedMap<Integer, NodeHealth> nodes;
   private final SortedMap<Integer, String> down = new TreeMap<>();
 
-  private final List<GroupHealth> groups = new ArrayList<>();
+  private final List<GroupHealth> groups;
   private final int shardsWithoutOwner;
   private final List<Integer> unstable;
   private final Diagnosis diagnosis;
@@ -55,12 +54,11 @@ public final class ClusterHealth implements JsonText {
    *     report, not even its own, so nothing else would name the cause.
    */
   public ClusterHealth(NodeReports reports, String notReady) {
-    Topology topology = reports.topology();
     nodes = reports.byNode();
-    shardsWithoutOwner = topology.getShardsWithoutOwner();
+    shardsWithoutOwner = reports.topology().getShardsWithoutOwner();
     down.putAll(reports.addresses());
     down.keySet().removeAll(nodes.keySet());
-    judgeGroups(topology);
+    groups = reports.groups();
     unstable = nodes.keySet().stream().filter(Fitness.ofHealth(nodes)::isUnstable).toList();
     for (GroupHealth group : groups) {
       group
@@ -176,15 +174,6 @@ public final class ClusterHealth implements JsonText {
     JsonText.array(json, "groups_degraded", gids(GroupHealth::isDegraded));
     json.writeNumberField("shards_unavailable", shardsUnavailable());
     json.writeEndObject();
-  }
-
-  private void judgeGroups(Topology topology) {
-    // Every cluster has a controller, even if no node knows of one.
-    List<Topology.Group> expected =
-        topology.getGroupsCount() > 0
-            ? topology.getGroupsList()
-            : List.of(Topology.Group.getDefaultInstance());
-    groups.addAll(GroupHealth.of(expected, nodes));
   }
 
   /** The addresses of the nodes that do not respond. */

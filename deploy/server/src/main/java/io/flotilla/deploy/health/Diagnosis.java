@@ -1,10 +1,10 @@
 package io.flotilla.deploy.health;
 
 import io.flotilla.base.text.Plural;
-import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
@@ -185,7 +185,7 @@ final class Diagnosis {
 
   private void addLag(int node, List<GroupHealth> behind) {
     String where =
-        behind.size() == 1 ? Event.groupName(behind.get(0).gid()) : behind.size() + " groups";
+        behind.size() == 1 ? GroupId.nameOf(behind.get(0).gid()) : behind.size() + " groups";
     add(
         Urgency.WARNING,
         "node " + node + " is " + health.lag(node).toSeconds() + " s behind in " + where,
@@ -277,7 +277,7 @@ final class Diagnosis {
       Function<GroupHealth, String> remedy) {
     List<GroupHealth> found = groups.stream().filter(applies).toList();
     Function<GroupHealth, String> line =
-        group -> Event.groupName(group.gid()) + " " + text.apply(group);
+        group -> GroupId.nameOf(group.gid()) + " " + text.apply(group);
     found.stream().limit(GROUP_PROBLEMS_MAX).map(line).forEach(problems::add);
     if (found.size() > GROUP_PROBLEMS_MAX) {
       problems.add("and " + (found.size() - GROUP_PROBLEMS_MAX) + " more such groups");

@@ -2,9 +2,9 @@ package io.flotilla.deploy.health;
 
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.fitness.HealthRound;
 import io.flotilla.shardctrler.state.OtherSites;
 import io.flotilla.v1.SiteRecord;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,32 +22,14 @@ import java.util.TreeMap;
 public record NodeReports(
     Map<String, NodeHealth> byAddress,
     Map<String, String> tlsFailures,
-    Map<String, String> strangers) {
-  private static final Comparator<Topology> AGE =
-      Comparator.comparingLong(Topology::getMapVersion)
-          .thenComparingLong(Topology::getControllerIndex);
-
+    Map<String, String> strangers)
+    implements HealthRound {
   public NodeReports(Map<String, NodeHealth> byAddress) {
     this(byAddress, Map.of());
   }
 
   public NodeReports(Map<String, NodeHealth> byAddress, Map<String, String> tlsFailures) {
     this(byAddress, tlsFailures, Map.of());
-  }
-
-  /** The newest topology that any node knows. Only controller replicas know every node. */
-  Topology topology() {
-    List<Topology> known = byAddress.values().stream().map(NodeHealth::getTopology).toList();
-
-    Topology newest = known.stream().max(AGE).orElse(Topology.getDefaultInstance());
-    Topology ofController =
-        known.stream().filter(each -> each.getControllerIndex() > 0).max(AGE).orElse(newest);
-    return newest.toBuilder()
-        .putAllNodes(ofController.getNodesMap())
-        .putAllNodes(newest.getNodesMap())
-        .clearDrained()
-        .addAllDrained(ofController.getDrainedList())
-        .build();
   }
 
   /**
@@ -90,19 +72,7 @@ public record NodeReports(
     return topology().getDrainedList().stream().filter(node -> !asked.contains(node)).toList();
   }
 
-  /** The node, and those that have reported to run in the same process. */
-  public Set<Integer> processOf(int node) {
-    Map<Integer, Integer> firsts = new TreeMap<>();
-    for (NodeHealth report : byAddress.values()) {
-      firsts.put(
-          report.getNode(), report.getProcess() == 0 ? report.getNode() : report.getProcess());
-    }
-    int first = firsts.computeIfAbsent(node, silent -> silent);
-    firsts.values().removeIf(each -> each != first);
-    return firsts.keySet();
-  }
-
-  /** The reports by node id. */
+  @Override
   public SortedMap<Integer, NodeHealth> byNode() {
     SortedMap<Integer, NodeHealth> reports = new TreeMap<>();
     byAddress.values().forEach(report -> reports.put(report.getNode(), report));

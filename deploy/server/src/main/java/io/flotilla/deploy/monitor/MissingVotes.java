@@ -3,7 +3,6 @@ package io.flotilla.deploy.monitor;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.deploy.events.Event;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.RaftHost;
@@ -67,7 +66,7 @@ record MissingVotes(NodeAccess node, ControllerRole controller, Optional<DataNod
     return groups.stream()
         .filter(isMissing)
         .findFirst()
-        .map(first -> work + ": it does not vote in " + Event.groupName(first.gid()) + " yet");
+        .map(first -> work + ": it does not vote in " + GroupId.nameOf(first.gid()) + " yet");
   }
 
   private static GroupId idOf(GroupMembers group) {

@@ -1,7 +1,6 @@
 package io.flotilla.deploy.monitor;
 
 import io.flotilla.base.Meter;
-import io.flotilla.deploy.events.Event;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.raft.GroupId;
@@ -80,7 +79,7 @@ final class QuorumWatch {
   private void failing(GroupId group, String reason, long nowNanos) {
     long since = failingSince.computeIfAbsent(group, any -> nowNanos);
     if (nowNanos - since >= GRACE_NANOS && !reason.equals(unavailable.put(group, reason))) {
-      log.warn(Kind.QUORUM, "node %d %s of %s", node, reason, Event.groupName(group.gid()));
+      log.warn(Kind.QUORUM, "node %d %s of %s", node, reason, GroupId.nameOf(group.gid()));
     }
   }
 
@@ -90,7 +89,7 @@ final class QuorumWatch {
       log.info(
           Kind.QUORUM,
           "%s is available on node %d after %d s",
-          Event.groupName(group.gid()),
+          GroupId.nameOf(group.gid()),
           node,
           TimeUnit.NANOSECONDS.toSeconds(nowNanos - since));
     }

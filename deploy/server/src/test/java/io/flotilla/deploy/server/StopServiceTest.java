@@ -2,8 +2,8 @@ package io.flotilla.deploy.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.deploy.health.StopCheck;
 import io.flotilla.internal.v1.ReserveStopRequest;
+import io.flotilla.raft.fitness.StopCheck;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 

@@ -156,9 +156,9 @@ final class SimMachines {
     return node(id).isStarted() && !failed.containsKey(id) && caughtUp.contains(id);
   }
 
-  /** Whether {@code may-stop} counts on it, which it does not on a node that keeps crashing. */
-  boolean isFit(int id) {
-    return isReady(id) && node(id).host().filter(host -> !host.fitness().isUnfit()).isPresent();
+  /** Whether the node would answer an operator, if its process runs. */
+  boolean responds(int id) {
+    return !frozen.contains(id) && failed.get(id) != ExtraFailure.Kind.FREEZE;
   }
 
   /** A node reads its settings when it starts. */
@@ -187,7 +187,7 @@ final class SimMachines {
   }
 
   private void keepFrozen(int id) {
-    if (frozen.contains(id) || failed.get(id) == ExtraFailure.Kind.FREEZE) {
+    if (!responds(id)) {
       scene.node(id).pause(FREEZE_NANOS + 1);
       scene.simulation().at(FREEZE_NANOS, "a freeze goes on", () -> keepFrozen(id));
     }

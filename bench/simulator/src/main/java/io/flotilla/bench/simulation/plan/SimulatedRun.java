@@ -6,6 +6,7 @@ import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.seed.Failure;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.ShardProbes;
+import io.flotilla.raft.GroupId;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.Operation;
@@ -252,7 +253,7 @@ final class SimulatedRun implements Truth.Listener {
     Optional<GroupMembers> lost = withoutMajority();
     if (lost.isPresent()) {
       throw new StepPlayer.Unfinished(
-          "the plan leaves " + Story.nameOf(lost.get().gid()) + " without a majority");
+          "the plan leaves " + GroupId.nameOf(lost.get().gid()) + " without a majority");
     }
     player.begin("the end of the plan", Scene.LONG_NANOS);
     player.until("a shard does not serve", () -> !probes.hasWaited(PROBE_NANOS));

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.text.Reasons;
+import io.flotilla.bench.simulation.cluster.HealthRounds;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.AdminClient;
@@ -11,6 +12,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.fitness.StopCheck;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.v1.ChangeResponse;
@@ -40,9 +42,6 @@ final class StepPlayer {
   /** The commands ask the controller as often. */
   private static final long ASK_NANOS = 500_000_000L;
 
-  /** Smaller groups can never spare a node, so a restart does not wait if there are only such. */
-  private static final int SPARING_REPLICAS_MIN = 3;
-
   private static final int VALUE_BYTES = 4 << 10;
 
   private final Scene scene;
@@ -50,6 +49,7 @@ final class StepPlayer {
   private final Setup setup;
   private final Story story;
   private final AdminClient admin;
+  private final HealthRounds health;
   private final Map<String, String> settings = new TreeMap<>();
   private String name = "";
   private long deadlineNanos;
@@ -70,6 +70,7 @@ final class StepPlayer {
     this.setup = setup;
     this.story = story;
     this.admin = scene.operator().admin();
+    this.health = new HealthRounds(scene.cluster(), machines::responds, machines::isReady);
   }
 
   /** Gives the following waits a name for messages, and a common time limit. */
@@ -296,19 +297,25 @@ final class StepPlayer {
   }
 
   private void restart(int id) {
-    until("node " + id + " may not stop", () -> machines.isReady(id) && mayStop(id));
+    // The added failure may have struck this node.
+    awaitReady(id);
+    if (StopCheck.canEverAgree(health.groups())) {
+      awaitMayStop(id);
+    }
     requireBudget();
     story.tell("  node " + id + " restarts");
     control(Action.Verb.STOP, List.of(id));
     control(Action.Verb.START, List.of(id));
   }
 
-  private boolean mayStop(int id) {
-    return groups()
-            .noneMatch(group -> group.gid() != 0 && group.nodes().size() >= SPARING_REPLICAS_MIN)
-        || groups()
-            .filter(group -> group.isOn(id))
-            .allMatch(group -> hasMajority(group, other -> other != id && machines.isFit(other)));
+  private void awaitMayStop(int id) {
+    String obstacle;
+    do {
+      obstacle = health.obstacle(id, this::idle);
+      if (!obstacle.isEmpty()) {
+        requireTime("node " + id + " may not stop: " + obstacle);
+      }
+    } while (!obstacle.isEmpty());
   }
 
   private boolean holdsReplicas(int id) {
@@ -356,10 +363,14 @@ final class StepPlayer {
 
   private void pass(long nanos, String obstacle) {
     requireBudget();
+    requireTime(obstacle);
+    scene.pass(nanos);
+  }
+
+  private void requireTime(String obstacle) {
     if (scene.simulation().now() >= deadlineNanos) {
       throw new Unfinished(name + " did not end in time: " + obstacle);
     }
-    scene.pass(nanos);
   }
 
   private ControllerState state() {

@@ -4,6 +4,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.Simulation;
@@ -29,7 +30,7 @@ final class Story implements Judge, Truth.Listener {
   void begin(Stream<GroupMembers> groups) {
     startNanos = simulation.now();
     lines.clear();
-    groups.forEach(group -> tell("  " + nameOf(group.gid()) + placeOf(group)));
+    groups.forEach(group -> tell("  " + GroupId.nameOf(group.gid()) + placeOf(group)));
   }
 
   void tell(String what) {
@@ -45,13 +46,13 @@ final class Story implements Judge, Truth.Listener {
   public void changed(ObservedReplica replica, GroupStatus before) {
     if (replica.status().isLeader() != before.isLeader()) {
       String verb = before.isLeader() ? " no longer leads " : " leads ";
-      tell("  node " + replica.home.node() + verb + nameOf(replica.group.gid()));
+      tell("  node " + replica.home.node() + verb + GroupId.nameOf(replica.group.gid()));
     }
   }
 
   @Override
   public void decided(ControllerState state) {
-    groupsOf(state).forEach(group -> tellIfNew(nameOf(group.gid()), placeOf(group)));
+    groupsOf(state).forEach(group -> tellIfNew(GroupId.nameOf(group.gid()), placeOf(group)));
     for (int shard = 0; shard < state.map().shardCount(); shard++) {
       tellIfNew("shard " + shard, " belongs to group " + state.map().shard(shard).owner());
     }
@@ -60,10 +61,6 @@ final class Story implements Judge, Truth.Listener {
   /** The controller's group and all others. */
   static Stream<GroupMembers> groupsOf(ControllerState state) {
     return Stream.concat(state.group(0).stream(), state.map().groups().values().stream());
-  }
-
-  static String nameOf(int gid) {
-    return gid == 0 ? "the controller" : "group " + gid;
   }
 
   private static String placeOf(GroupMembers group) {

@@ -12,9 +12,8 @@ import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.ctl.inspect.MissingReports;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.health.NodeReports;
-import io.flotilla.deploy.health.StopCheck;
 import io.flotilla.internal.v1.ReserveStopResponse;
-import io.flotilla.raft.fitness.StandIn;
+import io.flotilla.raft.fitness.StopCheck;
 import java.security.SecureRandom;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
           + " restarts, or for at most 60 s."
     })
 public final class MayStopCommand extends ClientCommand {
-  private static final long PAUSE_MILLIS = StandIn.PAUSE.toMillis();
+  private static final long PAUSE_MILLIS = StopCheck.PAUSE.toMillis();
   private static final long FIGURES_NANOS = 5_000_000_000L;
 
   private final SecureRandom random = new SecureRandom();
@@ -101,7 +100,13 @@ public final class MayStopCommand extends ClientCommand {
 
   private String obstacle(MonitorClient monitor, StopCalls stops, FlotillaClient client) {
     NodeReports earlier = askReports(monitor);
-    NodeReports now = laterRound(earlier, monitor);
+    NodeReports now =
+        StopCheck.laterRound(
+            earlier,
+            latest -> {
+              Await.pause(PAUSE_MILLIS);
+              return Await.end(monitor.again(latest));
+            });
     if (now.byAddress().isEmpty()) {
       String silence = MissingReports.explain(endpoints(), client);
       if (!wait) {
@@ -118,17 +123,6 @@ public final class MayStopCommand extends ClientCommand {
     }
     requireKnown(now, client);
     return wait ? keeper(now).map(address -> reserve(address, now, monitor, stops)).orElse("") : "";
-  }
-
-  /** See {@link StandIn}. */
-  private static NodeReports laterRound(NodeReports first, MonitorClient monitor) {
-    NodeReports latest = first;
-    int rounds = 1;
-    do {
-      Await.pause(PAUSE_MILLIS);
-      latest = Await.end(monitor.again(latest));
-    } while (StandIn.needsAnotherRound(++rounds, latest.byAddress().values()));
-    return latest;
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.health;
+package io.flotilla.raft.fitness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,7 @@ final class StopCheckTest {
   void aReplicaCountsWhenItHoldsWhatWasCommittedInTheEarlierRound() {
     group(3);
     replica(3).setLastIndex(9);
-    NodeReports earlier = reports();
+    HealthRound earlier = reports();
     replica(1).setCommitIndex(20).setLastIndex(20);
     assertThat(StopCheck.obstacle(2, earlier, reports())).contains("node 3", "behind");
 
@@ -192,9 +193,9 @@ final class StopCheckTest {
         .toList();
   }
 
-  private NodeReports reports() {
-    Map<String, NodeHealth> reports = new TreeMap<>();
-    nodes.forEach((node, report) -> reports.put("n" + node, report.build()));
-    return new NodeReports(reports);
+  private HealthRound reports() {
+    SortedMap<Integer, NodeHealth> reports = new TreeMap<>();
+    nodes.forEach((node, report) -> reports.put(node, report.build()));
+    return () -> reports;
   }
 }

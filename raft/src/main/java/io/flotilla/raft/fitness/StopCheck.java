@@ -1,11 +1,7 @@
-package io.flotilla.deploy.health;
+package io.flotilla.raft.fitness;
 
-import io.flotilla.deploy.events.Event;
 import io.flotilla.internal.v1.NodeHealth;
-import io.flotilla.raft.fitness.Condition;
-import io.flotilla.raft.fitness.Fitness;
-import io.flotilla.raft.fitness.GroupHealth;
-import io.flotilla.raft.fitness.StandIn;
+import io.flotilla.raft.GroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +12,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
- * Decides whether every group keeps a majority if the process of a node stops now. Pure.
+ * Decides whether every group keeps a majority if the process of a node stops now. Pure. This is
+ * the rule of {@code ctl may-stop}, which the seeds, simulated plans and the check of a plan also
+ * run.
  *
  * <p>It takes two rounds of reports, because the nodes answer at different moments. A replica has
  * caught up if it holds in the second round what was committed in the first.
@@ -27,10 +26,42 @@ public final class StopCheck {
   /** How long a node counts as stopped after its stop was reserved, unless it restarts. */
   public static final Duration RESERVATION = Duration.ofSeconds(60);
 
+  /** The pause between two rounds of reports. */
+  public static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** After so many rounds, one slow fsync has ended, and a disk that hangs is past its limit. */
+  private static final int ROUNDS_MAX = 12;
+
   private StopCheck() {}
 
+  /**
+   * The round to judge after {@code first}. It asks again while a log write waits, which may be the
+   * beginning of a hang; see {@link StandIn}.
+   *
+   * @param next gets the latest round, waits for {@link #PAUSE}, and asks the nodes again
+   */
+  public static <R extends HealthRound> R laterRound(R first, UnaryOperator<R> next) {
+    R latest = next.apply(first);
+    for (int rounds = 2; rounds < ROUNDS_MAX && hasWaitingWrite(latest); rounds++) {
+      latest = next.apply(latest);
+    }
+    return latest;
+  }
+
+  private static boolean hasWaitingWrite(HealthRound round) {
+    return round.byNode().values().stream()
+        .anyMatch(report -> report.getLogWaitMs() >= PAUSE.toMillis() / 2);
+  }
+
+  /**
+   * Whether a data group has enough voters to spare one. Otherwise a restart cannot wait for a yes.
+   */
+  public static boolean canEverAgree(List<GroupHealth> groups) {
+    return groups.stream().anyMatch(group -> group.gid() != 0 && group.voters().size() > 2);
+  }
+
   /** Why {@code node} must not stop, in one line; empty if it may. */
-  public static String obstacle(int node, NodeReports earlier, NodeReports now) {
+  public static String obstacle(int node, HealthRound earlier, HealthRound now) {
     Set<Integer> own = now.processOf(node);
     String alone = obstacle(own, earlier, now);
     List<Integer> reserved =
@@ -47,7 +78,7 @@ public final class StopCheck {
   }
 
   /** Why the process of {@code node} might not return from a stop. */
-  public static Optional<String> startObstacle(int node, NodeReports now) {
+  public static Optional<String> startObstacle(int node, HealthRound now) {
     Condition fault = Condition.START_FAULT;
     return now.processOf(node).stream()
         .map(each -> now.byNode().getOrDefault(each, NodeHealth.getDefaultInstance()))
@@ -67,14 +98,12 @@ public final class StopCheck {
         RESERVATION.toSeconds());
   }
 
-  private static String obstacle(Set<Integer> stopping, NodeReports earlier, NodeReports now) {
+  private static String obstacle(Set<Integer> stopping, HealthRound earlier, HealthRound now) {
     Map<Integer, Long> committed = new TreeMap<>();
-    new ClusterHealth(earlier)
-        .groups()
-        .forEach(group -> committed.put(group.gid(), group.commit()));
+    earlier.groups().forEach(group -> committed.put(group.gid(), group.commit()));
     List<GroupHealth> needing = new ArrayList<>();
     SortedSet<Integer> absent = new TreeSet<>();
-    for (GroupHealth group : new ClusterHealth(now).groups()) {
+    for (GroupHealth group : now.groups()) {
       long commit = committed.getOrDefault(group.gid(), group.commit());
       if (group.needs(stopping, commit)) {
         needing.add(group);
@@ -97,26 +126,26 @@ public final class StopCheck {
   }
 
   private static String names(List<GroupHealth> groups) {
-    String first = Event.groupName(groups.get(0).gid());
+    String first = GroupId.nameOf(groups.get(0).gid());
     int others = groups.size() - 1;
     return others == 0 ? first : first + " and " + others + " more group" + (others > 1 ? "s" : "");
   }
 
   /** Shows whoever waits whether the node gets closer. */
-  private static String lagOf(int node, NodeReports reports) {
+  private static String lagOf(int node, HealthRound reports) {
     long seconds = Fitness.ofHealth(reports.byNode()).lag(node).toSeconds();
     return seconds > 0 && reports.byNode().containsKey(node)
         ? " (it lags by " + seconds + " s)"
         : "";
   }
 
-  private static String faultOf(int node, Set<Integer> stopping, NodeReports reports) {
+  private static String faultOf(int node, Set<Integer> stopping, HealthRound reports) {
     NodeHealth report = reports.byNode().get(node);
     if (report == null) {
       return "does not respond";
     }
-    if (!report.getNotReady().isEmpty()) {
-      return "is not ready: " + report.getNotReady();
+    if (Condition.NOT_READY.isIn(report)) {
+      return Condition.NOT_READY.phrase() + ": " + report.getNotReady();
     }
     for (int other : stopping) {
       NodeHealth stops = reports.byNode().getOrDefault(other, NodeHealth.getDefaultInstance());
