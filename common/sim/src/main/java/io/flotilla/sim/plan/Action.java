@@ -37,7 +37,10 @@ public sealed interface Action {
   record Control(Verb verb, List<Integer> nodes) implements Action {}
 
   /** Ends all partitions. */
-  record Heal() implements Action {}
+  record Heal() implements Action {
+    /** The name of the step in a plan. */
+    public static final String WORD = "heal";
+  }
 
   /** Lets the clients run. */
   record Wait(Duration time) implements Action {}

@@ -43,7 +43,7 @@ final class Brake {
     return excess.get().map(any -> "the plan was aborted, because its budget is exceeded");
   }
 
-  /** The same, but only if the step may be interrupted now. */
+  /** Why the plan must end, if its step may be interrupted now. */
   synchronized Optional<String> reasonToInterrupt() {
     return isActing ? Optional.empty() : reason();
   }

@@ -24,6 +24,7 @@ import io.flotilla.internal.v1.CompactRequest;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.sim.plan.Faults;
 import io.flotilla.sim.plan.Step;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.PlacementResponse;

@@ -10,6 +10,7 @@ import io.flotilla.deploy.plan.Survey.Finding;
 import io.flotilla.deploy.plan.Survey.Kind;
 import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Faults;
 import io.flotilla.sim.plan.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ final class ClusterWatch {
   /** How long a finding may last at the end. */
   private static final Duration SETTLING_MAX = Duration.ofSeconds(60);
 
-  /** The same if the drill has failed anyway. */
+  /** How long a finding may last at the end of a drill that has failed anyway. */
   private static final Duration SETTLING_AFTER_FAILURE_MAX = Duration.ofSeconds(5);
 
   /** The last step's effect may not show at once, and has not cost the clients anything yet. */

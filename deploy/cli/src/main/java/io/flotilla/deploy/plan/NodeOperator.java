@@ -9,6 +9,7 @@ import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.plan.Survey.Link;
 import io.flotilla.deploy.plan.Survey.ProcessRun;
 import io.flotilla.sim.plan.Action.Verb;
+import io.flotilla.sim.plan.Faults;
 import io.flotilla.sim.plan.Step;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,7 +6,8 @@ import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.sim.plan.Action;
-import io.flotilla.sim.plan.Action.Verb;
+import io.flotilla.sim.plan.Faults;
+import io.flotilla.sim.plan.Remainder;
 import io.flotilla.sim.plan.Step;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,48 +62,17 @@ record Operator(
     }
   }
 
-  /** The same after the steps, which may have ended anywhere. It leaves out what is so already. */
+  /** Carries out an undo or a final step, without what is so already. */
   void performWhatIsLeft(Step step) throws IOException {
-    Optional<Action> rest = whatIsLeft(step.action());
+    Optional<Action> rest =
+        new Remainder(
+                faults, node -> cluster.host(node).isPresent(), this::responds, this::hasGroup)
+            .of(step.action());
     if (rest.isPresent()) {
       perform(new Step(step.place(), step.name(), rest.get(), step.limit()));
     } else {
       ctl.progress().accept("there is nothing to do");
     }
-  }
-
-  private Optional<Action> whatIsLeft(Action action) {
-    if (action instanceof Action.Control control) {
-      List<Integer> left =
-          existing(control.nodes()).stream().filter(node -> needs(control.verb(), node)).toList();
-      return left.isEmpty()
-          ? Optional.empty()
-          : Optional.of(new Action.Control(control.verb(), left));
-    }
-    if (action instanceof Action.Drain drain) {
-      List<Integer> left = existing(drain.nodes());
-      return left.isEmpty() ? Optional.empty() : Optional.of(new Action.Drain(left));
-    }
-    boolean isSo =
-        (action instanceof Action.Heal && faults.cutOff().isEmpty())
-            || (action instanceof Action.Join join && hasGroup(join.group()))
-            || (action instanceof Action.Leave leave && !hasGroup(leave.group()));
-    return isSo ? Optional.empty() : Optional.of(action);
-  }
-
-  private List<Integer> existing(List<Integer> named) {
-    return named.stream().filter(node -> cluster.host(node).isPresent()).toList();
-  }
-
-  private boolean needs(Verb verb, int node) {
-    boolean isFrozen = faults.frozen().contains(node);
-    return switch (verb) {
-      case START -> !isFrozen && !responds(node);
-      case THAW -> isFrozen || (!faults.isStopped(node) && !responds(node));
-      case KILL -> isFrozen || responds(node);
-      case STOP, RESTART, FREEZE -> responds(node);
-      case PARTITION -> true;
-    };
   }
 
   private boolean responds(int node) {

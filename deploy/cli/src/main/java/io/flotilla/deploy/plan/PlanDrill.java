@@ -12,6 +12,7 @@ import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.sim.plan.Action;
 import io.flotilla.sim.plan.Action.Verb;
 import io.flotilla.sim.plan.Budget;
+import io.flotilla.sim.plan.Faults;
 import io.flotilla.sim.plan.Plan;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ public final class PlanDrill {
   private final Map<String, String> environment;
   private final Function<Shell, Commands> commands;
   private final Path directory;
-  private final PlanRun.StepProgress progress;
+  private final RealStage.StepProgress progress;
 
   /**
    * @param environment the variables of the user's commands
@@ -48,7 +49,7 @@ public final class PlanDrill {
     this.environment = environment;
     this.commands = commands;
     this.directory = directory;
-    this.progress = new PlanRun.StepProgress(progress);
+    this.progress = new RealStage.StepProgress(progress);
   }
 
   /** The drill turns placement on, and lets it come to rest before the clients start. */
@@ -131,8 +132,16 @@ public final class PlanDrill {
     ClusterWatch watch = new ClusterWatch(cluster, ctl, faults, report, budget.allowsOutage());
     NodeOperator nodes = new NodeOperator(machines, ctl, faults, watch, brake, start.settings());
     Operator operator = new Operator(nodes, ctl, cluster, shell, faults, brake, report.warnings());
-    new PlanRun(operator, machines, watch, budget.abort(), report, progress)
-        .play(plan, () -> keys.compareBeforeFinally(report));
+    new RealStage(
+            plan,
+            budget.abort(),
+            operator,
+            machines,
+            watch,
+            report,
+            progress,
+            () -> keys.compareBeforeFinally(report))
+        .run();
   }
 
   /** A node that the plan drains is meant to be switched off for good. */

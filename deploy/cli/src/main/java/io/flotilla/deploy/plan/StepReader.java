@@ -33,7 +33,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 record StepReader(String file, YamlDocument document, CommandReader shell) {
   static final String ADD_NODES = "add-nodes";
   static final String SET = "set";
-  static final String HEAL = "heal";
+  static final String HEAL = Action.Heal.WORD;
 
   private static final List<String> COMMANDS =
       Stream.concat(Stream.of(Verb.values()).map(Verb::word), Stream.of(HEAL, ADD_NODES, SET))

@@ -8,6 +8,7 @@ import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.GroupHealth;
 import io.flotilla.raft.fitness.HealthLine.Gravity;
 import io.flotilla.raft.fitness.StopCheck;
+import io.flotilla.sim.plan.Faults;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -7,14 +7,14 @@
  * PlanState                           follows the steps on paper, and refuses an impossible one
  * PlanDrill                           makes a drill of a plan
  * ├ preserve.Preservation             compares the user's keys before and after
- * └ PlanRun                           the order of the steps, their time limits, undo and finally
+ * └ RealStage                         plays what sim.plan.PlanRun chooses; time limits and signals
  *   ├ Brake                           ends the steps at an exceeded budget
  *   ├ Operator, NodeOperator          carry out one step, and wait for its effect
  *   │ ├ Ctl, ClusterProbe             changes the cluster; asks it
  *   │ ├ Machines                      controls processes: OwnMachines or UserMachines
  *   │ └ UserShell                     runs the user's commands
  *   └ ClusterWatch                    checks the cluster after each step and at the end
- *     ├ Survey, Faults                what the nodes report; what the plan has done on purpose
+ *     ├ Survey                        what the nodes report, beyond the plan's own faults
  *     └ Reserves                      the replicas, nodes and placement that must be left
  * PlanSimulation                      plays a plan in the simulator, seed by seed
  * ├ SimulatedSetup                    its cluster; refuses what cannot be played

@@ -150,7 +150,9 @@ final class PlanSimulationTest {
         .containsSubsequence(
             "aborted during",
             "'wait: 1m': budget max-pause is exceeded",
-            "thaws [1], heals, and starts [2]",
+            "'leave: 1' was skipped",
+            "'undo, thaw: 1' begins",
+            "'undo, start: 2' begins",
             "'drain: 3' was refused",
             "node 3 restarts")
         .containsPattern("longest pause was [2-4]\\.")

@@ -8,6 +8,7 @@ import io.flotilla.internal.v1.FitnessReport;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.sim.plan.Faults;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

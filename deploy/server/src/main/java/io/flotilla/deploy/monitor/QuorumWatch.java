@@ -65,7 +65,7 @@ final class QuorumWatch {
     return replicas > 0 && failingSince.size() == replicas;
   }
 
-  /** The same for longer than the grace period. */
+  /** Whether none of its replicas could serve for longer than the grace period. */
   boolean isCutOff() {
     return replicas > 0 && unavailable.size() == replicas;
   }

@@ -47,7 +47,7 @@ public final class PlanSeeds {
   /** Plays the script without a further failure. */
   public PlanSeeds(Setup setup, Script script) {
     this.setup = setup;
-    this.asWritten = new SimulatedRun(setup, 0, Optional.empty()).run(script);
+    this.asWritten = new SimulatedRun(setup, script, 0, Optional.empty()).run();
     this.played = new Script(playedSteps(false), playedSteps(true), script.brake());
     List<Outcome.Turn> turns = asWritten.turns();
     Map<List<Integer>, List<Integer>> rounds = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ public final class PlanSeeds {
 
   /** Plays the plan with this seed's failure. The plan must have ended as written. */
   public Outcome play(long seed) {
-    return new SimulatedRun(setup, seed, Optional.of(draw(seed))).run(played);
+    return new SimulatedRun(setup, played, seed, Optional.of(draw(seed))).run();
   }
 
   /** How long a failure lasts. A group that keeps its majority serves again well before its end. */

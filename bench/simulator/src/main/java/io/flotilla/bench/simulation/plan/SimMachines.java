@@ -4,7 +4,8 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.host.CatchUp;
-import java.util.ArrayList;
+import io.flotilla.sim.plan.Action.Verb;
+import io.flotilla.sim.plan.Faults;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,9 +25,7 @@ final class SimMachines {
 
   private final Scene scene;
   private final List<String> zones;
-  private final Set<Integer> stopped = new TreeSet<>();
-  private final Set<Integer> frozen = new TreeSet<>();
-  private final List<List<Integer>> partitions = new ArrayList<>();
+  private final Faults faults = new Faults(node -> node);
 
   /** At most one node has the added failure. */
   private final Map<Integer, ExtraFailure.Kind> failed = new TreeMap<>();
@@ -58,39 +57,28 @@ final class SimMachines {
     return node.id();
   }
 
-  void kill(int id) {
-    stopped.add(id);
-    frozen.remove(id);
-    scene.node(id).crash(false);
+  Faults faults() {
+    return faults;
   }
 
-  void stop(int id) {
-    stopped.add(id);
-    frozen.remove(id);
-    node(id).retire();
-  }
-
-  void start(int id) {
-    stopped.remove(id);
-    scene.simulation().at(LAUNCH_NANOS, "a process starts", () -> boot(id));
-  }
-
-  void freeze(int id) {
-    frozen.add(id);
-    keepFrozen(id);
-  }
-
-  void thaw(int id) {
-    frozen.remove(id);
-  }
-
-  void partition(List<Integer> side) {
-    partitions.add(side);
-    cutLinks();
+  /** Gives the order, and does not wait for its effect. A restart is a stop and a start. */
+  void control(Verb verb, List<Integer> nodes) {
+    faults.begin(verb, nodes);
+    faults.done(verb, nodes);
+    switch (verb) {
+      case KILL -> nodes.forEach(id -> scene.node(id).crash(false));
+      case STOP -> nodes.forEach(id -> node(id).retire());
+      case START ->
+          nodes.forEach(
+              id -> scene.simulation().at(LAUNCH_NANOS, "a process starts", () -> boot(id)));
+      case FREEZE -> nodes.forEach(this::keepFrozen);
+      case PARTITION -> cutLinks();
+      case THAW, RESTART -> {}
+    }
   }
 
   void heal() {
-    partitions.clear();
+    faults.healed();
     cutLinks();
   }
 
@@ -113,26 +101,13 @@ final class SimMachines {
   /** Undoes all that the plan has left. */
   void restore() {
     heal();
-    frozen.clear();
-    List.copyOf(stopped).forEach(this::start);
-  }
-
-  /** The nodes that the plan has ended. */
-  List<Integer> stopped() {
-    return List.copyOf(stopped);
-  }
-
-  List<Integer> frozen() {
-    return List.copyOf(frozen);
+    control(Verb.THAW, faults.frozen());
+    control(Verb.START, faults.down());
   }
 
   /** The nodes that the plan has neither ended nor frozen. */
   List<Integer> running() {
     return ids().stream().filter(this::shouldRun).toList();
-  }
-
-  boolean isPartitioned() {
-    return !partitions.isEmpty();
   }
 
   boolean hasFailure() {
@@ -141,14 +116,12 @@ final class SimMachines {
 
   /** Whether the plan has neither ended nor frozen the node. */
   boolean shouldRun(int id) {
-    return !stopped.contains(id) && !frozen.contains(id);
+    return !faults.isStopped(id);
   }
 
   /** Whether the plan lets these nodes talk to each other. */
   boolean areLinked(int one, int other) {
-    return shouldRun(one)
-        && shouldRun(other)
-        && partitions.stream().allMatch(side -> side.contains(one) == side.contains(other));
+    return shouldRun(one) && shouldRun(other) && !faults.separates(one, other);
   }
 
   /** What a server's readiness probe would answer. */
@@ -158,7 +131,7 @@ final class SimMachines {
 
   /** Whether the node would answer an operator, if its process runs. */
   boolean responds(int id) {
-    return !frozen.contains(id) && failed.get(id) != ExtraFailure.Kind.FREEZE;
+    return !faults.frozen().contains(id) && failed.get(id) != ExtraFailure.Kind.FREEZE;
   }
 
   /** A node reads its settings when it starts. */
@@ -172,7 +145,7 @@ final class SimMachines {
   }
 
   private void boot(int id) {
-    if (!scene.node(id).isAlive() && !stopped.contains(id) && !failed.containsKey(id)) {
+    if (!scene.node(id).isAlive() && !faults.down().contains(id) && !failed.containsKey(id)) {
       caughtUp.remove(id);
       node(id).restart();
       node(id).execute(() -> awaitCatchUp(node(id)));
@@ -195,7 +168,7 @@ final class SimMachines {
 
   private void cutLinks() {
     scene.simulation().network().heal();
-    partitions.forEach(this::cutOff);
+    faults.partitions().forEach(this::cutOff);
     cutOff(ids().stream().filter(id -> failed.get(id) == ExtraFailure.Kind.PARTITION).toList());
   }
 

@@ -10,7 +10,9 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.Operation;
-import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Faults;
+import io.flotilla.sim.plan.PlanRun;
+import io.flotilla.sim.plan.Stage;
 import io.flotilla.sim.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** One run of a plan under load, from the birth of the cluster to the check of its history. */
-final class SimulatedRun implements Truth.Listener {
+final class SimulatedRun implements Stage, Truth.Listener {
   /** Each group gets a call so often, which is how much too short a measured pause can be. */
   private static final long PROBE_NANOS = 200_000_000L;
 
@@ -34,6 +35,7 @@ final class SimulatedRun implements Truth.Listener {
   private static final long LIMIT_NANOS = Step.DEFAULT_LIMIT.toNanos();
 
   private final Setup setup;
+  private final Script script;
   private final Simulation simulation;
   private final Scene scene;
   private final SimMachines machines;
@@ -55,8 +57,12 @@ final class SimulatedRun implements Truth.Listener {
   private boolean hasStopped;
   private boolean isLoaded = true;
 
-  SimulatedRun(Setup setup, long seed, Optional<ExtraFailure> extra) {
+  /** After a broken rule, the simulation cannot go on. */
+  private boolean isBroken;
+
+  SimulatedRun(Setup setup, Script script, long seed, Optional<ExtraFailure> extra) {
     this.setup = setup;
+    this.script = script;
     this.extra = extra;
     this.simulation = new Simulation(seed);
     this.scene = new Scene(simulation, setup.config());
@@ -69,15 +75,9 @@ final class SimulatedRun implements Truth.Listener {
     scene.truth().listen(this);
   }
 
-  Outcome run(Script script) {
-    try {
-      if (attempt(this::start)) {
-        playAll(script);
-      }
-    } catch (AssertionError broken) {
-      Failure found = Failure.of(simulation.seed(), simulation.now(), simulation.trace(), broken);
-      story.tell(found.text());
-      fail("Flotilla has broken one of its own rules: " + found.rule());
+  Outcome run() {
+    if (attempt(this::start)) {
+      new PlanRun(this, script.brake().isPresent()).play(script.steps(), script.finalSteps());
     }
     if (problems.isEmpty()) {
       story.tell("the plan has ended, and the history is linearizable");
@@ -109,23 +109,55 @@ final class SimulatedRun implements Truth.Listener {
     scene.pass(MARGIN_NANOS);
   }
 
-  /** The order is that of a real drill. */
-  private void playAll(Script script) {
+  @Override
+  public Faults faults() {
+    return machines.faults();
+  }
+
+  @Override
+  public long nanoTime() {
+    return simulation.now();
+  }
+
+  @Override
+  public boolean can(String word) {
+    return true;
+  }
+
+  @Override
+  public void begin() {
     script.brake().ifPresent(brake -> player.abortAt(() -> brake.apply(probes.cost())));
-    boolean isWhole = attempt(() -> playEach(script.steps(), List.of(), false));
+  }
+
+  @Override
+  public boolean admits(Step step, boolean isClosing) {
+    return !isBroken;
+  }
+
+  @Override
+  public boolean play(Turn turn) {
+    return attempt(() -> perform(turn));
+  }
+
+  @Override
+  public void note(String line) {
+    story.tell(line);
+  }
+
+  /** Each step has looked at the budget, and no time has passed since. */
+  @Override
+  public boolean confirm() {
+    return true;
+  }
+
+  @Override
+  public void close(boolean hasFailed) {
     player.abortAt(Optional::empty);
-    if (!isWhole && script.brake().isPresent()) {
-      player.begin("the abort", LIMIT_NANOS);
-      attempt(player::undoFaults);
-    }
-    int index = script.steps().size();
-    for (Step step : script.finalSteps()) {
-      List<Integer> position = List.of(index++);
-      attempt(() -> play(step, position, true));
-    }
-    if (problems.isEmpty()) {
-      attempt(this::finish);
-    }
+  }
+
+  @Override
+  public boolean end(boolean isWhole) {
+    return isWhole && attempt(this::finish);
   }
 
   /** Returns whether the work has ended. */
@@ -136,8 +168,13 @@ final class SimulatedRun implements Truth.Listener {
     } catch (StepPlayer.Unfinished unfinished) {
       due = Optional.empty();
       fail(Reasons.of(unfinished));
-      return false;
+    } catch (AssertionError broken) {
+      isBroken = true;
+      Failure found = Failure.of(simulation.seed(), simulation.now(), simulation.trace(), broken);
+      story.tell(found.text());
+      fail("Flotilla has broken one of its own rules: " + found.rule());
     }
+    return false;
   }
 
   private void fail(String problem) {
@@ -145,34 +182,25 @@ final class SimulatedRun implements Truth.Listener {
     problems.add(problem);
   }
 
-  private void playEach(List<Step> steps, List<Integer> parent, boolean areFinal) {
-    for (int index = 0; index < steps.size(); index++) {
-      play(steps.get(index), Stream.concat(parent.stream(), Stream.of(index)).toList(), areFinal);
-    }
-  }
-
-  private void play(Step step, List<Integer> position, boolean isFinal) {
+  private void perform(Turn turn) {
+    Step step = turn.step();
     long startNanos = simulation.now();
-    if (step.action() instanceof Action.Repeat repeat) {
-      long endNanos = startNanos + repeat.atLeast().toNanos();
-      for (int round = 0; round < repeat.times() || simulation.now() < endNanos; round++) {
-        playEach(repeat.steps(), position, isFinal);
-      }
-      return;
-    }
     String name = step.place() + ": '" + step.name() + "'";
     story.tell(name + " begins");
     decisions = 0;
-    due = extra.filter(drawn -> drawn.turn() == turns.size() && problems.isEmpty());
+    due = extra.filter(drawn -> drawn.turn() == turns.size() && !turn.followsFailure());
     armFailure();
     player.begin(name, step.limit().toNanos() + due.map(ExtraFailure::nanos).orElse(0L));
-    if (isFinal) {
+    if (turn.isClosing()) {
       player.playWhatIsLeft(step.action());
     } else {
       player.play(step.action());
     }
     // Every step takes some time, or a repeat might never end.
     scene.pass(StepPlayer.POLL_NANOS);
+    if (turn.followsFailure()) {
+      return;
+    }
     if (outage.isEmpty() && withoutMajority().isPresent()) {
       outage = Optional.of(step);
     }
@@ -184,7 +212,12 @@ final class SimulatedRun implements Truth.Listener {
     player.requireBudget();
     turns.add(
         new Outcome.Turn(
-            step, position, isFinal, simulation.now() - startNanos, decisions, machines.running()));
+            step,
+            turn.position(),
+            turn.isClosing(),
+            simulation.now() - startNanos,
+            decisions,
+            machines.running()));
   }
 
   /** A group that the plan's own faults leave without a majority. */
@@ -248,8 +281,7 @@ final class SimulatedRun implements Truth.Listener {
   }
 
   private void finish() {
-    boolean hasFault = machines.isPartitioned() || !machines.running().equals(machines.ids());
-    scene.pass(hasFault ? NOTICE_NANOS : MARGIN_NANOS);
+    scene.pass(faults().isEmpty() ? MARGIN_NANOS : NOTICE_NANOS);
     Optional<GroupMembers> lost = withoutMajority();
     if (lost.isPresent()) {
       throw new StepPlayer.Unfinished(

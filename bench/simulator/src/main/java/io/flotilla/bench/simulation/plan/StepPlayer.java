@@ -15,6 +15,7 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.fitness.StopCheck;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.sim.plan.Action;
+import io.flotilla.sim.plan.Remainder;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
@@ -99,33 +100,11 @@ final class StepPlayer {
     awaitBalance(List.of());
   }
 
-  /** The same as {@link #play} for a final step, which leaves out what is so already. */
+  /** Plays an undo or a final step, without what is so already. */
   void playWhatIsLeft(Action action) {
-    if (action instanceof Action.Control control) {
-      List<Integer> left =
-          existing(control.nodes()).filter(id -> needs(control.verb(), id)).toList();
-      if (!left.isEmpty()) {
-        control(control.verb(), left);
-      }
-    } else if (action instanceof Action.Drain drain) {
-      List<Integer> left = existing(drain.nodes()).toList();
-      if (!left.isEmpty()) {
-        play(new Action.Drain(left));
-      }
-    } else if (!(action instanceof Action.Join join && hasGroup(join.group()))
-        && !(action instanceof Action.Leave leave && !hasGroup(leave.group()))) {
-      play(action);
-    }
-  }
-
-  /** Ends the plan's faults. Nodes start last, because they must reach the others. */
-  void undoFaults() {
-    List<Integer> stopped = machines.stopped();
-    story.tell("the abort thaws " + machines.frozen() + ", heals, and starts " + stopped);
-    control(Action.Verb.THAW, machines.frozen());
-    machines.heal();
-    awaitExit(stopped);
-    control(Action.Verb.START, stopped);
+    new Remainder(machines.faults(), machines.ids()::contains, machines::shouldRun, this::hasGroup)
+        .of(action)
+        .ifPresent(this::play);
   }
 
   void play(Action action) {
@@ -217,20 +196,6 @@ final class StepPlayer {
     }
   }
 
-  private Stream<Integer> existing(List<Integer> named) {
-    return named.stream().filter(machines.ids()::contains);
-  }
-
-  private boolean needs(Action.Verb verb, int id) {
-    return switch (verb) {
-      case START -> machines.stopped().contains(id);
-      case THAW -> machines.frozen().contains(id);
-      case KILL -> !machines.stopped().contains(id);
-      case STOP, RESTART, FREEZE -> machines.shouldRun(id);
-      case PARTITION -> true;
-    };
-  }
-
   private boolean hasGroup(int gid) {
     return state().map().groups().containsKey(gid);
   }
@@ -280,19 +245,18 @@ final class StepPlayer {
 
   private void control(Action.Verb verb, List<Integer> nodes) {
     switch (verb) {
-      case KILL -> nodes.forEach(machines::kill);
       case STOP -> {
-        nodes.forEach(machines::stop);
+        machines.control(verb, nodes);
         awaitExit(nodes);
       }
       case START -> {
-        nodes.forEach(machines::start);
+        // An abort may have cut the wait for a stop short.
+        awaitExit(nodes);
+        machines.control(verb, nodes);
         nodes.forEach(this::awaitReady);
       }
       case RESTART -> nodes.forEach(this::restart);
-      case FREEZE -> nodes.forEach(machines::freeze);
-      case THAW -> nodes.forEach(machines::thaw);
-      case PARTITION -> machines.partition(nodes);
+      case KILL, FREEZE, THAW, PARTITION -> machines.control(verb, nodes);
     }
   }
 

@@ -6,7 +6,7 @@
  * ├ Setup         the cluster at the start, and what its settings mean
  * ├ Script        the steps, the final steps, and the budget that aborts
  * ├ ExtraFailure  what fails, and when
- * └ SimulatedRun  one run: the load, the order of the steps, the abort and the final checks
+ * └ SimulatedRun  one run, as the stage of sim.plan.PlanRun: the load, the failure, the checks
  *   ├ StepPlayer  gives the orders of one step, and waits for its end
  *   ├ SimMachines the processes and links, as the plan and the failure leave them
  *   ├ Story       the run in sentences

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.plan;
+package io.flotilla.sim.plan;
 
 import io.flotilla.sim.plan.Action.Verb;
 import java.util.ArrayList;
@@ -8,23 +8,23 @@ import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The faults that the plan has caused on purpose, and has not ended. They only excuse what the
- * cluster reports, and say what to undo. One thread at a time.
+ * The faults that the plan has caused on purpose, and has not ended. They excuse what the cluster
+ * reports, and say what to undo. One thread at a time.
  *
  * <p>Steps name a process by its first node. The questions take any node.
  */
-final class Faults {
+public final class Faults {
   private final IntUnaryOperator processOf;
   private final NavigableSet<Integer> down = new TreeSet<>();
   private final NavigableSet<Integer> frozen = new TreeSet<>();
   private final List<List<Integer>> partitions = new ArrayList<>();
 
-  Faults(IntUnaryOperator processOf) {
+  public Faults(IntUnaryOperator processOf) {
     this.processOf = processOf;
   }
 
   /** Call it before the command, which may act even if it fails. */
-  void begin(Verb verb, List<Integer> nodes) {
+  public void begin(Verb verb, List<Integer> nodes) {
     switch (verb) {
       case KILL, STOP, RESTART -> down.addAll(nodes);
       case FREEZE -> frozen.addAll(nodes);
@@ -34,7 +34,7 @@ final class Faults {
   }
 
   /** The command has succeeded. */
-  void done(Verb verb, List<Integer> nodes) {
+  public void done(Verb verb, List<Integer> nodes) {
     switch (verb) {
       case START, RESTART, THAW -> nodes.forEach(this::runs);
       case KILL -> frozen.removeAll(nodes);
@@ -43,43 +43,48 @@ final class Faults {
   }
 
   /** The node is neither down nor frozen, whoever has brought it back. */
-  void runs(int node) {
+  public void runs(int node) {
     down.remove(processOf.applyAsInt(node));
     frozen.remove(processOf.applyAsInt(node));
   }
 
-  void healed() {
+  public void healed() {
     partitions.clear();
   }
 
-  List<Integer> down() {
+  public List<Integer> down() {
     return List.copyOf(down);
   }
 
-  List<Integer> frozen() {
+  public List<Integer> frozen() {
     return List.copyOf(frozen);
   }
 
-  List<Integer> cutOff() {
+  /** One side of each partition. */
+  public List<List<Integer>> partitions() {
+    return List.copyOf(partitions);
+  }
+
+  public List<Integer> cutOff() {
     return partitions.stream().flatMap(List::stream).distinct().sorted().toList();
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return down.isEmpty() && frozen.isEmpty() && partitions.isEmpty();
   }
 
   /** Whether the node is down or frozen. */
-  boolean isStopped(int node) {
+  public boolean isStopped(int node) {
     int process = processOf.applyAsInt(node);
     return down.contains(process) || frozen.contains(process);
   }
 
   /** A user's partition may also cut the node off from the drill. */
-  boolean excusesSilence(int node) {
+  public boolean excusesSilence(int node) {
     return isStopped(node) || cutOff().contains(processOf.applyAsInt(node));
   }
 
-  boolean separates(int node, int other) {
+  public boolean separates(int node, int other) {
     int one = processOf.applyAsInt(node);
     int two = processOf.applyAsInt(other);
     return partitions.stream().anyMatch(side -> side.contains(one) != side.contains(two));
