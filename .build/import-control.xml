@@ -315,7 +315,7 @@
     <allow pkg="java.util.concurrent.locks"/>
     <!-- The benchmarks start the embedded cluster, and log in as the commands do. -->
     <subpackage name="jmh">
-      <allow pkg="io\.flotilla\.deploy\.(command|playground)" regex="true"/>
+      <allow pkg="io\.flotilla\.deploy\.(command|hosted)" regex="true"/>
     </subpackage>
     <!-- No cycles: each of cluster, fault, workload, sites, mix and seed uses only those before it. -->
     <subpackage name="simulation">
@@ -361,6 +361,13 @@
     </subpackage>
     <subpackage name="(audit|events|health|monitor|page|view)" regex="true">
       <allow pkg="io\.flotilla\.deploy\.(audit|config|events|health|http|monitor|page|server|view)" regex="true"/>
+      <allow pkg="io.flotilla.client.reserve"/>
+      <disallow pkg="io.flotilla.bench"/>
+      <disallow pkg="picocli"/>
+    </subpackage>
+    <!-- Its bootstrap, and its embedding in applications. -->
+    <subpackage name="(bootstrap|hosted)" regex="true">
+      <allow pkg="io\.flotilla\.deploy\.(bootstrap|config|health|hosted|server)" regex="true"/>
       <allow pkg="io.flotilla.client.reserve"/>
       <disallow pkg="io.flotilla.bench"/>
       <disallow pkg="picocli"/>

@@ -24,42 +24,8 @@
          use the unshaded client: the other one is complete only after packaging. -->
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-cli</artifactId>
+      <artifactId>flotilla-server</artifactId>
       <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.crypto.tink</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.bouncycastle</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>redis.clients</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jline</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.flotilla</groupId>
-          <artifactId>flotilla-simulator</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.flotilla</groupId>
-          <artifactId>flotilla-load</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
-import io.flotilla.deploy.playground.EmbeddedCluster;
+import io.flotilla.deploy.hosted.EmbeddedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 /** Calls an {@code EmbeddedCluster} in the class loader of the servers. */
 final class IsolatedServers {
   private static final ServerClass CLUSTER =
-      new ServerClass("io.flotilla.deploy.playground.EmbeddedCluster");
+      new ServerClass("io.flotilla.deploy.hosted.EmbeddedCluster");
 
   private final Object cluster = call("start", type -> type.getMethod("open").invoke(null));
 

@@ -17,7 +17,7 @@ import io.flotilla.deploy.command.Origins;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TlsCommand;
 import io.flotilla.deploy.command.ValueSizesConverter;
-import io.flotilla.deploy.playground.EmbeddedCluster;
+import io.flotilla.deploy.hosted.EmbeddedCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

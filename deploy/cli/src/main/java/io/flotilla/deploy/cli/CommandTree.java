@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.deploy.backup.ArchiveCommand;
 import io.flotilla.deploy.backup.Failures;
+import io.flotilla.deploy.bootstrap.BootstrapFailure;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
@@ -351,6 +352,9 @@ public final class CommandTree implements Commands {
         shell.error(oneLine(Reasons.of(known)));
       }
       return known.exit();
+    }
+    if (failure instanceof BootstrapFailure unfinished) {
+      return failed(InitCommand.advised(unfinished), false);
     }
     if (failure instanceof ConfigException wrong) {
       shell.error(oneLine(Reasons.of(wrong)));

@@ -10,6 +10,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Secrets;
+import io.flotilla.deploy.bootstrap.BootstrapFailure;
 import io.flotilla.deploy.bootstrap.ClusterBootstrap;
 import io.flotilla.deploy.bootstrap.FirstAdmin;
 import io.flotilla.deploy.bootstrap.FirstGroups;
@@ -118,6 +119,27 @@ final class InitCommand extends TlsCommand {
       }
     }
     return Exit.DONE;
+  }
+
+  /** Adds the exit code, and what to do next. */
+  static CommandFailure advised(BootstrapFailure failure) {
+    String cause = Reasons.of(failure);
+    return switch (failure.kind()) {
+      case REFUSED -> CommandFailure.usage("%s; nothing was changed", cause);
+      case SILENT ->
+          CommandFailure.of(Exit.UNAVAILABLE, "%s; start it, then run init again", cause);
+      case REJECTED, UNCONFIRMED ->
+          CommandFailure.of(
+              failure.kind() == BootstrapFailure.Kind.REJECTED ? Exit.USAGE : Exit.UNKNOWN,
+              "%s; run init again with the same arguments",
+              cause);
+      case NOT_SERVING ->
+          CommandFailure.of(
+              Exit.UNKNOWN,
+              "the cluster exists but does not serve yet (%s); check that the nodes reach each other at advertise.client and advertise.peer, then run init again",
+              cause);
+      case INTERRUPTED -> CommandFailure.of(Exit.UNKNOWN, "%s; what has begun continues", cause);
+    };
   }
 
   private void createAdmin() {

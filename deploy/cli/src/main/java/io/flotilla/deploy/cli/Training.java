@@ -5,7 +5,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.playground.EmbeddedCluster;
+import io.flotilla.deploy.hosted.EmbeddedCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;

@@ -1,7 +1,10 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.bootstrap.ClusterBootstrap;
+import io.flotilla.deploy.bootstrap.ClusterSetup;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.config.Keys;
 import io.flotilla.sim.plan.Plan;
@@ -182,6 +185,12 @@ record Layout(
     SortedMap<Integer, String> found = new TreeMap<>();
     nodeIds().stream().limit(CONTROLLERS_MAX).forEach(node -> found.put(node, client(node)));
     return found;
+  }
+
+  /** The steps that make a cluster of these nodes. */
+  ClusterSetup setup(Tls tls, StartWait wait) {
+    var plan = new ClusterBootstrap.Plan("playground", controllers(), shards, replicas);
+    return new ClusterSetup(plan, endpoints(), firstGroups(), tls, wait::until);
   }
 
   /** One request that joins all initial groups. */

@@ -68,7 +68,8 @@ final class Playground implements AutoCloseable {
     } catch (IOException refused) {
       throw CommandFailure.usage("%s", Reasons.of(refused));
     }
-    new ClusterSetup(layout, tls, new StartWait(servers, layout.nodeIds(), progress))
+    layout
+        .setup(tls, new StartWait(servers, layout.nodeIds(), progress))
         .run(admin -> shape = shapeOf(admin.query(-1).join()));
     announce();
   }

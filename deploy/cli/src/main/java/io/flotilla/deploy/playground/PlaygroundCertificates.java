@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.bootstrap.FirstAdmin;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.Locale;
 
 /** The certificates of a secure playground, in its directory {@code certs}. */
 final class PlaygroundCertificates {
-  static final String ADMIN = "admin";
+  static final String ADMIN = FirstAdmin.DEFAULT_NAME;
   private static final Duration LIFETIME = Duration.ofDays(3650);
 
   private final Path dir;

@@ -6,7 +6,7 @@ import com.google.common.io.Resources;
 import com.google.common.net.HostAndPort;
 import io.flotilla.copies.storage.SeaweedFs;
 import io.flotilla.deploy.cli.CommandResult;
-import io.flotilla.deploy.playground.EmbeddedCluster;
+import io.flotilla.deploy.hosted.EmbeddedCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

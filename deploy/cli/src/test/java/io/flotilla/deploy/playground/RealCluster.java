@@ -81,7 +81,7 @@ public final class RealCluster implements AutoCloseable {
   /** Bootstraps nodes without TLS that the test has started, and returns when they serve. */
   public void initialize() throws IOException {
     Servers none = new InProcessServers(layout, Shell.real());
-    new ClusterSetup(layout, Tls.NONE, new StartWait(none, List.of(), line -> {})).run();
+    layout.setup(Tls.NONE, new StartWait(none, List.of(), line -> {})).run(admin -> {});
   }
 
   public void kill(int node) {

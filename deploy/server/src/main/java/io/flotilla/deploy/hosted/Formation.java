@@ -10,9 +10,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.bootstrap.ClusterBootstrap;
 import io.flotilla.deploy.bootstrap.FirstAdmin;
 import io.flotilla.deploy.bootstrap.FirstGroups;
-import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.bootstrap.Waits;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SetPlacementRequest;
 import java.security.SecureRandom;
@@ -68,12 +66,12 @@ final class Formation implements AutoCloseable {
     AdminClient admin = client.admin();
     if (isFounder && !hasGroups(admin)) {
       if (tls.isEnabled()) {
-        FirstAdmin.create(admin, "admin");
+        FirstAdmin.create(admin, FirstAdmin.DEFAULT_NAME);
       }
       new FirstGroups(admin, ANSWER_MAX).create(replicas());
     }
     if (!isOwned(admin)) {
-      throw CommandFailure.of(Exit.UNAVAILABLE, "some shards have no group yet");
+      throw new IllegalStateException("some shards have no group yet");
     }
     if (isLowest && replicas() > 1) {
       replicate(admin);
@@ -82,10 +80,10 @@ final class Formation implements AutoCloseable {
 
   /** Placement would spread the only copies of a store that began alone over its new nodes. */
   private void replicate(AdminClient admin) {
-    PlacementResponse placement = Await.end(admin.placement());
+    PlacementResponse placement = Waits.answer(admin.placement());
     if (placement.getEnabled() && placement.getReplicas() == 1) {
       var request = SetPlacementRequest.newBuilder().setEnabled(true).setReplicas(replicas());
-      var unused = Await.end(admin.setPlacement(request.build()));
+      var unused = Waits.answer(admin.setPlacement(request.build()));
     }
   }
 
@@ -111,7 +109,7 @@ final class Formation implements AutoCloseable {
   }
 
   private static boolean isOwned(AdminClient admin) {
-    return Await.end(admin.query(-1)).shards().stream().allMatch(shard -> shard.owner() != 0);
+    return Waits.answer(admin.query(-1)).shards().stream().allMatch(shard -> shard.owner() != 0);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.playground;
+package io.flotilla.deploy.bootstrap;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
@@ -8,49 +8,56 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.bootstrap.ClusterBootstrap;
-import io.flotilla.deploy.bootstrap.FirstAdmin;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.bootstrap.BootstrapFailure.Kind;
+import io.flotilla.v1.JoinRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Turns running servers into a serving cluster: bootstrap, registration, groups, first ownership.
  * Completed steps are skipped, so an interrupted playground resumes. One thread.
  */
-final class ClusterSetup {
+public final class ClusterSetup {
   /** The timeout for an overloaded server. A server that is down fails immediately. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
-  private final Layout layout;
+  private final ClusterBootstrap.Plan plan;
+  private final List<String> endpoints;
+  private final JoinRequest groups;
   private final Tls tls;
-  private final StartWait wait;
+  private final Wait wait;
 
-  ClusterSetup(Layout layout, Tls tls, StartWait wait) {
+  /** Repeats a step until it returns true. A failed call of the client counts as false. */
+  public interface Wait {
+    void until(String what, BooleanSupplier isSo);
+  }
+
+  /**
+   * @param endpoints the client addresses of all nodes
+   */
+  public ClusterSetup(
+      ClusterBootstrap.Plan plan, List<String> endpoints, JoinRequest groups, Tls tls, Wait wait) {
     this.tls = tls;
-    this.layout = layout;
+    this.plan = plan;
+    this.endpoints = endpoints;
+    this.groups = groups;
     this.wait = wait;
   }
 
-  /** Returns when every shard is served. */
-  void run() {
-    run(admin -> {});
-  }
-
-  /** Also calls {@code last} on the serving cluster. */
-  void run(Consumer<AdminClient> last) {
+  /** Returns when every shard is served, and {@code last} has run on the serving cluster. */
+  public void run(Consumer<AdminClient> last) {
     wait.until("the controllers are initialized", this::initialized);
-    ClientConfig config = ClientConfig.of(layout.endpoints()).withTls(tls).withDeadline(ANSWER_MAX);
+    ClientConfig config = ClientConfig.of(endpoints).withTls(tls).withDeadline(ANSWER_MAX);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
       AdminClient admin = client.admin();
       wait.until(
-          "all nodes are known", () -> admin.nodes().join().getNodesCount() >= layout.nodes());
+          "all nodes are known", () -> admin.nodes().join().getNodesCount() >= endpoints.size());
       wait.until("the groups exist", () -> joined(admin));
 
       wait.until("every shard has an owner", () -> owned(admin.query(-1).join()));
@@ -64,14 +71,9 @@ final class ClusterSetup {
       ClusterBootstrap bootstrap =
           new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
 
-      return bootstrap.isInitialized(layout.controllers())
-          || !bootstrap
-              .carryOut(
-                  new ClusterBootstrap.Plan(
-                      "playground", layout.controllers(), layout.shards(), layout.replicas()))
-              .isEmpty();
-    } catch (CommandFailure failure) {
-      if (failure.exit() == Exit.USAGE) {
+      return bootstrap.isInitialized(plan.controllers()) || !bootstrap.carryOut(plan).isEmpty();
+    } catch (BootstrapFailure failure) {
+      if (failure.kind() == Kind.REFUSED || failure.kind() == Kind.REJECTED) {
         throw failure;
       }
       return false;
@@ -82,9 +84,9 @@ final class ClusterSetup {
     if (admin.query(-1).join().groups().isEmpty()) {
 
       if (tls.isEnabled()) {
-        FirstAdmin.create(admin, PlaygroundCertificates.ADMIN);
+        FirstAdmin.create(admin, FirstAdmin.DEFAULT_NAME);
       }
-      admin.join(layout.firstGroups()).join();
+      admin.join(groups).join();
     }
     return true;
   }

@@ -8,7 +8,6 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
-import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.internal.v1.HelloResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ final class ClusterBootstrapTest {
   @Test
   void namesThatDifferChangeNothing() {
     assertThatThrownBy(() -> init("", "prod", "test"))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(BootstrapFailure.class)
         .hasMessageContainingAll("node 2", "'cluster: test'", "'prod'");
     assertThatThrownBy(() -> init("given", "prod", "prod"))
         .hasMessageContainingAll("node 1", "'cluster: prod'", "'given'");
@@ -63,7 +62,10 @@ final class ClusterBootstrapTest {
     refusals = Integer.MAX_VALUE;
     ClusterBootstrap impatient = new ClusterBootstrap(nodes, new SplittableRandom(1), 1);
     assertThatThrownBy(() -> impatient.awaitAnswers(controllers, reasons::add))
-        .hasMessageContainingAll("connection refused", "start it");
+        .hasMessageContaining("connection refused")
+        .isInstanceOfSatisfying(
+            BootstrapFailure.class,
+            failure -> assertThat(failure.kind()).isEqualTo(BootstrapFailure.Kind.SILENT));
   }
 
   private String init(String option, String... configured) {

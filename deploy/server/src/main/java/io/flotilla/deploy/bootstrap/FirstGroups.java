@@ -3,9 +3,7 @@ package io.flotilla.deploy.bootstrap;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.bootstrap.BootstrapFailure.Kind;
 import io.flotilla.v1.PlacedNode;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.SetPlacementRequest;
@@ -31,7 +29,7 @@ public final class FirstGroups {
   /** Returns the warnings for the operator. Changes nothing in a cluster that has had a group. */
   public List<String> create(int replicas) {
     try {
-      Await.end(
+      Waits.answer(
           admin.setPlacement(
               SetPlacementRequest.newBuilder()
                   .setEnabled(true)
@@ -55,10 +53,10 @@ public final class FirstGroups {
   public List<String> setLeaderZones(List<String> zones, boolean isLastStep) {
     long startNanos = System.nanoTime();
     try {
-      List<String> absent = Await.end(admin.setLeaderZones(zones)).getWarningsList();
+      List<String> absent = Waits.answer(admin.setLeaderZones(zones)).getWarningsList();
       while (isLastStep && !absent.isEmpty() && System.nanoTime() - startNanos < DATA_NODES_NANOS) {
-        Await.pause(POLL_MILLIS);
-        absent = Await.end(admin.setLeaderZones(zones)).getWarningsList();
+        Waits.pause(POLL_MILLIS);
+        absent = Waits.answer(admin.setLeaderZones(zones)).getWarningsList();
       }
       return isLastStep ? absent : List.of();
     } catch (FlotillaException failure) {
@@ -73,8 +71,8 @@ public final class FirstGroups {
     long startNanos = System.nanoTime();
     while (true) {
       boolean isServing =
-          Await.end(admin.query(-1)).shards().stream().allMatch(shard -> shard.owner() != 0);
-      PlacementResponse placement = Await.end(admin.placement());
+          Waits.answer(admin.query(-1)).shards().stream().allMatch(shard -> shard.owner() != 0);
+      PlacementResponse placement = Waits.answer(admin.placement());
       long waitedNanos = System.nanoTime() - startNanos;
       boolean hasDataNodes = placement.getNodesList().stream().anyMatch(PlacedNode::getHoldsData);
       if (isServing
@@ -91,14 +89,11 @@ public final class FirstGroups {
       if (waitedNanos > timeout.toNanos()) {
         throw unfinished(String.join("; ", placement.getWaitingList()));
       }
-      Await.pause(POLL_MILLIS);
+      Waits.pause(POLL_MILLIS);
     }
   }
 
-  private static CommandFailure unfinished(String cause) {
-    return CommandFailure.of(
-        Exit.UNKNOWN,
-        "the cluster exists but does not serve yet (%s); check that the nodes reach each other at advertise.client and advertise.peer, then run init again",
-        cause);
+  private static BootstrapFailure unfinished(String cause) {
+    return new BootstrapFailure(Kind.NOT_SERVING, "%s", cause);
   }
 }

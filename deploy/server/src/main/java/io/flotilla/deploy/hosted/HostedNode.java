@@ -183,8 +183,7 @@ public final class HostedNode implements AutoCloseable {
       }
       formation.complete();
     } catch (IOException | RuntimeException obstacle) {
-      // The advice after the semicolon is for someone who has typed the command init.
-      waitFor("the cluster does not serve yet: " + Reasons.of(obstacle).split("; ")[0]);
+      waitFor("the cluster does not serve yet: " + Reasons.of(obstacle));
       return false;
     }
     if (settings.clusterId().isEmpty()) {

@@ -1,12 +1,13 @@
 package io.flotilla.deploy.bootstrap;
 
 import io.flotilla.client.AdminClient;
-import io.flotilla.deploy.command.Await;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserChange;
 
 /** Turns users on in a new cluster. One thread. */
 public final class FirstAdmin {
+  public static final String DEFAULT_NAME = "admin";
+
   private FirstAdmin() {}
 
   /**
@@ -14,10 +15,11 @@ public final class FirstAdmin {
    * is: a repeated {@code init} must not lock out its clients.
    */
   public static boolean create(AdminClient admin, String name) {
-    if (Await.end(admin.query(-1)).version() > 0 || Await.end(admin.users()).getUsersCount() > 0) {
+    if (Waits.answer(admin.query(-1)).version() > 0
+        || Waits.answer(admin.users()).getUsersCount() > 0) {
       return false;
     }
-    Await.end(
+    Waits.answer(
         admin.changeUser(
             UserChange.newBuilder()
                 .setName(name)

@@ -8,9 +8,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.bootstrap.BootstrapFailure.Kind;
 import io.flotilla.internal.v1.HelloRequest;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
@@ -93,7 +91,7 @@ public final class ClusterBootstrap {
       if (isFirst) {
         onWait.accept(silence.get());
       }
-      Await.pause(POLL_MILLIS);
+      Waits.pause(POLL_MILLIS);
     }
   }
 
@@ -115,8 +113,8 @@ public final class ClusterBootstrap {
     return "node " + id + " at " + address + " does not respond (" + failure.message() + ")";
   }
 
-  private static CommandFailure silent(String silence) {
-    return CommandFailure.of(Exit.UNAVAILABLE, "%s; start it, then run init again", silence);
+  private static BootstrapFailure silent(String silence) {
+    return new BootstrapFailure(Kind.SILENT, "%s", silence);
   }
 
   /** Whether all these nodes, client addresses by id, belong to one cluster already. */
@@ -171,11 +169,14 @@ public final class ClusterBootstrap {
     }
     HelloResponse hello = answer.response().orElseThrow();
     if (hello.getNode() != id) {
-      throw CommandFailure.usage("%s is node %d, not node %d", address, hello.getNode(), id);
+      throw new BootstrapFailure(
+          Kind.REFUSED, "%s is node %d, not node %d", address, hello.getNode(), id);
     }
     if (!hello.getController()) {
-      throw CommandFailure.usage(
-          "node %d has no controller role; give it the role in node.roles and restart it", id);
+      throw new BootstrapFailure(
+          Kind.REFUSED,
+          "node %d has no controller role; give it the role in node.roles and restart it",
+          id);
     }
   }
 
@@ -185,9 +186,11 @@ public final class ClusterBootstrap {
         (id, hello) -> {
           Integer other = byProcess.put(hello.getProcess() == 0 ? id : hello.getProcess(), id);
           if (other != null) {
-            throw CommandFailure.usage(
+            throw new BootstrapFailure(
+                Kind.REFUSED,
                 "nodes %d and %d run in one process; name only one of them as a controller",
-                other, id);
+                other,
+                id);
           }
         });
   }
@@ -208,8 +211,8 @@ public final class ClusterBootstrap {
       String cluster = hello.getValue().getCluster();
       boolean isOurs = cluster.endsWith(digest) && (found.isEmpty() || found.equals(cluster));
       if (!cluster.isEmpty() && !isOurs) {
-        throw CommandFailure.usage(
-            "node %d already belongs to cluster %s; nothing was changed", hello.getKey(), cluster);
+        throw new BootstrapFailure(
+            Kind.REFUSED, "node %d already belongs to cluster %s", hello.getKey(), cluster);
       }
       found = cluster.isEmpty() ? found : cluster;
     }
@@ -231,12 +234,12 @@ public final class ClusterBootstrap {
             .findFirst()
             .orElse(DEFAULT_NAME);
     if (!Printable.is(name)) {
-      throw CommandFailure.usage(
-          "'cluster' has a line break or a control character: '%s'; nothing was changed", name);
+      throw new BootstrapFailure(
+          Kind.REFUSED, "'cluster' has a line break or a control character: '%s'", name);
     }
     if (name.length() > NAME_CHARS_MAX) {
-      throw CommandFailure.usage(
-          "'cluster' has more than %d characters; nothing was changed", NAME_CHARS_MAX);
+      throw new BootstrapFailure(
+          Kind.REFUSED, "'cluster' has more than %d characters", NAME_CHARS_MAX);
     }
     return name;
   }
@@ -248,13 +251,14 @@ public final class ClusterBootstrap {
       return;
     }
     if (ClusterName.isId(hello.getClusterName())) {
-      throw CommandFailure.usage(
-          "node %d has no data, but expects the existing cluster %s; nothing was changed",
-          hello.getNode(), Printable.of(hello.getClusterName()));
+      throw new BootstrapFailure(
+          Kind.REFUSED,
+          "node %d has no data, but expects the existing cluster %s",
+          hello.getNode(),
+          Printable.of(hello.getClusterName()));
     }
-    throw CommandFailure.usage(
-        "node %d: %s by --name or by another node; nothing was changed",
-        hello.getNode(), mismatch.get());
+    throw new BootstrapFailure(
+        Kind.REFUSED, "node %d: %s by --name or by another node", hello.getNode(), mismatch.get());
   }
 
   private static void requireInit(int id, Result<InitResponse> answer, String cluster) {
@@ -262,9 +266,9 @@ public final class ClusterBootstrap {
       boolean isRefused =
           answer.failure().get().isDenial()
               || answer.failure().get().code() == RpcFailure.Code.INVALID_ARGUMENT;
-      throw CommandFailure.of(
-          isRefused ? Exit.USAGE : Exit.UNKNOWN,
-          "node %d did not take cluster %s (%s); run init again with the same arguments",
+      throw new BootstrapFailure(
+          isRefused ? Kind.REJECTED : Kind.UNCONFIRMED,
+          "node %d did not take cluster %s (%s)",
           id,
           cluster,
           answer.failure().get().message());

@@ -1,2 +1,0 @@
-/** Cluster bootstrap: gives the first controllers their identity. */
-package io.flotilla.deploy.bootstrap;
