@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Detects that the data directory of a running node was removed. Open files still accept writes and
- * syncs, so the node would acknowledge data that no restart can find. Owned by the loop; polls on
- * the file loop.
+ * syncs, so the node would acknowledge data that no restart can find. It also renews the lock.
+ * Owned by the loop; polls on the file loop.
  */
 public final class DirectoryWatch {
   private static final long EVERY_NANOS = 2_000_000_000L;
@@ -18,6 +18,7 @@ public final class DirectoryWatch {
   private final EventLoop fileLoop;
   private final Disk disk;
   private final String file;
+  private final Disk.Lock lock;
   private final Consumer<DiskException> onGone;
 
   /**
@@ -27,11 +28,17 @@ public final class DirectoryWatch {
    * @param onGone called once if the file disappears
    */
   public DirectoryWatch(
-      Scope loop, EventLoop fileLoop, Disk disk, String file, Consumer<DiskException> onGone) {
+      Scope loop,
+      EventLoop fileLoop,
+      Disk disk,
+      String file,
+      Disk.Lock lock,
+      Consumer<DiskException> onGone) {
     this.loop = loop;
     this.fileLoop = fileLoop;
     this.disk = disk;
     this.file = file;
+    this.lock = lock;
     this.onGone = onGone;
   }
 
@@ -41,6 +48,7 @@ public final class DirectoryWatch {
   }
 
   private void poll() {
+    lock.renew();
     boolean isThere;
     try {
       isThere = disk.exists(file);

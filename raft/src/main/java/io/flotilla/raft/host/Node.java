@@ -205,7 +205,7 @@ public final class Node {
     history = Optional.of(past);
     boot = number;
     life.onClose(taken::close);
-    new DirectoryWatch(life, seams.fileLoop(), seams.disk(), LOCK, this::latch).start();
+    new DirectoryWatch(life, seams.fileLoop(), seams.disk(), LOCK, taken, this::latch).start();
     if (life.isClosed()) {
       return;
     }

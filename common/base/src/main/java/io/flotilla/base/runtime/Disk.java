@@ -58,6 +58,9 @@ public interface Disk {
 
   /** An exclusive lock on a directory. */
   interface Lock extends AutoCloseable {
+    /** Takes the lock again, in case other code of this process has made the system drop it. */
+    default void renew() {}
+
     @Override
     void close();
   }
