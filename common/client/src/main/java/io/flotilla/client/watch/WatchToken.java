@@ -53,11 +53,13 @@ public final class WatchToken {
   /**
    * The positions of {@code count} consecutive shards.
    *
-   * @throws FlotillaException INVALID_ARGUMENT if the token is of another cluster or lacks a shard
+   * @throws FlotillaException TOO_OLD if the token is of another cluster, as after a restore, and
+   *     INVALID_ARGUMENT if it lacks a shard
    */
   public long[] positions(String cluster, int firstShard, int count) {
     if (base.cluster != cluster.hashCode()) {
-      throw Requests.invalid("the token belongs to another cluster");
+      throw new FlotillaException(
+          FlotillaException.Code.TOO_OLD, "too old: the token belongs to another cluster");
     }
     int from = firstShard - base.firstShard;
     if (from < 0 || from + count > base.positions.length) {

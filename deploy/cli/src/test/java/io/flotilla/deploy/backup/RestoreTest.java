@@ -20,6 +20,7 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -289,6 +290,19 @@ final class RestoreTest {
     old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=").refused("is empty");
     old.run("ctl", "restore", backup, "--prefix=a/", "--into-prefix=a/").refused("must differ");
     assertThat(old.run("get", "a/1").out()).isEqualTo("new");
+  }
+
+  @Test
+  void locksAreNoDataAndTheirHoldersLoseThem() throws IOException {
+    try (SingleNode fresh = new SingleNode(temp.resolve("locked"));
+        FlotillaClient client = FlotillaClient.connect(fresh.endpoint())) {
+      HeldLock held = client.blocking().lock("bookkeeper");
+
+      fresh.run("ctl", "restore", backup).succeeded();
+
+      assertThat(fresh.run("export").out()).isEqualTo(old.run("export").out());
+      assertThat(held.lost()).succeedsWithin(Duration.ofMinutes(1));
+    }
   }
 
   @Test

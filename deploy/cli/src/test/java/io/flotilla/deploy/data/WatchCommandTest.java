@@ -96,9 +96,10 @@ final class WatchCommandTest {
       restored.run("ctl", "restore", backup).succeeded();
       restored.run("put", "k", "later").succeeded();
 
-      restored
-          .run("watch", "--prefix=", "--from", Files.readString(oldToken), "--limit=1")
-          .refused("another cluster");
+      CommandResult foreign =
+          restored.run("watch", "--prefix=", "--from", Files.readString(oldToken), "--limit=1");
+      assertThat(foreign.exit()).as(foreign.err()).isOne();
+      assertThat(foreign.err()).contains("too old", "another cluster");
       // The versions have jumped, so the watch must report a gap and not skip the records.
       CommandResult own =
           restored.run("watch", "--prefix=", "--from", Files.readString(newToken), "--limit=1");

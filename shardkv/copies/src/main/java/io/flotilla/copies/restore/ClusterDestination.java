@@ -151,7 +151,7 @@ final class ClusterDestination implements Destination {
       throw CopyFailure.refused(
           "the cluster is %s; restore into a new one", standing.role().words());
     }
-    if (standing.rows() == 0 || options.accepts(RestoreRisk.OVERWRITE)) {
+    if (options.accepts(RestoreRisk.OVERWRITE) || !hasData(standing)) {
       return;
     }
     if (standing.role() == ClusterRole.PRIMARY && RestoredParts.isNamed(standing, name)) {
@@ -171,6 +171,17 @@ final class ClusterDestination implements Destination {
   }
 
   /**
+   * Locks are no data: an application takes its own as soon as it finds the new cluster. A scan
+   * leaves them out. The rows of a restore count, even the pages whose heads it has yet to write.
+   */
+  private boolean hasData(ReservationSnapshot standing) {
+    if (standing.rows() == 0 || !standing.memo().isEmpty()) {
+      return standing.rows() > 0;
+    }
+    return Destination.hasKey(client, seams);
+  }
+
+  /**
    * The cut that the unfinished restore went to, which {@code --to latest} may have left behind.
    */
   private Optional<String> timeOfEarlier(ReservationSnapshot standing) {
@@ -183,8 +194,8 @@ final class ClusterDestination implements Destination {
 
   /** The backup's own cluster continues its versions, and must not lose its writers. */
   private boolean isServingSource(ReservationSnapshot standing) {
-    return standing.rows() > 0
-        && standing.role() == ClusterRole.PRIMARY
+    return standing.role() == ClusterRole.PRIMARY
+        && hasData(standing)
         && seams.await(client.admin().status()).getCluster().equals(backup.cluster());
   }
 
@@ -194,22 +205,26 @@ final class ClusterDestination implements Destination {
     long epoch =
         Math.max(backup.manifest().highestEpoch(), replay.map(Replay::highestEpoch).orElse(0L));
     long floor = VersionFloor.above(highest, epoch, now);
+    boolean isEmpty = !options.accepts(RestoreRisk.OVERWRITE) && !hasData(seen);
     mayBeReserved = true;
     // A key that is not restored yet would read as absent. Only live keys are worth serving.
     boolean closes = seen.rows() == 0 || seen.isClosed() || !options.accepts(RestoreRisk.OVERWRITE);
     ReservedWriter reserved = new Reserving(client, seams).reserve(seen, floor, closes);
-    boolean isOvertaken =
-        seen.rows() == 0
-            && !options.accepts(RestoreRisk.OVERWRITE)
-            && seams.await(client.reservations().look()).rows() > 0;
-    if (isOvertaken) {
-      seams.await(reserved.release(0));
-      throw holdsData();
+    if (isEmpty) {
+      ReservationSnapshot held = seams.await(client.reservations().look());
+      if (hasData(held)) {
+        seams.await(reserved.release(0));
+        throw holdsData();
+      }
+      if (held.rows() > 0) {
+        // Their holders would go on with tokens from below the restored versions.
+        seams.await(reserved.endLeases());
+      }
     }
     writer = Optional.of(reserved);
     long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
     // A live collection may have the saved id, and pages that its saved head does not name.
-    long salt = seen.rows() == 0 ? 0 : unreserved.salt();
+    long salt = seen.rows() == 0 || isEmpty ? 0 : unreserved.salt();
     RestoredParts stored = new RestoredParts(seams, reserved, name, moment, salt);
     // A forced recovery may also have come between the look and the reservation.
     if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {

@@ -65,11 +65,28 @@ interface Destination {
       FlotillaClient client, CopySeams seams, Range keys, Consumer<List<KeyValue>> pages) {
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
     while (token.isPresent()) {
-      Range range = keys.keysOnly().after(token.get()).pageSize(PAGE_ROWS);
-      ScanResponse page =
-          seams.await(client.scan(range.request().toBuilder().setOfRestore(true).build()));
+      ScanResponse page = page(client, seams, keys.pageSize(PAGE_ROWS), token.get());
       pages.accept(page.getRowsList());
       token = ScanPage.of(page).next();
     }
+  }
+
+  /** Whether a scan of the cluster finds any key. */
+  static boolean hasKey(FlotillaClient client, CopySeams seams) {
+    Optional<ByteString> token = Optional.of(ByteString.EMPTY);
+    while (token.isPresent()) {
+      ScanResponse page = page(client, seams, Range.all().pageSize(1), token.get());
+      if (page.getRowsCount() > 0) {
+        return true;
+      }
+      token = ScanPage.of(page).next();
+    }
+    return false;
+  }
+
+  private static ScanResponse page(
+      FlotillaClient client, CopySeams seams, Range keys, ByteString token) {
+    return seams.await(
+        client.scan(keys.keysOnly().after(token).request().toBuilder().setOfRestore(true).build()));
   }
 }

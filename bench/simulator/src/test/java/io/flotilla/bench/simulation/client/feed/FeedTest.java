@@ -187,8 +187,7 @@ final class FeedTest extends WatchScene {
         client.feed(OFTEN.from(WatchToken.of(clusterOf(scene), 0, future))),
         FlotillaException.Code.FUTURE_VERSION);
     expectFailure(
-        client.feed(OFTEN.from(WatchToken.of("other", 0, future))),
-        FlotillaException.Code.INVALID_ARGUMENT);
+        client.feed(OFTEN.from(WatchToken.of("other", 0, future))), FlotillaException.Code.TOO_OLD);
     expectFailure(client.feed(OFTEN.every(Duration.ZERO)), FlotillaException.Code.INVALID_ARGUMENT);
   }
 

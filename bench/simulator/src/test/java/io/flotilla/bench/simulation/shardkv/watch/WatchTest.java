@@ -120,11 +120,12 @@ final class WatchTest extends WatchScene {
             OF_ALL.afterVersion(1),
             OF_ALL.from(ofKey),
             OF_KEY.afterVersion(1).from(ofKey),
-            OF_ALL.from(WatchToken.of("another", 0, new long[16])),
             WatchSpec.key(ByteString.EMPTY),
             WatchSpec.prefix(ByteString.copyFrom(new byte[4_097])))) {
       expectFailure(client.watch(bad), Code.INVALID_ARGUMENT);
     }
+    expectFailure(
+        client.watch(OF_ALL.from(WatchToken.of("another", 0, new long[16]))), Code.TOO_OLD);
   }
 
   @Test
