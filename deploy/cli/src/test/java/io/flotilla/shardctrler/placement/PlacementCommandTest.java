@@ -87,6 +87,29 @@ final class PlacementCommandTest {
   }
 
   @Test
+  void drainRefusesWhileATargetWouldKeepLessForFeeds() throws Exception {
+    start(1, "feed.previous-values=hold/,job/1", "feed.history-size=16MiB");
+    init();
+    start(2, "feed.previous-values=job/");
+    run("ctl placement --wait --node 2").succeeded();
+    assertThat(run("ctl drain 1").err()).contains("feed.previous-values", "nothing was changed");
+
+    running.remove(2).close();
+    start(2, "feed.previous-values=['']");
+    run("ctl placement --wait --node 2").succeeded();
+    assertThat(run("ctl drain 1").err()).contains("feed.history-size", "nothing was changed");
+    assertThat(json("ctl nodes").findValuesAsText("drained")).containsOnly("false");
+
+    running.remove(2).close();
+    start(2, "feed.previous-values=hold/,job/", "feed.history-size=32MiB");
+    start(3, "feed.previous-values=['']", "feed.history-size=16MiB");
+    run("ctl placement --wait --node 2,3").succeeded();
+    start(4, "feed.previous-values=['']", "feed.history-size=16MiB");
+    run("ctl placement --wait --node 4").succeeded();
+    run("ctl drain 1").succeeded();
+  }
+
+  @Test
   void changeIsPreviewedPausedWatchedAndUndone() throws Exception {
     for (int node = 1; node <= 3; node++) {
       start(node);

@@ -1,8 +1,11 @@
 package io.flotilla.deploy.config;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -53,6 +56,31 @@ public record NodeSettings(Map<String, String> values) {
 
   public String get(Keys key) {
     return values.getOrDefault(key.path(), UNSET);
+  }
+
+  /** The entries of a list, which cannot be told from parts of one that has a comma and a space. */
+  public List<String> entries(Keys key) {
+    String list = values.getOrDefault(key.path(), "[]");
+    return Splitter.on(", ")
+        .omitEmptyStrings()
+        .splitToStream(CharMatcher.anyOf("[]").trimFrom(list))
+        .map(entry -> entry.equals("\"\"") ? "" : entry)
+        .toList();
+  }
+
+  /** A setting by which this node keeps changes for feeds that {@code other} would not keep. */
+  public Optional<Keys> keepsMoreThan(NodeSettings other) {
+    List<String> its = other.entries(Keys.FEED_PREVIOUS_VALUES);
+    for (String prefix : entries(Keys.FEED_PREVIOUS_VALUES)) {
+      if (its.stream().noneMatch(prefix::startsWith)) {
+        return Optional.of(Keys.FEED_PREVIOUS_VALUES);
+      }
+    }
+    return Optional.of(Keys.FEED_HISTORY_SIZE).filter(any -> hasHistory() && !other.hasHistory());
+  }
+
+  private boolean hasHistory() {
+    return !List.of(UNSET, "0B").contains(get(Keys.FEED_HISTORY_SIZE));
   }
 
   /** Only the settings that should be the same on all nodes. */

@@ -104,10 +104,15 @@ public final class MonitorClient {
 
   /** All settings, by the nodes that gave a report. Never fails. */
   public CompletableFuture<Map<Integer, NodeSettings>> settings(NodeReports reports) {
+    return settings(responders(reports));
+  }
+
+  /** All settings, by those of these nodes that respond. Never fails. */
+  public CompletableFuture<Map<Integer, NodeSettings>> settings(Map<Integer, String> addresses) {
     BundleFileRequest request = BundleFileRequest.newBuilder().setName("config.txt").build();
     Function<BundleFileResponse, NodeSettings> parse =
         file -> NodeSettings.parse(file.getContent().toStringUtf8());
-    return askEach(reports, Monitor.BUNDLE_FILE, request)
+    return askEach(addresses, Monitor.BUNDLE_FILE, request)
         .thenApply(files -> new TreeMap<>(Maps.transformValues(files, parse::apply)));
   }
 
@@ -145,8 +150,17 @@ public final class MonitorClient {
 
   private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Map<Integer, R>> askEach(
       NodeReports reports, Method<Q, R> method, Q request) {
+    return askEach(responders(reports), method, request);
+  }
+
+  private static Map<Integer, String> responders(NodeReports reports) {
     Map<Integer, String> addresses = reports.addresses();
     addresses.keySet().retainAll(reports.byNode().keySet());
+    return addresses;
+  }
+
+  private <Q extends MessageLite, R extends MessageLite> CompletableFuture<Map<Integer, R>> askEach(
+      Map<Integer, String> addresses, Method<Q, R> method, Q request) {
     return caller
         .askAll(addresses, method, request, timeout.toNanos())
         .thenApply(answers -> Caller.Result.responses(Maps.transformValues(answers, this::noted)));

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.ctl.placement;
 
+import com.google.common.collect.Maps;
 import io.flotilla.base.call.Caller;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -11,7 +12,10 @@ import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.config.Keys;
+import io.flotilla.deploy.config.NodeSettings;
 import io.flotilla.deploy.ctl.maintenance.StopCalls;
+import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.internal.v1.DescribeNodeResponse;
 import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeMessage;
@@ -22,6 +26,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +45,10 @@ import picocli.CommandLine.Parameters;
           + " ones. With --wait, the command returns when NODE can be shut down permanently.",
       "",
       "To remove several nodes, drain them in one command, so that no replica is copied"
-          + " twice. Draining the first node of a process drains all nodes of that process."
+          + " twice. Draining the first node of a process drains all nodes of that process.",
+      "",
+      "The command refuses while a remaining node lacks the change history or the previous"
+          + " values that NODE keeps."
     })
 public final class DrainCommand extends WaitingCommand {
   private static final long POLL_MILLIS = 100;
@@ -70,6 +82,9 @@ public final class DrainCommand extends WaitingCommand {
         ResizeRequest.newBuilder()
             .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(nodes).setUndo(undo))
             .build();
+    if (!undo) {
+      requireFitTargets(client);
+    }
     if (dryRun.previews(request, client.admin(), shell())) {
       return Exit.DONE;
     }
@@ -84,6 +99,45 @@ public final class DrainCommand extends WaitingCommand {
       }
     }
     return Exit.DONE;
+  }
+
+  /** Each node decides alone what it keeps for feeds, so a replica would not take that along. */
+  private void requireFitTargets(FlotillaClient client) {
+    Map<Integer, String> addresses = new TreeMap<>();
+    Set<Integer> leaving = new TreeSet<>();
+    for (NodeStatus each : await(client.admin().nodes()).getNodesList()) {
+      int id = each.getNode().getNode();
+      if (nodes.contains(id) || nodes.contains(each.getProcess())) {
+        leaving.add(id);
+      }
+      if (each.getReachable()
+          && (leaving.contains(id) ? each.getGroupsCount() > 0 : !each.getDrained())) {
+        addresses.put(id, each.getNode().getClient());
+      }
+    }
+    try (GrpcRpc rpc = openRpc()) {
+      Map<Integer, NodeSettings> settings =
+          Await.end(new MonitorClient(rpc, MonitorClient.TIMEOUT).settings(addresses));
+      settings.values().removeIf(its -> !its.entries(Keys.NODE_ROLES).contains("data"));
+      Map<Integer, NodeSettings> targets = Maps.filterKeys(settings, id -> !leaving.contains(id));
+      Maps.filterKeys(settings, leaving::contains)
+          .forEach((from, own) -> targets.forEach((to, its) -> requireKept(from, own, to, its)));
+    }
+  }
+
+  private static void requireKept(int from, NodeSettings own, int to, NodeSettings its) {
+    Optional<Keys> key = own.keepsMoreThan(its);
+    if (key.isPresent()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "node %d has %s %s, but node %d has %s, so feeds would lose what they ask for; nothing"
+              + " was changed; restart one of them with the other's setting first",
+          from,
+          key.get().path(),
+          own.get(key.get()),
+          to,
+          its.get(key.get()));
+    }
   }
 
   /** A cancelled copy may be gone at once, so the count includes those that have ended. */
