@@ -570,6 +570,15 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.11.2</version>
+          <configuration>
+            <doclint>none</doclint>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <legacyMode>true</legacyMode>
+            <quiet>true</quiet>
+            <use>false</use>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            <excludePackageNames>io.flotilla.embedded.loader</excludePackageNames>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

@@ -124,6 +124,7 @@
                 <include>io/flotilla/client/**</include>
                 <include>io/flotilla/v1/**</include>
                 <include>io/flotilla/base/shard/**</include>
+                <include>io/flotilla/base/runtime/Internals.java</include>
                 <include>io/flotilla/base/runtime/ThreadEventLoop.java</include>
               </includes>
               <proc>none</proc>
@@ -372,12 +373,6 @@
                 <sourceFileExclude>io/flotilla/client/watch/Watchers.java</sourceFileExclude>
               </sourceFileExcludes>
               <overview>${project.basedir}/src/main/javadoc/overview.html</overview>
-              <doclint>none</doclint>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <legacyMode>true</legacyMode>
-              <quiet>true</quiet>
-              <use>false</use>
-              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
           </execution>
         </executions>
@@ -416,7 +411,6 @@
                     exports io.flotilla.base.shard;
                     exports io.flotilla.base.tls;
 
-                    exports io.flotilla.client.delivery to io.flotilla.testkit;
                     exports io.flotilla.shaded.internal.v1 to com.google.protobuf;
 
                     // A named module ignores META-INF/services. deploy/matrix compares the two.

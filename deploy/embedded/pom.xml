@@ -59,6 +59,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <includeScope>compile</includeScope>
+          <excludeArtifactIds>flotilla-client</excludeArtifactIds>
+          <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian,org.jspecify</excludeGroupIds>
+          <silent>true</silent>
+        </configuration>
         <executions>
           <execution>
             <id>server</id>
@@ -68,10 +74,18 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.outputDirectory}/META-INF/flotilla-server</outputDirectory>
-              <includeScope>compile</includeScope>
-              <excludeArtifactIds>flotilla-client</excludeArtifactIds>
-              <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian,org.jspecify</excludeGroupIds>
-              <silent>true</silent>
+            </configuration>
+          </execution>
+          <execution>
+            <id>list</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.outputDirectory}/META-INF/flotilla-server/jars.txt</outputFile>
+              <prefix>.</prefix>
+              <pathSeparator>,</pathSeparator>
             </configuration>
           </execution>
         </executions>
@@ -148,6 +162,18 @@
             <id>sources</id>
             <goals>
               <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <goals>
+              <goal>jar</goal>
             </goals>
           </execution>
         </executions>

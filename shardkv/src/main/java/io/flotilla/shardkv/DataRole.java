@@ -11,6 +11,7 @@ import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.PreviousValues;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.store.resources.StoreSizes;
 import io.flotilla.shardkv.usage.StoredBytes;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** The role of a node that holds data: everything in {@code shardkv}, put together. */
 public final class DataRole implements NodeRole {
@@ -30,6 +32,7 @@ public final class DataRole implements NodeRole {
   private final WallClock clock;
   private Optional<HistoryLimits> onDisk = Optional.empty();
   private PreviousValues previous = PreviousValues.NONE;
+  private BooleanSupplier isUnborn = () -> false;
   private Optional<DataNode> node = Optional.empty();
 
   /** A role with {@code memoryBytes} of memory for tables. */
@@ -60,6 +63,11 @@ public final class DataRole implements NodeRole {
     previous = values;
   }
 
+  /** See {@link NodeState#isUnborn}. Call it before the role starts. */
+  public void holdCallsWhile(BooleanSupplier condition) {
+    isUnborn = condition;
+  }
+
   @Override
   public boolean hasFilesOn(Disk disk) throws DiskException {
     return !groupsOn(disk).isEmpty();
@@ -73,6 +81,7 @@ public final class DataRole implements NodeRole {
   @Override
   public void start(NodeAccess access) {
     node = Optional.of(new DataNode(access, moves, store, historyBytes, onDisk, previous, clock));
+    node.get().state().unbornWhile(isUnborn);
     node.get().start();
   }
 

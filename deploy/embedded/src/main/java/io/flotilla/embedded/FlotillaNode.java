@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +31,9 @@ import java.util.function.Supplier;
  * </pre>
  *
  * <p>The nodes that {@code controllers} lists form a cluster once all of them run. After that, give
- * every node the setting {@code cluster-id}, so that lost disks cannot pass for a first start.
+ * every node the setting {@code cluster-id}, so that lost disks cannot pass for a first start. An
+ * instance that is not listed there is only a client, unless it has {@code node.roles} or its
+ * directory holds a node.
  *
  * <p>The node never ends the JVM, and installs no shutdown hook. Its threads are daemons, and it
  * logs to {@link System.Logger}. Thread-safe.
@@ -39,14 +43,50 @@ public final class FlotillaNode implements AutoCloseable {
   private static final long POLL_MILLIS = 20;
 
   private final CompletableFuture<String> failure = new CompletableFuture<>();
-  private final Object hosted;
+  private final Optional<Object> hosted;
   private final Supplier<?> readiness;
   private final Map<?, ?> effective;
   private final List<String> endpoints;
   private Optional<FlotillaClient> client = Optional.empty();
   private volatile boolean isClosed;
 
+  /**
+   * What {@code flotilla ctl health} says about the cluster.
+   *
+   * @param status {@code ok}, {@code degraded} or {@code unavailable}; {@code unknown} if the
+   *     instance's certificate may not ask
+   * @param problems the most urgent first, each with its remedy
+   * @param failuresTolerated how many more nodes may fail before some keys are unavailable
+   */
+  public record Health(
+      String status, String summary, List<String> problems, int failuresTolerated) {}
+
+  /**
+   * One series of the node's metrics.
+   *
+   * @param name as on a server's {@code /metrics}, but without the suffix {@code _total}
+   * @param value of a timer, the sum of its seconds
+   * @param count of a timer, its number of events; otherwise 0
+   */
+  public record Metric(
+      String name, Map<String, String> labels, Kind kind, double value, long count) {
+    /** How the value changes. */
+    public enum Kind {
+      COUNTER,
+      GAUGE,
+      TIMER
+    }
+  }
+
   private FlotillaNode(Map<String, String> settings) {
+    this.hosted = Optional.empty();
+    this.readiness = () -> "the node was not started";
+    this.effective = Map.of("node.id", settings.getOrDefault("node.id", ""));
+    this.endpoints = List.of(settings.getOrDefault("listen.client", "127.0.0.1:7101"));
+    this.isClosed = true;
+  }
+
+  private FlotillaNode(Map<String, String> settings, Function<String, System.Logger> loggers) {
     ClassLoader application = Thread.currentThread().getContextClassLoader();
     Consumer<String> onFailure =
         reason -> {
@@ -55,9 +95,11 @@ public final class FlotillaNode implements AutoCloseable {
           failure.complete(reason);
         };
     this.hosted =
-        call(
-            type ->
-                type.getConstructor(Map.class, Consumer.class).newInstance(settings, onFailure));
+        Optional.of(
+            call(
+                type ->
+                    type.getConstructor(Map.class, Consumer.class, Function.class)
+                        .newInstance(settings, onFailure, loggers)));
     this.readiness = (Supplier<?>) ask("readiness");
     this.effective = (Map<?, ?>) ask("effective");
     this.endpoints = texts(ask("endpoints"));
@@ -67,13 +109,31 @@ public final class FlotillaNode implements AutoCloseable {
    * Starts a node, and returns when it has recovered its log and opened its ports. It does not wait
    * for other nodes.
    *
-   * @param settings by name, as {@code flotilla server --set} takes them; {@code node.id} and
-   *     {@code node.dir} are required
+   * @param settings by name, as {@code flotilla server --set} takes them; {@code node.id} is
+   *     required, and {@code node.dir} unless the instance is only a client
    * @throws FlotillaException with the cause, and nothing is left running; its code is {@code
    *     INVALID_ARGUMENT} for a wrong setting, and otherwise {@code UNAVAILABLE}
    */
   public static FlotillaNode start(Map<String, String> settings) {
+    return start(settings, System::getLogger);
+  }
+
+  /**
+   * Starts a node that logs elsewhere. Behind {@link System#getLogger} is usually {@code
+   * java.util.logging}, which drops what is logged during the JVM's shutdown.
+   *
+   * @param loggers gives the logger of each name, from now on for all nodes of this JVM
+   */
+  public static FlotillaNode start(
+      Map<String, String> settings, Function<String, System.Logger> loggers) {
     settings.forEach((key, value) -> Objects.requireNonNull(value, key + " has no value"));
+    return new FlotillaNode(settings, loggers);
+  }
+
+  /**
+   * A closed node that has touched nothing, for a run that only loads the application's classes.
+   */
+  public static FlotillaNode unstarted(Map<String, String> settings) {
     return new FlotillaNode(settings);
   }
 
@@ -105,8 +165,9 @@ public final class FlotillaNode implements AutoCloseable {
   }
 
   /**
-   * Why the node is not ready, or empty. It is ready once every shard has a group and the node has
-   * caught up, for as long as a server's {@code /readyz} would say so. This does not block.
+   * Why the node is not ready, or empty. It is ready once every shard has a group, no restore is
+   * awaited and the node has caught up, for as long as a server's {@code /readyz} would say so. A
+   * client instance is ready while the controller answers. This does not block.
    */
   public Optional<String> notReady() {
     return Optional.of((String) readiness.get()).filter(reason -> !reason.isEmpty());
@@ -122,7 +183,34 @@ public final class FlotillaNode implements AutoCloseable {
 
   /** The value for the setting {@code cluster-id}; empty until the node belongs to a cluster. */
   public Optional<String> clusterId() {
-    return Optional.of((String) ask("clusterId")).filter(id -> !id.isEmpty());
+    return hosted.map(any -> (String) ask("clusterId")).filter(id -> !id.isEmpty());
+  }
+
+  /** Asks all nodes of the cluster, which takes a few seconds if one of them is silent. */
+  public Health health() {
+    if (isClosed) {
+      return new Health("unknown", "the node is closed", List.of(), 0);
+    }
+    List<?> parts = (List<?>) ask("health");
+    return new Health(
+        (String) parts.get(0), (String) parts.get(1), texts(parts.get(2)), (Integer) parts.get(3));
+  }
+
+  /** The current metrics of this node; empty if it is closed, or only a client. */
+  public List<Metric> metrics() {
+    List<?> all = isClosed ? List.of() : (List<?>) ask("metrics");
+    return all.stream().map(each -> metricOf((List<?>) each)).toList();
+  }
+
+  private static Metric metricOf(List<?> parts) {
+    Map<String, String> labels = new TreeMap<>();
+    ((Map<?, ?>) parts.get(1)).forEach((name, value) -> labels.put((String) name, (String) value));
+    return new Metric(
+        (String) parts.get(0),
+        labels,
+        Metric.Kind.valueOf((String) parts.get(2)),
+        (Double) parts.get(3),
+        (Long) parts.get(4));
   }
 
   /** A client of the whole cluster, made from {@link #clientConfig}. The node closes it. */
@@ -167,7 +255,7 @@ public final class FlotillaNode implements AutoCloseable {
       try {
         client.ifPresent(FlotillaClient::close);
       } finally {
-        var unused = call(type -> type.getMethod("close").invoke(hosted));
+        var unused = call(type -> type.getMethod("close").invoke(hosted.orElseThrow()));
       }
     }
   }
@@ -177,7 +265,7 @@ public final class FlotillaNode implements AutoCloseable {
   }
 
   private Object ask(String method) {
-    return call(type -> type.getMethod(method).invoke(hosted));
+    return call(type -> type.getMethod(method).invoke(hosted.orElseThrow()));
   }
 
   private static List<String> texts(Object list) {

@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.ResizeRequest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -16,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
@@ -109,13 +115,98 @@ final class FlotillaNodeTest {
 
       List<FlotillaNode> nodes = hosts.serve("cluster-id=" + alone.clusterId().orElseThrow());
       FlotillaClient client = nodes.get(2).client();
-      assertThat(client.admin().placement().join().getReplicas()).isEqualTo(3);
-      while (!client.admin().placement().join().getBalanced()) {
+      while (nodes.get(2).health().failuresTolerated() < 1
+          || !client.admin().placement().join().getBalanced()) {
         Thread.sleep(100);
       }
+      assertThat(client.admin().placement().join().getReplicas()).isEqualTo(3);
       nodes.get(0).close();
 
       assertThat(client.blocking().get("greeting")).contains("hello");
+    }
+  }
+
+  @Test
+  void factorThatAnOperatorChoseOutlivesRestartsAndNewControllers() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      String two =
+          "controllers=1=127.0.0.1:" + hosts.clientPort(1) + ",2=127.0.0.1:" + hosts.clientPort(2);
+      hosts.start(2, two);
+      FlotillaNode first = hosts.start(1, two);
+      first.awaitReady(PATIENCE);
+      first.client().admin().resize(ResizeRequest.newBuilder().setEnableReplicas(1).build()).join();
+      hosts.stopAll();
+
+      AdminClient admin = hosts.serve().get(0).client().admin();
+      while (admin.nodes().join().getNodesCount() < 3) {
+        Thread.sleep(100);
+      }
+      assertThat(admin.placement().join().getReplicas()).isOne();
+    }
+  }
+
+  @Test
+  void instanceBesideTheControllersIsAClientUnlessItWasMadeANode() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 2)) {
+      String one = "controllers=1=127.0.0.1:" + hosts.clientPort(1);
+      FlotillaNode client = hosts.start(2, one, "node.dir=/dev/null/never");
+      assertThat(client.notReady()).isPresent();
+      FlotillaNode first = hosts.start(1, one);
+      client.awaitReady(PATIENCE);
+      client.client().blocking().put("greeting", "hello");
+      assertThat(client.clusterId()).isPresent().isEqualTo(first.clusterId());
+      assertThat(client.metrics()).isEmpty();
+      assertThat(first.client().admin().nodes().join().getNodesCount()).isOne();
+      assertThatThrownBy(() -> hosts.start(2, one, "raft.leese=true"))
+          .hasMessageContaining("'raft.lease'");
+
+      try (FlotillaNode data = hosts.start(2, one, "node.roles=data")) {
+        data.awaitReady(PATIENCE);
+      }
+      assertThat(hosts.start(2, one).metrics()).isNotEmpty();
+
+      first.close();
+      while (client.notReady().isEmpty()) {
+        Thread.sleep(100);
+      }
+    }
+  }
+
+  @Test
+  void nodesThatFormedAClusterEachAreNotReadyTogether() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 2)) {
+      hosts.serve("controllers=");
+      hosts.stopAll();
+      for (FlotillaNode node : List.of(hosts.start(1), hosts.start(2))) {
+        while (!node.notReady().orElse("").contains("different clusters")) {
+          Thread.sleep(100);
+        }
+        assertThat(node.notReady().orElseThrow()).contains("empty the node.dir");
+      }
+    }
+  }
+
+  @Test
+  void newClusterContinuesAboveTheTokensOfALostOneAndNoExistingOneAwaitsARestore()
+      throws IOException {
+    try (Hosts hosts = new Hosts(temp, 1)) {
+      long last = 0;
+      for (int life = 0; life < 2; life++) {
+        // These calls are there before the cluster.
+        FlotillaClient early = hosts.start(1).client().withDeadline(PATIENCE);
+        CompletableFuture<Watch> watch = early.watch(WatchSpec.key("greeting"));
+        long token = early.blocking().tryLock("job", PATIENCE).orElseThrow().token();
+        assertThat(token).isGreaterThan(last);
+        last = token;
+        CompletableFuture<List<KeyChange>> changes = watch.join().next();
+        early.blocking().put("greeting", "hello");
+        assertThat(changes.join()).hasSize(1);
+        hosts.stopAll();
+
+        hosts.serve("await-restore=true").get(0).client().blocking().put("greeting", "again");
+        hosts.stopAll();
+        delete(hosts.dirOf(1));
+      }
     }
   }
 
@@ -135,6 +226,7 @@ final class FlotillaNodeTest {
         "limits.memory=1MiB | at least 16MiB",
         "node.dir=data | must be an absolute path",
         "node.count=2 | has no siblings",
+        "await-restore=soon | must be true or false",
         "cluster-id=prod | must be a whole id"
       })
   void wrongSettingIsNamedAndCreatesNothing(String setting, String reason) {

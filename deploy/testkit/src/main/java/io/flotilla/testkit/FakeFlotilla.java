@@ -3,6 +3,7 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Internals;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
@@ -48,6 +49,10 @@ import java.util.function.Supplier;
  * a real client, and {@link #newClient} stands for a second process.
  */
 public final class FakeFlotilla implements KeyValueStore {
+  static {
+    Internals.exportTo(FakeFlotilla.class);
+  }
+
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
 
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);

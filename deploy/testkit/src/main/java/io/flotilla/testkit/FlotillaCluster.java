@@ -1,6 +1,7 @@
 package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Internals;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
@@ -59,6 +60,10 @@ public final class FlotillaCluster
         AfterEachCallback,
         AfterAllCallback,
         ParameterResolver {
+  static {
+    Internals.exportTo(FlotillaCluster.class);
+  }
+
   /** Kept after closing, so that later calls fail as those of a closed client do. */
   private volatile Optional<RunningCluster> latest = Optional.empty();
 

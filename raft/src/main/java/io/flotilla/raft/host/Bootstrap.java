@@ -159,6 +159,10 @@ final class Bootstrap {
   }
 
   private void register(String address) {
+    if (!listener.mayRegister()) {
+      seams.loop().schedule(ASK_NANOS / 4, this::ask);
+      return;
+    }
     NodeAddress self =
         new NodeAddress(
             uninitialized.node(),

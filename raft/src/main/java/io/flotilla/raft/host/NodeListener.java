@@ -5,6 +5,11 @@ public interface NodeListener {
   /** The node has no cluster yet. It waits to be initialized and serves nothing else. */
   void waiting();
 
+  /** Whether a node without a cluster may register with one now. It asks again until it may. */
+  default boolean mayRegister() {
+    return true;
+  }
+
   /** Recovered; all roles have started. */
   void started();
 

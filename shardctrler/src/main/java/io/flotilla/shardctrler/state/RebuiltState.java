@@ -61,8 +61,8 @@ public record RebuiltState(
       // SAFETY rebuild-keeps-users: a new node would give every certificate full access
       state.users = users.atLeast(Seats.firstNumber(incarnation));
     }
-    // A restore or a mirror may have raised such versions ahead of their epochs.
-    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN) {
+    // A restore, a mirror or an embedded cluster's birth may have raised versions above epochs.
+    if (highestVersion / Epochs.CHANGES >= Math.min(Epochs.MARGIN, lowestEpoch())) {
       // SAFETY rebuild-keeps-the-floor: a later forced recovery would repeat versions
       state.epochFloor = Epochs.covering(highestVersion);
     }
@@ -76,5 +76,9 @@ public record RebuiltState(
     reached.forEach(groups::register);
     OperatorSettings.restore(orders, state);
     return StateCodec.encode(state);
+  }
+
+  private long lowestEpoch() {
+    return map.shards().stream().mapToLong(shard -> Math.max(1, shard.epoch())).min().orElse(1);
   }
 }

@@ -136,6 +136,9 @@ public final class CutService {
     if (nodeState.map().isEmpty()) {
       return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, "the node has no map yet"));
     }
+    if (nodeState.isUnborn()) {
+      return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, NodeState.UNBORN));
+    }
     ShardMap map = nodeState.map().get();
     return IntStream.range(0, map.shardCount())
         .filter(shard -> !map.groups().containsKey(Attempt.groupOf(map, shard)))

@@ -184,6 +184,10 @@ public final class Operations {
       operation.complete(Refusals.unavailable("this node has no map yet"));
       return;
     }
+    if (nodeState.isUnborn() && !request.hasReservation() && !request.hasReservedStep()) {
+      operation.complete(Refusals.unavailable(NodeState.UNBORN));
+      return;
+    }
     Optional<String> problem = Intake.problemOf(request, map.get().shardCount());
     if (problem.isPresent()) {
       operation.complete(Refusals.invalid(problem.get()));

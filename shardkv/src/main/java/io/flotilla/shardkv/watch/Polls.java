@@ -56,6 +56,10 @@ final class Polls {
       poll.refuse(RpcFailure.Code.UNAVAILABLE, "this node has no map of the cluster");
       return;
     }
+    if (nodeState.isUnborn()) {
+      poll.refuse(RpcFailure.Code.UNAVAILABLE, NodeState.UNBORN);
+      return;
+    }
     Optional<String> problem = poll.problem(nodeState.map().get().shardCount());
     Optional<WatchedReplica> replica = replicaOf(poll);
     if (problem.isPresent()) {

@@ -5,9 +5,11 @@ import com.google.common.collect.Multiset;
 import io.flotilla.base.tls.Tls;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -20,10 +22,20 @@ public final class PortGuard {
   private final Consumer<Rejection> onRejected;
   private final Multiset<InetAddress> places = HashMultiset.create();
   private final Set<InboundConnection> waiting = new LinkedHashSet<>();
+  private final BiPredicate<InetSocketAddress, InetSocketAddress> isOfOwner;
   private volatile LoginLimits limits;
 
   /** {@code onRejected} runs on network threads and must not block. */
   public PortGuard(LoginLimits limits, Consumer<Rejection> onRejected) {
+    this(limits, onRejected, (from, to) -> true);
+  }
+
+  /** A guard that closes each connection unless {@code isOfOwner} holds for its two ends. */
+  public PortGuard(
+      LoginLimits limits,
+      Consumer<Rejection> onRejected,
+      BiPredicate<InetSocketAddress, InetSocketAddress> isOfOwner) {
+    this.isOfOwner = isOfOwner;
     this.limits = limits;
     this.onRejected = onRejected;
   }
@@ -37,6 +49,10 @@ public final class PortGuard {
   public InboundConnection accept(Channel channel, Tls tls) {
     KeepAlive.watch(channel);
     InboundConnection connection = new InboundConnection(channel, this, limits, onRejected);
+    if (!isOfOwner.test(connection.from(), (InetSocketAddress) channel.localAddress())) {
+      connection.reject(Rejection.Reason.USER, "a node without listen.client serves only its user");
+      return connection;
+    }
     if (!tls.isRequired() && connection.from().getAddress().isLoopbackAddress()) {
       return connection;
     }

@@ -15,6 +15,7 @@ public record Rejection(InetSocketAddress from, Reason reason, String detail) {
     TIMEOUT,
     HANDSHAKE,
     PROTOCOL,
-    MEMORY
+    MEMORY,
+    USER
   }
 }

@@ -30,8 +30,15 @@ public final class VersionFloor {
   public static long above(long highestVersion, long highestEpoch, long nowMillis) {
     long epoch = Math.max(Epochs.covering(highestVersion), highestEpoch);
     // After its last cut, a shard of the old cluster may still move and be recovered by force.
-    return (epoch + Epochs.MARGIN) * Epochs.CHANGES
-        + Math.max(0, nowMillis - ORIGIN_MILLIS) * VERSIONS_PER_MILLI;
+    return (epoch + Epochs.MARGIN) * Epochs.CHANGES + atBirth(nowMillis);
+  }
+
+  /**
+   * The floor for a cluster that knows of no predecessor. It is above the versions of any earlier
+   * cluster that was never restored, promoted or recovered by force.
+   */
+  public static long atBirth(long nowMillis) {
+    return Math.max(0, nowMillis - ORIGIN_MILLIS) * VERSIONS_PER_MILLI;
   }
 
   /** The highest epoch of any shard. */

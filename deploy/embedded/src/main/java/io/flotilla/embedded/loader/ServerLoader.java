@@ -1,11 +1,13 @@
 package io.flotilla.embedded.loader;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.JarURLConnection;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -35,6 +37,16 @@ import java.util.zip.ZipFile;
 final class ServerLoader extends URLClassLoader {
   private static final String NAME = "flotilla-server";
   private static final String FOLDER = "META-INF/flotilla-server/";
+
+  /** Names the nested jars. Not every class loader can list a folder. */
+  private static final String LIST = FOLDER + "jars.txt";
+
+  private static final String SERVER_CLASS = "io/flotilla/deploy/hosted/HostedNode.class";
+
+  /** jdeps does not look into nested jars, so a runtime that jlink has made may lack these. */
+  private static final List<String> MODULES =
+      List.of("java.logging", "java.management", "java.naming", "jdk.unsupported");
+
   private static Optional<ClassLoader> shared = Optional.empty();
 
   static {
@@ -50,14 +62,36 @@ final class ServerLoader extends URLClassLoader {
 
   static synchronized ClassLoader get() throws IOException {
     if (shared.isEmpty()) {
-      URL self = Objects.requireNonNull(ServerLoader.class.getResource("ServerLoader.class"));
+      requireModules();
       shared =
           Optional.of(
-              self.openConnection() instanceof JarURLConnection jar
-                  ? new ServerLoader(unpack(jar))
-                  : new URLClassLoader(NAME, classPath(), getPlatformClassLoader()));
+              isOwnBuild()
+                  ? new URLClassLoader(NAME, classPath(), getPlatformClassLoader())
+                  : new ServerLoader(unpack()));
     }
     return shared.orElseThrow();
+  }
+
+  /**
+   * The platform's loader also finds the classes of the application's modules, such as the client.
+   */
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> loaded = findLoadedClass(name);
+      if (loaded != null) {
+        return loaded;
+      }
+      try {
+        return findClass(name);
+      } catch (ClassNotFoundException notNested) {
+        Class<?> found = getParent().loadClass(name);
+        if (found.getClassLoader() != null && !getParent().equals(found.getClassLoader())) {
+          throw notNested;
+        }
+        return found;
+      }
+    }
   }
 
   @Override
@@ -129,16 +163,30 @@ final class ServerLoader extends URLClassLoader {
     }
   }
 
-  private static List<JarFile> unpack(JarURLConnection connection) throws IOException {
+  private static void requireModules() throws IOException {
+    List<String> missing =
+        MODULES.stream().filter(name -> ModuleLayer.boot().findModule(name).isEmpty()).toList();
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          "the node needs modules that this JVM lacks; give jlink or java the option --add-modules "
+              + String.join(",", missing));
+    }
+  }
+
+  private static InputStream resource(String name) throws IOException {
+    InputStream content = ServerLoader.class.getResourceAsStream("/" + name);
+    if (content == null) {
+      throw new FileNotFoundException(name + " of flotilla-embedded is missing");
+    }
+    return content;
+  }
+
+  private static List<JarFile> unpack() throws IOException {
     List<JarFile> jars = new ArrayList<>();
-    // A cached JarFile is shared with other readers, and must not be closed.
-    connection.setUseCaches(false);
-    try (JarFile outer = connection.getJarFile()) {
-      for (JarEntry entry : Collections.list(outer.entries())) {
-        if (entry.getName().startsWith(FOLDER) && !entry.isDirectory()) {
-          try (InputStream content = outer.getInputStream(entry)) {
-            jars.add(openCopy(content));
-          }
+    try (InputStream list = resource(LIST)) {
+      for (String path : new String(list.readAllBytes(), UTF_8).strip().split(",", -1)) {
+        try (InputStream content = resource(FOLDER + Path.of(path).getFileName())) {
+          jars.add(openCopy(content));
         }
       }
     } catch (IOException failure) {
@@ -165,6 +213,11 @@ final class ServerLoader extends URLClassLoader {
   }
 
   /** Flotilla's own build tests before it packages, with the server on the class path. */
+  private static boolean isOwnBuild() {
+    URL self = Objects.requireNonNull(ServerLoader.class.getResource("ServerLoader.class"));
+    return self.getProtocol().equals("file") && getSystemResource(SERVER_CLASS) != null;
+  }
+
   private static URL[] classPath() throws IOException {
     List<URL> entries = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

@@ -74,9 +74,23 @@ public final class ConfigReader {
     Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
     settings.put(Keys.NODE_ID, Setting.raw(where, "1"));
     settings.put(Keys.NODE_DIR, Setting.raw(where, anyDirectory.toAbsolutePath().toString()));
-    values.forEach(
-        (key, value) -> settings.put(Keys.of(key).orElseThrow(), Setting.raw(where, value)));
+    settings.putAll(settingsOf(where, values));
     return ConfigCheck.nodes(new Settings(where, settings)).get(0);
+  }
+
+  /** The TLS section of these values, for a client, which may have anybody's certificate. */
+  public static Optional<TlsConfig> tlsOf(String where, Map<String, String> values, int node)
+      throws ConfigException {
+    return TlsConfig.read(new Settings(where, settingsOf(where, values)), node, 1);
+  }
+
+  private static Map<Keys, Setting> settingsOf(String where, Map<String, String> values)
+      throws ConfigException {
+    Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
+    for (Map.Entry<String, String> each : values.entrySet()) {
+      settings.put(keyOf(where, each.getKey()), Setting.raw(where, each.getValue()));
+    }
+    return settings;
   }
 
   /**
@@ -123,10 +137,7 @@ public final class ConfigReader {
    */
   public static List<ServerConfig> nodesOf(String where, Map<String, String> values)
       throws ConfigException {
-    Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
-    for (Map.Entry<String, String> each : values.entrySet()) {
-      settings.put(keyOf(where, each.getKey()), Setting.raw(where, each.getValue()));
-    }
+    Map<Keys, Setting> settings = settingsOf(where, values);
     for (Keys required : List.of(Keys.NODE_ID, Keys.NODE_DIR)) {
       if (!settings.containsKey(required)) {
         throw new ConfigException(where + ": the key '" + required.path() + "' is missing");

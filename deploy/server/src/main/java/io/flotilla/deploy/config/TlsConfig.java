@@ -69,7 +69,7 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
     }
   }
 
-  String mode() {
+  public String mode() {
     return isRequired ? REQUIRED : BOTH;
   }
 

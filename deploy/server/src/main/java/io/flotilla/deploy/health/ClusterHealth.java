@@ -151,6 +151,15 @@ public final class ClusterHealth implements JsonText {
     return gids(GroupHealth::isDegraded).size();
   }
 
+  /** How many more nodes may fail before some group lacks a majority of fit voters. */
+  public int failuresTolerated() {
+    return groups.stream()
+        .mapToInt(group -> group.votersThatAre(Verdict.FIT).size() - group.voters().size() / 2 - 1)
+        .map(spare -> Math.max(0, spare))
+        .min()
+        .orElse(0);
+  }
+
   public int shardsUnavailable() {
     return shardsWithoutOwner
         + groups.stream().filter(group -> !group.isAvailable()).mapToInt(GroupHealth::shards).sum();

@@ -1,7 +1,10 @@
 /**
  * The server's side of an embedded node. {@code io.flotilla.embedded.FlotillaNode} calls {@code
- * HostedNode} from another class loader. {@code HostedSettings} reads what the application gives,
- * and {@code Formation} runs the steps of {@code init}. The test kit calls {@code EmbeddedCluster}
- * in the same way.
+ * HostedNode} from another class loader, and the test kit calls {@code EmbeddedCluster}.
+ *
+ * <p>{@code HostedSettings} reads what the application gives. {@code Formation} runs the steps of
+ * {@code init}, and then the {@code Birth} of the cluster. A {@code Newcomer} joins an existing
+ * one. {@code OwnUser} guards the ports of a lone node, and {@code Inspection} reports health and
+ * metrics.
  */
 package io.flotilla.deploy.hosted;

@@ -68,6 +68,7 @@ public final class ServerNode implements AutoCloseable {
   private final ServerConfig config;
   private final Tls tls;
   private final SharedDisks disks;
+  private final Hosting hosting;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final PrometheusMeter meter = new PrometheusMeter(registry);
@@ -97,10 +98,16 @@ public final class ServerNode implements AutoCloseable {
    * @param onDeath receives the reason if the running node fails; it then needs a restart
    */
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
-    this(config, new SharedDisks(), onDeath);
+    this(config, new SharedDisks(), Hosting.NONE, onDeath);
   }
 
-  ServerNode(ServerConfig config, SharedDisks disks, Consumer<String> onDeath) {
+  /** Creates a node inside an application, which learns of a failure from {@link #defect}. */
+  public static ServerNode hosted(ServerConfig config, Hosting hosting) {
+    return new ServerNode(config, new SharedDisks(), hosting, reason -> {});
+  }
+
+  ServerNode(ServerConfig config, SharedDisks disks, Hosting hosting, Consumer<String> onDeath) {
+    this.hosting = hosting;
     this.config = config;
     this.disks = disks;
     this.tls =
@@ -114,7 +121,7 @@ public final class ServerNode implements AutoCloseable {
     this.onDeath = onDeath;
     this.monitoring = open(new Monitoring(config, meter, tls));
     this.events = monitoring.events();
-    this.security = open(new SecurityWatch(config, tls, meter, events));
+    this.security = open(new SecurityWatch(config, tls, meter, events, hosting.isOfOwner()));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
     this.clients = new ClientPorts(config, loop, this::loop, meter, security);
     // Load balancers and gRPC clients use the health service as others use /readyz.
@@ -297,7 +304,7 @@ public final class ServerNode implements AutoCloseable {
     return config.node();
   }
 
-  PrometheusRegistry metrics() {
+  public PrometheusRegistry metrics() {
     return registry;
   }
 
@@ -356,7 +363,7 @@ public final class ServerNode implements AutoCloseable {
         new Node(
             seams,
             told,
-            ServerRoles.roles(config, monitoring, clients.users, clients.redis),
+            ServerRoles.roles(config, monitoring, clients.users, clients.redis, hosting),
             new Listener());
     running = Optional.of(node);
     node.start();
@@ -465,6 +472,11 @@ public final class ServerNode implements AutoCloseable {
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
       accepted.complete(Optional.empty());
+    }
+
+    @Override
+    public boolean mayRegister() {
+      return hosting.mayRegister().getAsBoolean();
     }
 
     @Override

@@ -45,7 +45,9 @@ public final class ServerProcess implements AutoCloseable {
     this.config = configs.get(0).process();
     SharedDisks disks = new SharedDisks();
     for (ServerConfig each : configs) {
-      nodes.add(new ServerNode(each, disks, reason -> onDeath.accept(named(each.node(), reason))));
+      nodes.add(
+          new ServerNode(
+              each, disks, Hosting.NONE, reason -> onDeath.accept(named(each.node(), reason))));
     }
   }
 

@@ -36,7 +36,11 @@ final class ServerRoles {
   private ServerRoles() {}
 
   static List<NodeRole> roles(
-      ServerConfig config, Monitoring monitoring, LocalUsers users, RedisPorts redis) {
+      ServerConfig config,
+      Monitoring monitoring,
+      LocalUsers users,
+      RedisPorts redis,
+      Hosting hosting) {
     List<NodeRole> roles = new ArrayList<>();
     ControllerRole controller =
         new ControllerRole(
@@ -44,6 +48,7 @@ final class ServerRoles {
     roles.add(controller);
     Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
+    data.ifPresent(role -> role.holdCallsWhile(hosting.isUnborn()));
     data.ifPresent(role -> users.quotas().countWith(role::bytesBelow));
     data.ifPresent(any -> warnOfUnusedHistory(config, monitoring.events()));
     data.map(Sweeper::new).ifPresent(roles::add);

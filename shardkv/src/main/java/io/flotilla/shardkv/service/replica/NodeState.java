@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -22,6 +23,9 @@ import java.util.function.LongSupplier;
  * counters that they share. Owned by the loop.
  */
 public final class NodeState {
+  /** Why a call has to be repeated while {@link #isUnborn}. */
+  public static final String UNBORN = "the cluster is being set up";
+
   private final IntSupplier level;
   private final LongSupplier distance;
   private final WaitingRoom room;
@@ -30,6 +34,7 @@ public final class NodeState {
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
   private Map<GroupId, List<Integer>> diverged = new TreeMap<>();
+  private BooleanSupplier isUnborn = () -> false;
 
   public NodeState(EventLoop loop, Meter meter, IntSupplier level, LongSupplier distance) {
     this.level = level;
@@ -128,5 +133,18 @@ public final class NodeState {
   /** The measurements of the calls. */
   public OperationStats stats() {
     return stats;
+  }
+
+  /** Sets what {@link #isUnborn} asks. */
+  public void unbornWhile(BooleanSupplier condition) {
+    isUnborn = condition;
+  }
+
+  /**
+   * Whether the shards of a new cluster have yet to get their first reservation, which raises their
+   * versions. Until then, no other call may write them or learn their positions.
+   */
+  public boolean isUnborn() {
+    return isUnborn.getAsBoolean();
   }
 }

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.flotilla.deploy.config.LogConfig;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,10 +17,14 @@ import org.slf4j.LoggerFactory;
 public final class HostLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private static final String PREFIX = "io.flotilla.";
 
+  private static volatile Function<String, System.Logger> loggers = System::getLogger;
+
   private HostLog() {}
 
-  /** All embedded nodes of a JVM share the level, which the latest call sets. */
-  public static synchronized void forward(LogConfig config) {
+  /** All embedded nodes of a JVM share the level and the loggers, which the latest call sets. */
+  public static synchronized void forward(
+      LogConfig config, Function<String, System.Logger> byName) {
+    loggers = byName;
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
       if (root.getAppender(PREFIX) == null) {
@@ -36,7 +41,7 @@ public final class HostLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
   @Override
   protected void append(ILoggingEvent event) {
     String name = event.getLoggerName();
-    System.Logger target = System.getLogger(name.startsWith(PREFIX) ? name : PREFIX + name);
+    System.Logger target = loggers.apply(name.startsWith(PREFIX) ? name : PREFIX + name);
     if (event.getThrowableProxy() instanceof ThrowableProxy thrown) {
       target.log(levelOf(event), event.getFormattedMessage(), thrown.getThrowable());
     } else {

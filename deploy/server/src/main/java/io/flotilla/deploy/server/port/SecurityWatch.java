@@ -15,6 +15,7 @@ import io.flotilla.deploy.server.log.LineLog;
 import io.flotilla.deploy.server.metrics.SystemMetrics;
 import io.flotilla.deploy.server.os.PrivateDirectory;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 
 /**
  * Connects the guards of a node's ports and its certificate to its audit log, events and metrics.
@@ -37,9 +39,16 @@ public final class SecurityWatch implements AutoCloseable {
   private final LineLog file;
   private final AuditLog audit;
   private final List<PortGuard> guards = new CopyOnWriteArrayList<>();
+  private final BiPredicate<InetSocketAddress, InetSocketAddress> isOfOwner;
   private Instant nextWarning = Instant.MIN;
 
-  public SecurityWatch(ServerConfig config, Tls tls, Meter meter, EventLog events) {
+  public SecurityWatch(
+      ServerConfig config,
+      Tls tls,
+      Meter meter,
+      EventLog events,
+      BiPredicate<InetSocketAddress, InetSocketAddress> isOfOwner) {
+    this.isOfOwner = isOfOwner;
     this.config = config;
     this.tls = tls;
     this.meter = meter;
@@ -75,7 +84,8 @@ public final class SecurityWatch implements AutoCloseable {
 
   /** The guard for the port of this name. */
   public PortGuard guard(String port) {
-    PortGuard guard = new PortGuard(config.listen().limits(), each -> rejected(port, each));
+    PortGuard guard =
+        new PortGuard(config.listen().limits(), each -> rejected(port, each), isOfOwner);
     guards.add(guard);
     return guard;
   }

@@ -37,6 +37,7 @@ import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ResizeRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,8 +90,18 @@ final class LostControllerTest {
   @Test
   void laterEpochsStayAboveTheVersionsOfARestore() {
     begin(1);
+    rebuildKeepsEpochsAbove(VersionFloor.above(1_000, 3, scene.cluster().trueMillis()));
+  }
+
+  @Test
+  void laterEpochsStayAboveTheFirstVersionsOfAnEmbeddedCluster() {
+    begin(1);
+    rebuildKeepsEpochsAbove(
+        VersionFloor.atBirth(Instant.parse("2030-01-01T00:00:00Z").toEpochMilli()));
+  }
+
+  private void rebuildKeepsEpochsAbove(long floor) {
     Reservations reservations = scene.operator().reservations();
-    long floor = VersionFloor.above(1_000, 3, scene.cluster().trueMillis());
     ReservationSnapshot seen = scene.await(reservations.look());
     scene.await(scene.await(reservations.reserve(seen, Purpose.RESTORE, floor)).release(0));
     kill(LOST);
