@@ -1,6 +1,8 @@
 package io.flotilla.spring;
 
 import io.flotilla.client.KeyValueStore;
+import java.util.Map;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -14,11 +16,13 @@ import org.springframework.context.annotation.Configuration;
 final class Boot3Health {
   @Bean
   @ConditionalOnMissingBean(name = "flotillaHealthIndicator")
-  HealthIndicator flotillaHealthIndicator(KeyValueStore store) {
+  HealthIndicator flotillaHealthIndicator(
+      KeyValueStore store, ObjectProvider<ClusterReport> embedded) {
     return () ->
         FlotillaHealthAutoConfiguration.problemOf(store)
             .map(problem -> Health.down().withException(problem))
             .orElseGet(Health::up)
+            .withDetails(embedded.stream().findFirst().map(ClusterReport::details).orElse(Map.of()))
             .build();
   }
 }

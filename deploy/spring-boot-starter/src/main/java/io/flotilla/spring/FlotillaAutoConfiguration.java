@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.util.List;
+import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * The client and its blocking store. Every {@link CallListener} and {@link ClusterListener} bean
@@ -61,7 +63,12 @@ public final class FlotillaAutoConfiguration {
         "flotilla.test-kit needs the dependency io.flotilla:flotilla-testkit");
     FlotillaProperties.require(
         !NodeProperties.askForNode(environment),
-        "flotilla.server.node.id needs the dependency io.flotilla:flotilla-embedded");
+        AotDetector.useGeneratedArtifacts()
+                && ClassUtils.isPresent(
+                    "io.flotilla.embedded.FlotillaNode", getClass().getClassLoader())
+            ? "Spring's AOT processing has left the node out, because flotilla.server.node.id had no"
+                + " value in the build; give it any value there, and the real one at run time"
+            : "flotilla.server.node.id needs the dependency io.flotilla:flotilla-embedded");
     return connect(properties.config(environment), listeners, changes);
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.spring;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Internals;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
@@ -27,6 +28,10 @@ import org.springframework.cache.support.NullValue;
  * after the commit, because another thread may have cached the old value again.
  */
 final class FlotillaCache extends AbstractValueAdaptingCache {
+  static {
+    Internals.exportTo(FlotillaCache.class);
+  }
+
   private static final int PUT_IF_ABSENT_TRIES_MAX = 16;
 
   private final String name;

@@ -7,12 +7,13 @@ import io.flotilla.client.Range;
 import java.time.Duration;
 import java.util.Optional;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.context.annotation.Import;
 
 /** The health indicator {@code flotilla}. Boot 4 has moved its interface, so there are two. */
 @AutoConfiguration(after = FlotillaAutoConfiguration.class)
-@ConditionalOnProperty(name = "management.health.flotilla.enabled", matchIfMissing = true)
+@ConditionalOnExpression(
+    "${management.health.flotilla.enabled:${management.health.defaults.enabled:true}}")
 @Import({Boot3Health.class, Boot4Health.class})
 public final class FlotillaHealthAutoConfiguration {
   private static final Duration DEADLINE = Duration.ofSeconds(3);

@@ -13,7 +13,13 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.ConfigTreePropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 
 /**
  * The properties below {@code flotilla}. Empty text means that a property is not set. The names are
@@ -123,8 +129,27 @@ public record FlotillaProperties(
         cert.isEmpty()
             ? config.withTls(Path.of(ca))
             : config.withTls(Path.of(ca), Path.of(cert), Path.of(key));
-    return withLogin(
-        config, () -> Binder.get(environment).bindOrCreate("flotilla", FlotillaProperties.class));
+    return withLogin(config, () -> readAgain((ConfigurableEnvironment) environment));
+  }
+
+  /** Boot reads each file of a {@code configtree:}, such as a mounted Secret, only once. */
+  private static FlotillaProperties readAgain(ConfigurableEnvironment environment) {
+    MutablePropertySources sources = new MutablePropertySources();
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof ConfigTreePropertySource tree) {
+        sources.addLast(
+            new ConfigTreePropertySource(
+                tree.getName(),
+                tree.getSource(),
+                ConfigTreePropertySource.Option.AUTO_TRIM_TRAILING_NEW_LINE));
+      } else if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+        sources.addLast(source);
+      }
+    }
+    return new Binder(
+            ConfigurationPropertySources.from(sources),
+            new PropertySourcesPlaceholdersResolver(sources))
+        .bindOrCreate("flotilla", FlotillaProperties.class);
   }
 
   private ClientConfig withLogin(ClientConfig config, Supplier<FlotillaProperties> current) {

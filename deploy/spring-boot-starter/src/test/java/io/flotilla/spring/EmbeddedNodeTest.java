@@ -11,7 +11,11 @@ import io.flotilla.client.Secrets;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.embedded.FlotillaNode;
 import io.flotilla.testkit.FakeFlotilla;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -22,17 +26,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -84,6 +95,92 @@ final class EmbeddedNodeTest {
   }
 
   @Test
+  void eventsFollowTheGetter() throws IOException {
+    withNode(settings(1))
+        .run(
+            context -> {
+              BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+              context.addApplicationListener(
+                  event -> {
+                    if (event instanceof AvailabilityChangeEvent<?> change
+                        && change.getState() instanceof ReadinessState state) {
+                      heard.add(state);
+                    }
+                  });
+              FlotillaNode node = context.getBean(FlotillaNode.class);
+              node.awaitReady(PATIENCE);
+              node.close();
+              AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+              assertThat(heard.take()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+              assertThat(heard.poll(1, TimeUnit.MINUTES))
+                  .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+              assertThat(heard.poll(500, TimeUnit.MILLISECONDS)).isNull();
+            });
+  }
+
+  @Test
+  void actuatorShowsTheRedundancyAndTheMetricsOfTheNode() throws IOException {
+    ApplicationContextRunner application =
+        withNode(settings(1))
+            .withConfiguration(AutoConfigurations.of(FlotillaHealthAutoConfiguration.class));
+    application.run(
+        context -> {
+          context.getBean(FlotillaNode.class).awaitReady(PATIENCE);
+          MeterRegistry meters = new SimpleMeterRegistry();
+          context.getBeansOfType(MeterBinder.class).values().forEach(each -> each.bindTo(meters));
+
+          Health health = context.getBean(HealthIndicator.class).health();
+          assertThat(health.getStatus()).isEqualTo(Status.UP);
+          assertThat(health.getDetails()).containsEntry("failuresTolerated", 0);
+          assertThat(health.getDetails().get("problems").toString())
+              .contains("no failure is tolerated");
+          assertThat(meters.get("flotilla.health.failures.tolerated").gauge().value()).isZero();
+          assertThat(meters.get("flotilla.node.ready").gauge().value()).isOne();
+          assertThat(meters.get("flotilla.raft.elections.won").functionCounter().count())
+              .isPositive();
+          assertThat(meters.get("flotilla.wal.sync").functionTimer().count()).isPositive();
+        });
+    application =
+        application.withPropertyValues(
+            "flotilla.test-kit=fake", "management.health.defaults.enabled=false");
+    application.run(context -> assertThat(context).doesNotHaveBean(HealthIndicator.class));
+    application
+        .withPropertyValues("management.health.flotilla.enabled=true")
+        .run(context -> assertThat(context).hasSingleBean(HealthIndicator.class));
+  }
+
+  @Test
+  void trainingRunTouchesNeitherDirectoryNorCertificates() throws IOException {
+    // Spring reads the property once for its own exit, so that must have happened before.
+    runner
+        .withPropertyValues("flotilla.test-kit=fake")
+        .run(context -> assertThat(context).hasNotFailed());
+    withNode(withTls(settings(1), "required"))
+        .withSystemProperties("spring.context.exit=onRefresh")
+        .run(context -> assertThat(context.getBean(FlotillaNode.class).notReady()).isPresent());
+    assertThat(temp).isEmptyDirectory();
+  }
+
+  @Test
+  void logOfTheNodeBypassesTheLoggingOfTheJdk() throws IOException {
+    List<String> lines = new ArrayList<>();
+    Log log =
+        (Log)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Log.class},
+                (self, method, arguments) -> {
+                  lines.add(method.getName() + " " + arguments[0]);
+                  return null;
+                });
+    FlotillaNode.start(
+            settings(1),
+            name -> name.endsWith("ServerNode") ? new NodeLog(name, log) : System.getLogger(name))
+        .close();
+    assertThat(lines).contains("info node 1 stopped");
+  }
+
+  @Test
   void shutdownReleasesTheLocksBeforeTheNodeStops() throws IOException {
     // Spring's YAML reader turns "off" into "false".
     ApplicationContextRunner application =
@@ -121,7 +218,12 @@ final class EmbeddedNodeTest {
         .run(context -> assertThat(context).getFailure().hasMessageContaining("flotilla-embedded"));
     application
         .withPropertyValues("flotilla.server.raft.leese=true")
-        .run(context -> assertThat(context).getFailure().hasMessageContaining("'raft.lease'"));
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll(
+                        "'raft.lease'", "set in \"flotilla.server.raft.leese\""));
     assertThat(temp).isEmptyDirectory();
   }
 
@@ -135,7 +237,13 @@ final class EmbeddedNodeTest {
             "flotilla.server.limits.logTail=1MiB",
             "flotilla.server.limits.disk-reserve=1MiB")
         .applyTo(environment);
-    TestPropertyValues.of("FLOTILLA_SERVER_NODE_ID=2", "FLOTILLA_SERVER_LIMITS_DISK_RESERVE=2MiB")
+    TestPropertyValues.of(
+            "FLOTILLA_SERVER_NODE_ID=2",
+            "FLOTILLA_SERVER_SERVICE_HOST=192.0.2.1",
+            "FLOTILLA_SERVER_PORT=tcp://192.0.2.1:7101",
+            "FLOTILLA_SERVER_PORT_7101_TCP_ADDR=192.0.2.1",
+            "FLOTILLA_SERVER_PEERS_SERVICE_PORT_RAFT=7301",
+            "FLOTILLA_SERVER_LIMITS_DISK_RESERVE=2MiB")
         .applyTo(environment, TestPropertyValues.Type.SYSTEM_ENVIRONMENT);
 
     assertThat(NodeProperties.settings(environment, FlotillaNode.settingNames()))
@@ -186,6 +294,93 @@ final class EmbeddedNodeTest {
                 assertThat(client.increment("calls", 1).join()).isEqualTo(3);
                 assertThat(held.isHeld()).isTrue();
               });
+
+      Path mounted = Files.createDirectory(temp.resolve("secret")).resolve("flotilla.token");
+      Files.copy(token, mounted);
+      runner
+          .withInitializer(
+              context ->
+                  context
+                      .getEnvironment()
+                      .getPropertySources()
+                      .addLast(
+                          new ConfigTreePropertySource(
+                              "secret",
+                              mounted.getParent(),
+                              ConfigTreePropertySource.Option.AUTO_TRIM_TRAILING_NEW_LINE)))
+          .withPropertyValues(
+              "flotilla.endpoints=" + settings.get("listen.client"),
+              "flotilla.ca=" + temp.resolve("ca.crt"))
+          .run(
+              context -> {
+                FlotillaClient client = context.getBean(FlotillaClient.class);
+                assertThat(client.increment("calls", 1).join()).isEqualTo(4);
+                String old = Files.readString(mounted).strip();
+                Files.writeString(mounted, flotilla("ctl user token admin" + admin));
+                flotilla(
+                    "ctl user token admin --revoke "
+                        + Secrets.describe(old, Instant.EPOCH, PATIENCE).getId()
+                        + admin);
+                assertThat(client.increment("calls", 1).join()).isEqualTo(5);
+              });
+    }
+  }
+
+  /** With one configuration at each step, and the books whole after it. */
+  @Test
+  void ledgerGrowsScalesLosesAllDisksAndIsRestored() throws Exception {
+    try (Instances ledger =
+        new Instances(
+            temp, List.of(settings(1), settings(2), settings(3), settings(4), settings(5)))) {
+      ledger.start(1, 1);
+      ledger.transferAtEach();
+      String id = ledger.get(1).clusterId().orElseThrow();
+      ledger.configure("cluster-id", id);
+
+      // A rollout starts its new instances first, and this one is undone.
+      ledger.start(3, 3, 2);
+      ledger.transferAtEach();
+      assertThat(ledger.admin().nodes().join().getNodesCount()).isOne();
+      ledger.stop(3, 2);
+      ledger.transferAtEach();
+
+      for (int controllers = 2; controllers <= 3; controllers++) {
+        for (int node = controllers; node >= 1; node--) {
+          ledger.start(controllers, node);
+        }
+        ledger.awaitReplicas(controllers);
+        ledger.transferAtEach();
+      }
+
+      ledger.start(3, 4, 5);
+      ledger.transferAtEach();
+      assertThat(ledger.get(5).health().failuresTolerated()).isOne();
+      assertThat(temp.resolve("node4")).doesNotExist();
+      ledger.stop(5, 4, 1);
+      ledger.transferAtEach();
+      assertThat(ledger.get(2).health().status()).isEqualTo("degraded");
+
+      long token =
+          ledger.get(2).client().blocking().tryLock("bookkeeper", PATIENCE).orElseThrow().token();
+      flotilla("ctl backup " + temp.resolve("backup") + ledger.endpoint(2));
+      ledger.loseAllDisks();
+      ledger.configure("cluster-id", "");
+      ledger.configure("await-restore", "true");
+      ledger.launch(3, 1, 2, 3, 4);
+      CompletableFuture<?> eager =
+          ledger.get(4).client().withDeadline(PATIENCE).put("account/shop", "0");
+      assertThatThrownBy(eager::join).hasMessageContaining("being restored");
+      for (int node = 1; node <= 4; node++) {
+        FlotillaNode each = ledger.get(node);
+        Instances.await(() -> each.notReady().orElseThrow().contains("ctl restore"));
+      }
+      flotilla("ctl restore " + temp.resolve("backup") + ledger.endpoint(1));
+      ledger.transferAtEach();
+      assertThat(ledger.get(4).client().blocking().tryLock("other", PATIENCE).orElseThrow().token())
+          .isGreaterThan(token);
+
+      ledger.start(3, 1);
+      ledger.transferAtEach();
     }
   }
 
