@@ -1,4 +1,5 @@
 # Three instances on one machine. Start each with --instance=1, 2 or 3, and --data=/an/absolute/path.
+# Instances 4 to 9 are only clients, and may come and go.
 server:
   address: 127.0.0.1
   port: 808${instance}
