@@ -43,9 +43,9 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <javac.lint>-Xlint:all,-processing,-serial,-classfile</javac.lint>
+    <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape,-fallthrough</javac.lint>
     <!-- For .build/pom.xml. One argument: the plugin reads its options out of it. Warnings fail the build. -->
     <error-prone.plugin>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
     <!-- The JUnit tags that `mvn test` runs. The profile full runs the other tests in the phase below. -->
@@ -68,39 +68,40 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.7</assertj.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <checkstyle.version>10.26.1</checkstyle.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
-    <fabric8.version>7.5.2</fabric8.version>
-    <grpc.version>1.85.1</grpc.version>
-    <gson.version>2.14.0</gson.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jedis.version>8.0.2</jedis.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <logback.version>1.6.8</logback.version>
-    <lz4.version>1.14.1</lz4.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <tink.version>1.24.0</tink.version>
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <ycsb.version>0.17.0</ycsb.version>
+
+    <!-- The application supplies these. Code that is compiled against newer ones could fail with Boot 3.5. -->
+    <micrometer.version>1.15.12</micrometer.version>
+    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -217,7 +218,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${error-prone-annotations.version}</version>
+        <version>${error-prone.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -459,19 +460,20 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.13.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
             <compilerArgs>
               <!-- processing: no processor claims JUnit's annotations. serial: nothing here is
-                   ever serialized by the JDK. classfile: annotations of libraries. -->
+                   ever serialized by the JDK. classfile: annotations of libraries. this-escape
+                   and fallthrough: generated messages. -->
               <arg>${javac.lint}</arg>
               <arg>-Xpkginfo:always</arg>
             </compilerArgs>
@@ -488,7 +490,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm}</argLine>
             <includes>
@@ -529,47 +531,47 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <version>1.2.2.Final</version>
+          <version>1.3.0.Final</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.2</version>
+          <version>3.12.0</version>
           <configuration>
             <doclint>none</doclint>
             <detectOfflineLinks>false</detectOfflineLinks>
@@ -583,17 +585,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
           <configuration>
             <outputFormat>json</outputFormat>
             <outputName>sbom.cdx</outputName>
@@ -604,12 +606,12 @@
         <plugin>
           <groupId>org.vafer</groupId>
           <artifactId>jdeb</artifactId>
-          <version>1.14</version>
+          <version>1.15</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
           <!-- Runs in the modules that name this plugin: those that ship libraries. -->
           <executions>
             <execution>
@@ -650,9 +652,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <protocDigest>${protoc.digest}</protocDigest>
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
             <failOnMissingSources>false</failOnMissingSources>
@@ -673,7 +675,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>ground</id>
@@ -683,10 +685,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions/>
                 <banDuplicatePomDependencyVersions/>
@@ -699,7 +701,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -813,14 +815,13 @@
     </profile>
     <profile>
       <!-- Each JDK brings new warnings, which must not stop a user's build. The two profiles below
-           fail on them again. JDK 17 does not know this-escape, which generated messages trip. -->
+           fail on them again. -->
       <id>newer-jdk</id>
       <activation>
-        <jdk>[21,)</jdk>
+        <jdk>[26,)</jdk>
       </activation>
       <properties>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-        <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape</javac.lint>
       </properties>
     </profile>
     <profile>
@@ -884,7 +885,7 @@
         </os>
       </activation>
       <properties>
-        <protoc.digest>sha256:f6ee22d65361338459208da8bff801c9ca689741cba9187b34990dd45198f864</protoc.digest>
+        <protoc.digest>sha256:81ed849a47bbf00636edd51aa447f1d339a1683b61168fe6573abe163b3ce4dc</protoc.digest>
         <oldest-protoc.digest>sha256:e34121274da8409bc86c093b868e05df198cbe1f5017202a560866390ae3d6ec</oldest-protoc.digest>
       </properties>
     </profile>
@@ -897,7 +898,7 @@
         </os>
       </activation>
       <properties>
-        <protoc.digest>sha256:cb89a125fd3d6c1ee86ee65a2bcbd7c3ac7c3fab1a806e0c466f162882053cb7</protoc.digest>
+        <protoc.digest>sha256:b129840895083b9bfab2eaca8f1b49b3927fb98e69f6e76c8b1860477fb045d3</protoc.digest>
         <oldest-protoc.digest>sha256:4e4d9f8a17b2d0f3aa5eb6e668e2a9b36be95e6f6900e73ae9776aa20f958450</oldest-protoc.digest>
       </properties>
     </profile>
@@ -910,7 +911,7 @@
         </os>
       </activation>
       <properties>
-        <protoc.digest>sha256:56ba0f583d8761975d177670a3375564fd2bf5a7d96182a9d0c3b818a893c0ff</protoc.digest>
+        <protoc.digest>sha256:90e4d691e19325a36f4ed77a44ed65afefb10b5f8e97a525cb18a938aff865a7</protoc.digest>
         <oldest-protoc.digest>sha256:85e4b7b9412d9f897d8701d9bb0652bdcec8d047ea318449579f4228da0322b4</oldest-protoc.digest>
       </properties>
     </profile>
@@ -923,7 +924,7 @@
         </os>
       </activation>
       <properties>
-        <protoc.digest>sha256:765ccb18be73e565bfc3e2ad94e85039ca28f928b3e62b487e51b7b8fdf1dcfb</protoc.digest>
+        <protoc.digest>sha256:d7a29ae3552b7b3760de52aeb8f51c2c907a74812c87cb240d86bb64ce8fbaf7</protoc.digest>
         <oldest-protoc.digest>sha256:d2300cc09a7a4f347d289b06ac4c0c9d2f99e4eb44fe6467e9f49a2dca66fd81</oldest-protoc.digest>
       </properties>
     </profile>

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 
 /**
  * Compares the libraries on a class path with a list in the format of sha256sum. Maven's own
- * trusted checksums need Maven 3.9. Arguments: verify or renew, the list, the class path.
+ * trusted checksums cannot be limited to the libraries that a module ships. Arguments: verify or
+ * renew, the list, the class path.
  */
 final class Checksums {
   public static void main(String[] arguments) throws IOException, NoSuchAlgorithmException {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 final class Embedded {
   /** Its jar has Netty's version in META-INF. Netty's BOM names that version's tcnative. */
-  private static final String GRPC = "pkg:maven/io.grpc/grpc-netty-shaded@1.85.1";
+  private static final String GRPC = "pkg:maven/io.grpc/grpc-netty-shaded@1.86.0";
 
   private static final String NETTY = "4.2.17.Final";
   private static final String TCNATIVE = "2.0.81.Final";
@@ -30,9 +30,9 @@ final class Embedded {
 
   /** Its class PackageVersion has the version of its Jackson. */
   private static final String AWS =
-      "pkg:maven/software.amazon.awssdk/third-party-jackson-core@2.59.7";
+      "pkg:maven/software.amazon.awssdk/third-party-jackson-core@2.61.10";
 
-  private static final String JACKSON = "2.21.8";
+  private static final String JACKSON = "2.21.10";
 
   /** Its jar has the pom of its Commons Logging. bench/ycsb replaces its Jackson. */
   private static final String HTRACE = "pkg:maven/org.apache.htrace/htrace-core4@4.1.0-incubating";

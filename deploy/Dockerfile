@@ -1,6 +1,6 @@
 # Builds the container image on any system that has Docker. The tar.gz is the build context, and contains this file:
 #   docker build -t flotilla:VERSION -f flotilla-VERSION/deploy/Dockerfile - < flotilla-VERSION.tar.gz
-# With --build-arg BASE=IMAGE, any Linux image with glibc, bash and Java 17 or later on its PATH can be the base.
+# With --build-arg BASE=IMAGE, any Linux image with glibc, bash and Java 25 or later on its PATH can be the base.
 ARG BASE=eclipse-temurin:25-jre-noble
 
 FROM $BASE AS release

@@ -1,4 +1,4 @@
-# Runs the README's two commands. Neither needs root, the git history, or a tool that the runner lacks.
+# Runs the README's two commands. Neither needs root or the git history.
 name: Build
 
 on:
@@ -17,11 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04]
-        java: [17, 21, 25]
-        include:
-          - os: macos-15
-            java: 25
+        os: [ubuntu-24.04, macos-15]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -29,8 +25,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: deploy/bin/flotilla playground --demo --exit
       - run: mvn --batch-mode verify
 
@@ -38,7 +37,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: logs-${{ matrix.os }}-${{ matrix.java }}
+          name: logs-${{ matrix.os }}
           path: |
             deploy/target/build.log
             **/target/surefire-reports/
@@ -46,7 +45,7 @@ jobs:
       # This fails if the tag is not the version of the build, or if the build has skipped the image.
       - name: Collect the packages
         id: packages
-        if: github.ref_type == 'tag' && matrix.java == 17
+        if: github.ref_type == 'tag' && runner.os == 'Linux'
         working-directory: deploy/target
         run: |
           version=${GITHUB_REF_NAME#v}

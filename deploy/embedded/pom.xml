@@ -63,7 +63,6 @@
           <includeScope>compile</includeScope>
           <excludeArtifactIds>flotilla-client</excludeArtifactIds>
           <excludeGroupIds>org.junit,org.opentest4j,org.apiguardian,org.jspecify</excludeGroupIds>
-          <silent>true</silent>
         </configuration>
         <executions>
           <execution>

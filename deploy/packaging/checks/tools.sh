@@ -47,6 +47,5 @@ install_tools_of() {
       install_conda kubernetes kubernetes-{client,node,server}=1.34 kubernetes-helm coredns etcd
       ;;
     scale-out) install_debian python3 ;;
-    jdk) [[ -n ${CHECK_JDK:-} ]] || install_conda jdk openjdk=25 ;;
   esac
 }

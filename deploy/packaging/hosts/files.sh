@@ -7,8 +7,8 @@ latest_release=0.9.0
 # The variable names another commit for one run.
 previous_release=${PREVIOUS_RELEASE:-$(deploy/find-release $latest_release)}
 
-hosts_suite=bookworm
-hosts_packages=dbus,default-jre-headless,iproute2,libpam-systemd,openssh-server,sudo,systemd-container,systemd-sysv
+hosts_suite=trixie
+hosts_packages=dbus,iproute2,libpam-systemd,openjdk-25-jre-headless,openssh-server,sudo,systemd-container,systemd-sysv
 
 # The cache lies outside the checkout, so that a fresh clone finds it.
 hosts_cache=${XDG_CACHE_HOME:-$HOME/.cache}/flotilla/hosts

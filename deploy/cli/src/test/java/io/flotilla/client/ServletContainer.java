@@ -17,12 +17,6 @@ import java.util.List;
 final class ServletContainer {
   private static final int DEPLOYMENTS = 2;
 
-  private record Other(int small, long large, boolean flag, String text) {
-    void useAllMethods() {
-      var unused = List.of(toString(), hashCode(), equals(new Other(small, large, flag, text)));
-    }
-  }
-
   private ServletContainer() {}
 
   /** Arguments: the application's class path, an endpoint, and perhaps a folder of certificates. */
@@ -31,8 +25,6 @@ final class ServletContainer {
     for (int deployment = 0; deployment < DEPLOYMENTS; deployment++) {
       loaders.add(deploy(arguments));
     }
-    // On JDK 17, the methods of records keep the class that has used them last.
-    new Other(0, 0, false, "").useAllMethods();
     for (int tries = 0; tries < 10 && staying(loaders) > 0; tries++) {
       Thread.sleep(1_000);
       clearSoftReferences();

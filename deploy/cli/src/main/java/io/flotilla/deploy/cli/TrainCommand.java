@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
     header = "Record a JVM cache that speeds up server warm-up.",
     description =
         "Record an ahead-of-time cache of classes and profiles, so that servers on this"
-            + " host warm up faster. The command runs a temporary cluster under full load, and"
-            + " requires Java 25 or later.")
+            + " host warm up faster. The command runs a temporary cluster under full load.")
 final class TrainCommand extends FlotillaCommand {
   private static final int SECONDS_MAX = 3_600;
 
@@ -43,9 +42,7 @@ final class TrainCommand extends FlotillaCommand {
     }
     String name = System.getProperty("flotilla.cache");
     if (name == null) {
-      throw CommandFailure.usage(
-          "train needs Java 25 or later, without -Xshare or AOT options; this is Java %d",
-          Runtime.version().feature());
+      throw CommandFailure.usage("train does not work with -Xshare or AOT options; remove them");
     }
     Path cache = Path.of(name);
     // A server that starts meanwhile must not open half a file.

@@ -104,7 +104,7 @@ final class SocketCostTest {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith(LOOP))
-        .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.getId()))
+        .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
         .sum();
   }
 

@@ -7,8 +7,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.URLConnection;
@@ -138,8 +139,6 @@ final class ServerLoader extends URLClassLoader {
     }
   }
 
-  /** JDK 20 has deprecated this constructor, for a method that JDK 17 lacks. */
-  @SuppressWarnings("deprecation")
   private static URL urlOf(JarFile jar, JarEntry entry) {
     URLStreamHandler handler =
         new URLStreamHandler() {
@@ -157,9 +156,9 @@ final class ServerLoader extends URLClassLoader {
           }
         };
     try {
-      return new URL(NAME, "", -1, jar.getName() + "!/" + entry.getName(), handler);
-    } catch (MalformedURLException impossible) {
-      throw new UncheckedIOException(impossible);
+      return URL.of(new URI(NAME, jar.getName() + "!/" + entry.getName(), null), handler);
+    } catch (MalformedURLException | URISyntaxException impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 

@@ -193,7 +193,7 @@ final class CountedCostTest {
 
   private static long allocated() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    return threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+    return threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
   }
 
   /** A closed loop. */
