@@ -27,9 +27,11 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: stCarolas/setup-maven@v5
-        with:
-          maven-version: 3.10.3
+      - name: Install Maven
+        run: |
+          curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
+            tar -xzC "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - run: deploy/bin/flotilla playground --demo --exit
       - run: mvn --batch-mode verify
 

@@ -103,30 +103,29 @@ final class Batch {
     for (Piece piece : pieces) {
       GroupIndex group = piece.group;
       WalRecord record = piece.record;
-      if (record instanceof WalRecord.Entries entries) {
-        EntryRuns.Run run = runOf(entries.entries(), piece, segment, at);
-        long first = run.first();
-        if (piece.kind == RecordKind.CARRIED) {
-          group.carried(run);
-        } else {
-          Check.that(first <= group.lastIndex() + 1, "gap in %s before %d", group.group(), first);
-          group.entries(run);
+      switch (record) {
+        case WalRecord.Entries entries -> {
+          EntryRuns.Run run = runOf(entries.entries(), piece, segment, at);
+          long first = run.first();
+          if (piece.kind == RecordKind.CARRIED) {
+            group.carried(run);
+          } else {
+            Check.that(first <= group.lastIndex() + 1, "gap in %s before %d", group.group(), first);
+            group.entries(run);
+          }
         }
-      } else if (record instanceof WalRecord.Hard hard) {
-        group.hard(hard.state(), segment);
-      } else if (record instanceof WalRecord.Compacted mark) {
-        group.compacted(mark.position(), segment);
-      } else if (record instanceof WalRecord.Reset reset) {
-        group.reset(reset.position(), segment);
-      } else if (record instanceof WalRecord.Lost lost) {
-        GroupIndex.Loss loss = new GroupIndex.Loss(lost.upTo(), segment, at);
-        if (piece.kind == RecordKind.STILL_LOST) {
-          group.stillLost(loss);
-        } else {
-          group.lost(loss);
+        case WalRecord.Hard hard -> group.hard(hard.state(), segment);
+        case WalRecord.Compacted mark -> group.compacted(mark.position(), segment);
+        case WalRecord.Reset reset -> group.reset(reset.position(), segment);
+        case WalRecord.Lost lost -> {
+          GroupIndex.Loss loss = new GroupIndex.Loss(lost.upTo(), segment, at);
+          if (piece.kind == RecordKind.STILL_LOST) {
+            group.stillLost(loss);
+          } else {
+            group.lost(loss);
+          }
         }
-      } else {
-        group.removed();
+        case WalRecord.Removed _ -> group.removed();
       }
       at += piece.bytes;
     }

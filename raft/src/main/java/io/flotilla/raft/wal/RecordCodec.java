@@ -60,17 +60,18 @@ final class RecordCodec {
     GroupId group = record.group();
     out.putLong(0).put(kind.code).put((byte) 0).putShort((short) 0);
     out.putInt(group.gid()).putLong(group.incarnation()).putLong(number);
-    if (record instanceof WalRecord.Entries entries) {
-      putEntries(out, entries.entries(), from, to);
-    } else if (record instanceof WalRecord.Hard hard) {
-      HardState state = hard.state();
-      out.putLong(state.term()).putInt(state.vote()).putLong(state.commit());
-    } else if (record instanceof WalRecord.Compacted mark) {
-      out.putLong(mark.position().term()).putLong(mark.position().index());
-    } else if (record instanceof WalRecord.Reset reset) {
-      out.putLong(reset.position().term()).putLong(reset.position().index());
-    } else if (record instanceof WalRecord.Lost lost) {
-      out.putLong(lost.upTo().term()).putLong(lost.upTo().index());
+    switch (record) {
+      case WalRecord.Entries entries -> putEntries(out, entries.entries(), from, to);
+      case WalRecord.Hard hard -> {
+        HardState state = hard.state();
+        out.putLong(state.term()).putInt(state.vote()).putLong(state.commit());
+      }
+      case WalRecord.Compacted mark ->
+          out.putLong(mark.position().term()).putLong(mark.position().index());
+      case WalRecord.Reset reset ->
+          out.putLong(reset.position().term()).putLong(reset.position().index());
+      case WalRecord.Lost lost -> out.putLong(lost.upTo().term()).putLong(lost.upTo().index());
+      case WalRecord.Removed _ -> {}
     }
     int end = out.position();
     out.putInt(at, end - at);

@@ -119,22 +119,21 @@ final class LeaderTransfers {
 
   private static void answer(
       TransferResult result, List<String> warnings, Reply<TransferLeaderResponse> reply) {
-    if (result instanceof TransferResult.Done done) {
-      reply.answer(
-          TransferLeaderResponse.newBuilder()
-              .setLeader(done.leader())
-              .addAllWarnings(warnings)
-              .build());
-    } else if (result instanceof TransferResult.Invalid invalid) {
-      reply.fail(Failures.invalid(invalid.why()));
-    } else if (result instanceof TransferResult.Busy busy) {
-      reply.fail(Failures.busy(busy.why()));
-    } else if (result instanceof TransferResult.TimedOut) {
-      reply.fail(Failures.unavailable("the node did not take over in time; the leader stays"));
-    } else if (result instanceof TransferResult.NotLeader) {
-      reply.fail(Failures.unavailable("this node does not lead the controller"));
-    } else {
-      reply.fail(Failures.unknown("leadership was lost, and the new leader is not known yet"));
+    switch (result) {
+      case TransferResult.Done done ->
+          reply.answer(
+              TransferLeaderResponse.newBuilder()
+                  .setLeader(done.leader())
+                  .addAllWarnings(warnings)
+                  .build());
+      case TransferResult.Invalid invalid -> reply.fail(Failures.invalid(invalid.why()));
+      case TransferResult.Busy busy -> reply.fail(Failures.busy(busy.why()));
+      case TransferResult.TimedOut _ ->
+          reply.fail(Failures.unavailable("the node did not take over in time; the leader stays"));
+      case TransferResult.NotLeader _ ->
+          reply.fail(Failures.unavailable("this node does not lead the controller"));
+      case TransferResult.Unknown _ ->
+          reply.fail(Failures.unknown("leadership was lost, and the new leader is not known yet"));
     }
   }
 }

@@ -68,12 +68,6 @@ public final class ControllerMachine {
   }
 
   CtrlResult apply(CtrlCommand command) {
-    if (command instanceof CtrlCommand.Placement placement) {
-      return new PlacementRules(state).apply(placement.command());
-    }
-    if (command instanceof CtrlCommand.ChangeUser user) {
-      return UserCommands.apply(state, user);
-    }
     CtrlResult result = dispatch(command);
     if (state.placement().isEnabled() && !(result instanceof Refused)) {
       new PlacementRules(state).recordManual(command);
@@ -86,60 +80,44 @@ public final class ControllerMachine {
     ReplicaRules replicas = new ReplicaRules(state, shards);
     GroupRules groups = new GroupRules(state, shards, replicas);
     MoveRules moves = new MoveRules(state, shards, groups);
-    if (command instanceof CtrlCommand.Register register) {
-      return groups.register(register);
-    } else if (command instanceof CtrlCommand.RaiseLevel raise) {
-      return new LevelRules(state, shards).raise(raise);
-    } else if (command instanceof CtrlCommand.Found found) {
-      return groups.found(found);
-    } else if (command instanceof CtrlCommand.Join join) {
-      return groups.join(join);
-    } else if (command instanceof CtrlCommand.Leave leave) {
-      return groups.leave(leave);
-    } else if (command instanceof CtrlCommand.Abandon abandon) {
-      return groups.abandon(abandon);
-    } else if (command instanceof CtrlCommand.Assign assign) {
-      return shards.assign(assign);
-    } else if (command instanceof CtrlCommand.AssignAll all) {
-      return shards.assignAll(all);
-    } else if (command instanceof CtrlCommand.RaiseEpochs raise) {
-      return shards.raiseEpochs(raise.epoch());
-    } else if (command instanceof CtrlCommand.RecordSite site) {
-      return state.sites().note(site.note()) ? shards.changed() : new Refused(OtherSites.FULL);
-    } else if (command instanceof CtrlCommand.ForgetSite site) {
-      state.sites().forget(site.cluster());
-      return shards.changed();
-    } else if (command instanceof CtrlCommand.Rebalance) {
-      return shards.rebalance();
-    } else if (command instanceof CtrlCommand.Pin pin) {
-      return shards.pin(pin);
-    } else if (command instanceof CtrlCommand.Cancel cancel) {
-      return state.replacements.find(cancel.move()).isPresent()
-          ? replicas.giveUp(new CtrlCommand.GiveUp(cancel.move(), "cancelled"))
-          : moves.cancel(cancel.move());
-    } else if (command instanceof CtrlCommand.Replace replace) {
-      return replicas.replace(replace);
-    } else if (command instanceof CtrlCommand.Drain drain) {
-      return replicas.drain(drain);
-    } else if (command instanceof CtrlCommand.Settle settle) {
-      return replicas.settle(settle);
-    } else if (command instanceof CtrlCommand.GiveUp giveUp) {
-      return replicas.giveUp(giveUp);
-    } else if (command instanceof CtrlCommand.StartMoves start) {
-      return moves.start(start);
-    } else if (command instanceof CtrlCommand.CommitMoves commit) {
-      return moves.commit(commit);
-    } else if (command instanceof CtrlCommand.AbortMove abort) {
-      return moves.abort(abort);
-    } else if (command instanceof CtrlCommand.Acknowledge acknowledge) {
-      return moves.acknowledge(acknowledge);
-    } else if (command instanceof CtrlCommand.LeaseBlock lease) {
-      return lease(lease);
-    } else if (command instanceof CtrlCommand.AdvanceTime time) {
-      state.blocks.advance(time.elapsedNanos(), time.spanNanos());
-      return shards.changed();
-    }
-    throw new AssertionError("no rule for " + command);
+    return switch (command) {
+      case CtrlCommand.Placement placement -> new PlacementRules(state).apply(placement.command());
+      case CtrlCommand.ChangeUser user -> UserCommands.apply(state, user);
+      case CtrlCommand.Register register -> groups.register(register);
+      case CtrlCommand.RaiseLevel raise -> new LevelRules(state, shards).raise(raise);
+      case CtrlCommand.Found found -> groups.found(found);
+      case CtrlCommand.Join join -> groups.join(join);
+      case CtrlCommand.Leave leave -> groups.leave(leave);
+      case CtrlCommand.Abandon abandon -> groups.abandon(abandon);
+      case CtrlCommand.Assign assign -> shards.assign(assign);
+      case CtrlCommand.AssignAll all -> shards.assignAll(all);
+      case CtrlCommand.RaiseEpochs raise -> shards.raiseEpochs(raise.epoch());
+      case CtrlCommand.RecordSite site ->
+          state.sites().note(site.note()) ? shards.changed() : new Refused(OtherSites.FULL);
+      case CtrlCommand.ForgetSite site -> {
+        state.sites().forget(site.cluster());
+        yield shards.changed();
+      }
+      case CtrlCommand.Rebalance _ -> shards.rebalance();
+      case CtrlCommand.Pin pin -> shards.pin(pin);
+      case CtrlCommand.Cancel cancel ->
+          state.replacements.find(cancel.move()).isPresent()
+              ? replicas.giveUp(new CtrlCommand.GiveUp(cancel.move(), "cancelled"))
+              : moves.cancel(cancel.move());
+      case CtrlCommand.Replace replace -> replicas.replace(replace);
+      case CtrlCommand.Drain drain -> replicas.drain(drain);
+      case CtrlCommand.Settle settle -> replicas.settle(settle);
+      case CtrlCommand.GiveUp giveUp -> replicas.giveUp(giveUp);
+      case CtrlCommand.StartMoves start -> moves.start(start);
+      case CtrlCommand.CommitMoves commit -> moves.commit(commit);
+      case CtrlCommand.AbortMove abort -> moves.abort(abort);
+      case CtrlCommand.Acknowledge acknowledge -> moves.acknowledge(acknowledge);
+      case CtrlCommand.LeaseBlock lease -> lease(lease);
+      case CtrlCommand.AdvanceTime time -> {
+        state.blocks.advance(time.elapsedNanos(), time.spanNanos());
+        yield shards.changed();
+      }
+    };
   }
 
   /** Where a rebalance would put each shard now; nothing changes. At least one group must stay. */

@@ -13,27 +13,28 @@ final class PlacementCodec {
   private PlacementCodec() {}
 
   static void encode(PlacementCommand command, ControllerEntry.Placement.Builder entry) {
-    if (command instanceof PlacementCommand.Enable enable) {
-      entry.getEnableBuilder().setReplicas(enable.replicas()).setInitial(enable.isInitial());
-    } else if (command instanceof PlacementCommand.Disable) {
-      entry.setDisable(true);
-    } else if (command instanceof PlacementCommand.AddGroups add) {
-      CommandCodec.encodeJoin(
-          new CtrlCommand.Join(add.groups(), false), entry.getAddGroupsBuilder());
-    } else if (command instanceof PlacementCommand.PlaceReplica place) {
-      entry.getPlaceReplicaBuilder().setGid(place.gid()).setFrom(place.from()).setTo(place.to());
-    } else if (command instanceof PlacementCommand.TakeOver takeOver) {
-      CommandCodec.encodeJoin(takeOver.join(), entry.getTakeOverBuilder());
-    } else if (command instanceof PlacementCommand.KeepLeader keep) {
-      entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
-    } else if (command instanceof PlacementCommand.SetLeaderZones set) {
-      entry.getLeaderZonesBuilder().addAllNames(set.zones().names());
-    } else if (command instanceof PlacementCommand.Shrink shrink) {
-      entry.setShrink(shrink.replicas());
-    } else if (command instanceof PlacementCommand.Steer steer) {
-      entry.setSteer(steer.settings().toByteString());
-    } else {
-      entry.setForgetNode(((PlacementCommand.ForgetNode) command).node());
+    switch (command) {
+      case PlacementCommand.Enable enable ->
+          entry.getEnableBuilder().setReplicas(enable.replicas()).setInitial(enable.isInitial());
+      case PlacementCommand.Disable _ -> entry.setDisable(true);
+      case PlacementCommand.AddGroups add ->
+          CommandCodec.encodeJoin(
+              new CtrlCommand.Join(add.groups(), false), entry.getAddGroupsBuilder());
+      case PlacementCommand.PlaceReplica place ->
+          entry
+              .getPlaceReplicaBuilder()
+              .setGid(place.gid())
+              .setFrom(place.from())
+              .setTo(place.to());
+      case PlacementCommand.TakeOver takeOver ->
+          CommandCodec.encodeJoin(takeOver.join(), entry.getTakeOverBuilder());
+      case PlacementCommand.KeepLeader keep ->
+          entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
+      case PlacementCommand.SetLeaderZones set ->
+          entry.getLeaderZonesBuilder().addAllNames(set.zones().names());
+      case PlacementCommand.Shrink shrink -> entry.setShrink(shrink.replicas());
+      case PlacementCommand.Steer steer -> entry.setSteer(steer.settings().toByteString());
+      case PlacementCommand.ForgetNode forget -> entry.setForgetNode(forget.node());
     }
   }
 

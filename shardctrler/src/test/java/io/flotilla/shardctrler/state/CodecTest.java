@@ -93,7 +93,7 @@ final class CodecTest {
           new PlacementCommand.Shrink(3),
           new PlacementCommand.ForgetNode(3));
 
-  @Test // Java 17 does not check that a chain of instanceof is complete
+  @Test
   void everyKindOfCommandHasACodeAndARule() throws InvalidProtocolBufferException {
     List<CtrlCommand> samples = new ArrayList<>(ALL);
     PLACEMENTS.forEach(command -> samples.add(command.entry()));

@@ -130,32 +130,34 @@ public final class ReservedCodec {
   }
 
   private static void encode(ReservedStep step, ReservedStepRequest.Builder request) {
-    if (step instanceof ReservedStep.Reserve reserve) {
-      request
-          .getReserveBuilder()
-          .setPurposeValue(reserve.use().code())
-          .setSeen(reserve.seen())
-          .setFloor(reserve.floor());
-      reserve.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
-    } else if (step instanceof ReservedStep.Write write) {
-      request
-          .getWriteBuilder()
-          .addAllRows(write.entries().stream().map(ReservedCodec::row).toList());
-    } else if (step instanceof ReservedStep.Remember remember) {
-      request
-          .getRememberBuilder()
-          .setMemo(remember.memo())
-          .setMomentMs(remember.momentMillis())
-          .setReached(remember.isMoment());
-    } else if (step instanceof ReservedStep.PutNote note) {
-      request.getPutNoteBuilder().setNumber(note.number()).setContent(note.content());
-    } else if (step instanceof ReservedStep.Release release) {
-      request.setRelease(release.floor());
-      release.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
-    } else if (step instanceof ReservedStep.EndLeases end) {
-      request.setEndLeases(true).setMarksRewrites(end.marksRewrites());
-    } else {
-      request.setDropNotes(true);
+    switch (step) {
+      case ReservedStep.Reserve reserve -> {
+        request
+            .getReserveBuilder()
+            .setPurposeValue(reserve.use().code())
+            .setSeen(reserve.seen())
+            .setFloor(reserve.floor());
+        reserve.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
+      }
+      case ReservedStep.Write write ->
+          request
+              .getWriteBuilder()
+              .addAllRows(write.entries().stream().map(ReservedCodec::row).toList());
+      case ReservedStep.Remember remember ->
+          request
+              .getRememberBuilder()
+              .setMemo(remember.memo())
+              .setMomentMs(remember.momentMillis())
+              .setReached(remember.isMoment());
+      case ReservedStep.PutNote note ->
+          request.getPutNoteBuilder().setNumber(note.number()).setContent(note.content());
+      case ReservedStep.Release release -> {
+        request.setRelease(release.floor());
+        release.lineage().map(ReservedCodec::message).ifPresent(request::setLineage);
+      }
+      case ReservedStep.EndLeases end ->
+          request.setEndLeases(true).setMarksRewrites(end.marksRewrites());
+      case ReservedStep.DropNotes _ -> request.setDropNotes(true);
     }
   }
 

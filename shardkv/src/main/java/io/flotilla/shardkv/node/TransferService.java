@@ -35,18 +35,13 @@ final class TransferService {
 
   private static void answer(TransferResult result, Reply<GroupTransferResponse> reply) {
     GroupTransferResponse.Builder response = GroupTransferResponse.newBuilder();
-    if (result instanceof TransferResult.Done done) {
-      response.setLeader(done.leader());
-    } else if (result instanceof TransferResult.NotLeader refused) {
-      response.setElsewhere(refused.leader());
-    } else if (result instanceof TransferResult.Invalid invalid) {
-      response.setInvalid(invalid.why());
-    } else if (result instanceof TransferResult.Busy busy) {
-      response.setBusy(busy.why());
-    } else if (result instanceof TransferResult.TimedOut) {
-      response.setTimedOut(true);
-    } else {
-      response.setUnknown(true);
+    switch (result) {
+      case TransferResult.Done done -> response.setLeader(done.leader());
+      case TransferResult.NotLeader refused -> response.setElsewhere(refused.leader());
+      case TransferResult.Invalid invalid -> response.setInvalid(invalid.why());
+      case TransferResult.Busy busy -> response.setBusy(busy.why());
+      case TransferResult.TimedOut _ -> response.setTimedOut(true);
+      case TransferResult.Unknown _ -> response.setUnknown(true);
     }
     reply.answer(response.build());
   }

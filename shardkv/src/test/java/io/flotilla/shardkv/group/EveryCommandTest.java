@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Java 17 does not check that a chain of {@code instanceof} is complete. So a new command, step or
- * compare fails here until it has a sample, a tag and a rule. A change gets its sample by itself,
- * and fails until it has a tag.
+ * The compiler cannot check that a decoder knows every tag. So a new command, step or compare fails
+ * here until it has a sample, a tag and a rule. A change gets its sample by itself, and fails until
+ * it has a tag.
  */
 final class EveryCommandTest {
   private static final ByteString BYTES = bytes("1");

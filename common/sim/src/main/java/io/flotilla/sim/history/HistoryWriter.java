@@ -31,14 +31,11 @@ public final class HistoryWriter implements Flushable {
 
   /** Adds one line. */
   public void write(HistoryLine line) throws IOException {
-    if (line instanceof Operation operation) {
-      writeOperation(operation);
-    } else if (line instanceof InitLine init) {
-      writeInit(init);
-    } else if (line instanceof FaultLine fault) {
-      writeFault(fault);
-    } else if (line instanceof MetaLine meta) {
-      writeMeta(meta);
+    switch (line) {
+      case Operation operation -> writeOperation(operation);
+      case InitLine init -> writeInit(init);
+      case FaultLine fault -> writeFault(fault);
+      case MetaLine meta -> writeMeta(meta);
     }
   }
 

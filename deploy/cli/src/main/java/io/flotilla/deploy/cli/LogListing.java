@@ -70,31 +70,41 @@ final class LogListing implements Consumer<WalDump.Batch> {
   private void print(WalDump.Batch batch, WalDump.Item item) {
     WalRecord record = item.record();
     String group = record.group().gid() + "." + record.group().incarnation();
-    if (record instanceof WalRecord.Entries appended) {
-      for (Entry entry : appended.entries()) {
-        entries++;
-        String carried = item.isCarried() ? "carried: " : "";
-        row(batch, group, entry.term(), entry.index(), carried + what(record.group().gid(), entry));
+    switch (record) {
+      case WalRecord.Entries appended -> {
+        for (Entry entry : appended.entries()) {
+          entries++;
+          String carried = item.isCarried() ? "carried: " : "";
+          row(
+              batch,
+              group,
+              entry.term(),
+              entry.index(),
+              carried + what(record.group().gid(), entry));
+        }
       }
-    } else if (record instanceof WalRecord.Hard hard) {
-      String vote = hard.state().vote() == 0 ? "no vote" : "vote for node " + hard.state().vote();
-      row(batch, group, hard.state().term(), "-", vote + ", commit " + hard.state().commit());
-    } else if (record instanceof WalRecord.Compacted compacted) {
-      LogPosition at = compacted.position();
-      row(batch, group, at.term(), at.index(), "checkpoint: entries up to here may be compacted");
-    } else if (record instanceof WalRecord.Reset reset) {
-      LogPosition at = reset.position();
-      row(batch, group, at.term(), at.index(), "reset: continues after a snapshot up to here");
-    } else if (record instanceof WalRecord.Lost lost) {
-      boolean isBack = lost.upTo().equals(LogPosition.ZERO);
-      row(
-          batch,
-          group,
-          lost.upTo().term(),
-          "-",
-          isBack ? "lost entries are restored" : "lost: does not vote until its log is restored");
-    } else {
-      row(batch, group, "-", "-", "removed from this node");
+      case WalRecord.Hard hard -> {
+        String vote = hard.state().vote() == 0 ? "no vote" : "vote for node " + hard.state().vote();
+        row(batch, group, hard.state().term(), "-", vote + ", commit " + hard.state().commit());
+      }
+      case WalRecord.Compacted compacted -> {
+        LogPosition at = compacted.position();
+        row(batch, group, at.term(), at.index(), "checkpoint: entries up to here may be compacted");
+      }
+      case WalRecord.Reset reset -> {
+        LogPosition at = reset.position();
+        row(batch, group, at.term(), at.index(), "reset: continues after a snapshot up to here");
+      }
+      case WalRecord.Lost lost -> {
+        boolean isBack = lost.upTo().equals(LogPosition.ZERO);
+        row(
+            batch,
+            group,
+            lost.upTo().term(),
+            "-",
+            isBack ? "lost entries are restored" : "lost: does not vote until its log is restored");
+      }
+      case WalRecord.Removed _ -> row(batch, group, "-", "-", "removed from this node");
     }
   }
 

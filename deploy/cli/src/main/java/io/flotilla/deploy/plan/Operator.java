@@ -33,31 +33,30 @@ record Operator(
     Action action = step.action();
     Consumer<String> warn =
         what -> warnings.accept(step.place() + ": '" + step.name() + "' " + what);
-    if (action instanceof Action.AddNodes add) {
-      add(cluster.nextNodes(add.count()), warn);
-    } else if (action instanceof Action.Drain drain) {
-      change(warn, () -> !cluster.holdReplicas(drain.nodes()), "drain", drain.nodes());
-    } else if (action instanceof Action.Replicas replicas) {
-      replicate(replicas.count(), warn);
-    } else if (action instanceof Action.Join join) {
-      change(warn, () -> hasGroup(join.group()), "join", join.group(), join.nodes());
-    } else if (action instanceof Action.Leave leave) {
-      change(warn, () -> !hasGroup(leave.group()), "leave", leave.group());
-    } else if (action instanceof Action.Move move) {
-      BooleanSupplier hasArrived = () -> cluster.map().shard(move.shard()).owner() == move.group();
-      change(warn, hasArrived, "move", move.shard(), move.group());
-    } else if (action instanceof Action.Roll roll) {
-      nodes.roll(step, roll.settings(), warn);
-    } else if (action instanceof Action.Control control) {
-      nodes.control(control.verb(), control.nodes(), warn);
-    } else if (action instanceof Action.Heal) {
-      nodes.heal();
-    } else if (action instanceof Action.Wait wait) {
-      Await.pause(wait.time().toMillis());
-    } else if (action instanceof Action.Run run) {
-      nodes.forgetSettings();
-      for (String command : run.commands()) {
-        brake.act(() -> shell.run(command, List.of(Map.of())));
+    switch (action) {
+      case Action.AddNodes add -> add(cluster.nextNodes(add.count()), warn);
+      case Action.Drain drain ->
+          change(warn, () -> !cluster.holdReplicas(drain.nodes()), "drain", drain.nodes());
+      case Action.Replicas replicas -> replicate(replicas.count(), warn);
+      case Action.Join join ->
+          change(warn, () -> hasGroup(join.group()), "join", join.group(), join.nodes());
+      case Action.Leave leave ->
+          change(warn, () -> !hasGroup(leave.group()), "leave", leave.group());
+      case Action.Move move -> {
+        BooleanSupplier hasArrived =
+            () -> cluster.map().shard(move.shard()).owner() == move.group();
+        change(warn, hasArrived, "move", move.shard(), move.group());
+      }
+      case Action.Roll roll -> nodes.roll(step, roll.settings(), warn);
+      case Action.Control control -> nodes.control(control.verb(), control.nodes(), warn);
+      case Action.Heal _ -> nodes.heal();
+      case Action.Wait wait -> Await.pause(wait.time().toMillis());
+      case Action.Repeat _ -> throw new AssertionError("PlanRun plays the steps of a repeat");
+      case Action.Run run -> {
+        nodes.forgetSettings();
+        for (String command : run.commands()) {
+          brake.act(() -> shell.run(command, List.of(Map.of())));
+        }
       }
     }
   }
@@ -111,16 +110,15 @@ record Operator(
         isFewer ? "shrink" : "enable",
         "--replicas",
         count);
-    cluster.waitWhile(
-        () -> {
-          List<Integer> manual = cluster.placement().getManualGroupsList();
-          ShardMap map = cluster.map();
-          return map.groups().values().stream()
-              .filter(group -> !manual.contains(group.gid()) && group.nodes().size() != count)
-              .map(group -> "group " + group.gid() + " is on nodes " + group.nodeIds())
-              .findFirst()
-              .orElse("");
-        });
+    cluster.waitWhile(() -> {
+      List<Integer> manual = cluster.placement().getManualGroupsList();
+      ShardMap map = cluster.map();
+      return map.groups().values().stream()
+          .filter(group -> !manual.contains(group.gid()) && group.nodes().size() != count)
+          .map(group -> "group " + group.gid() + " is on nodes " + group.nodeIds())
+          .findFirst()
+          .orElse("");
+    });
     List<Integer> left =
         cluster.map().groups().values().stream()
             .filter(group -> group.nodes().size() != count)

@@ -100,22 +100,24 @@ public final class TransactionWriter {
   }
 
   private void step(Step step) {
-    if (step instanceof Step.Resolve resolve) {
-      number(RESOLVE);
-      number(resolve.shard());
-      transaction(resolve.lock().transaction());
-      number(resolve.verdict().branch().code());
-      number(resolve.verdict().ticket());
-    } else if (step instanceof Step.End end) {
-      number(END);
-      number(end.shard());
-      id(end.id());
-      number(end.participant());
-    } else if (step instanceof Step.Forget forget) {
-      number(FORGET);
-      transaction(forget.id());
-    } else {
-      throw new AssertionError("no code for " + step);
+    switch (step) {
+      case Step.Resolve resolve -> {
+        number(RESOLVE);
+        number(resolve.shard());
+        transaction(resolve.lock().transaction());
+        number(resolve.verdict().branch().code());
+        number(resolve.verdict().ticket());
+      }
+      case Step.End end -> {
+        number(END);
+        number(end.shard());
+        id(end.id());
+        number(end.participant());
+      }
+      case Step.Forget forget -> {
+        number(FORGET);
+        transaction(forget.id());
+      }
     }
   }
 
@@ -137,20 +139,22 @@ public final class TransactionWriter {
 
   private void compare(Part.Compare compare) {
     key(compare.key());
-    if (compare instanceof Part.HasVersion has) {
-      number(HAS_VERSION);
-      number(has.version());
-    } else if (compare instanceof Part.HasValue has) {
-      number(HAS_VALUE);
-      bytes(has.value());
-    } else if (compare instanceof Part.SumWithin sum) {
-      number(SUM_WITHIN);
-      number(sum.delta());
-      number(sum.min());
-      number(sum.max());
-    } else {
-      Check.that(compare instanceof Part.Exists, "no code for %s", compare.getClass());
-      number(EXISTS);
+    switch (compare) {
+      case Part.HasVersion has -> {
+        number(HAS_VERSION);
+        number(has.version());
+      }
+      case Part.HasValue has -> {
+        number(HAS_VALUE);
+        bytes(has.value());
+      }
+      case Part.SumWithin sum -> {
+        number(SUM_WITHIN);
+        number(sum.delta());
+        number(sum.min());
+        number(sum.max());
+      }
+      case Part.Exists _ -> number(EXISTS);
     }
   }
 

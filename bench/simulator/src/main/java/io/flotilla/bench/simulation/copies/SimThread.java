@@ -3,8 +3,8 @@ package io.flotilla.bench.simulation.copies;
 import java.util.concurrent.Semaphore;
 
 /**
- * A coroutine. Java 17 can keep a stack only in a thread, so this is one, but it runs only while
- * the simulation waits for it. The order of all steps therefore still depends on the seed alone.
+ * A coroutine. Java can keep a stack only in a thread, so this is one, but it runs only while the
+ * simulation waits for it. The order of all steps therefore still depends on the seed alone.
  */
 final class SimThread {
   private final Semaphore ownTurn = new Semaphore(0);

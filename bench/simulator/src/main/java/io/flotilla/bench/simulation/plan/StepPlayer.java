@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.plan;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.bench.simulation.cluster.HealthRounds;
@@ -108,35 +107,32 @@ final class StepPlayer {
   }
 
   void play(Action action) {
-    if (action instanceof Action.AddNodes add) {
-      addNodes(add.count());
-    } else if (action instanceof Action.Drain drain) {
-      resize(
-          ResizeRequest.newBuilder()
-              .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(drain.nodes())));
-      drain
-          .nodes()
-          .forEach(id -> until("node " + id + " still has replicas", () -> !holdsReplicas(id)));
-    } else if (action instanceof Action.Replicas replicas) {
-      changeReplicas(replicas.count());
-    } else if (action instanceof Action.Join join) {
-      JoinGroup.Builder group =
-          JoinGroup.newBuilder().setGid(join.group()).addAllNodes(join.nodes());
-      moveShards(() -> admin.join(JoinRequest.newBuilder().addGroups(group).build()));
-    } else if (action instanceof Action.Leave leave) {
-      moveShards(() -> admin.leave(LeaveRequest.newBuilder().addGids(leave.group()).build()));
-      until("the group is still there", () -> state().group(leave.group()).isEmpty());
-    } else if (action instanceof Action.Move move) {
-      moveShards(() -> admin.move(move.shard(), move.group()));
-    } else if (action instanceof Action.Roll roll) {
-      roll(roll.settings());
-    } else if (action instanceof Action.Control control) {
-      control(control.verb(), control.nodes());
-    } else if (action instanceof Action.Wait wait) {
-      idle(wait.time().toNanos());
-    } else {
-      Check.that(action instanceof Action.Heal, "%s cannot be simulated", name);
-      machines.heal();
+    switch (action) {
+      case Action.AddNodes add -> addNodes(add.count());
+      case Action.Drain drain -> {
+        resize(
+            ResizeRequest.newBuilder()
+                .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(drain.nodes())));
+        drain
+            .nodes()
+            .forEach(id -> until("node " + id + " still has replicas", () -> !holdsReplicas(id)));
+      }
+      case Action.Replicas replicas -> changeReplicas(replicas.count());
+      case Action.Join join -> {
+        JoinGroup.Builder group =
+            JoinGroup.newBuilder().setGid(join.group()).addAllNodes(join.nodes());
+        moveShards(() -> admin.join(JoinRequest.newBuilder().addGroups(group).build()));
+      }
+      case Action.Leave leave -> {
+        moveShards(() -> admin.leave(LeaveRequest.newBuilder().addGids(leave.group()).build()));
+        until("the group is still there", () -> state().group(leave.group()).isEmpty());
+      }
+      case Action.Move move -> moveShards(() -> admin.move(move.shard(), move.group()));
+      case Action.Roll roll -> roll(roll.settings());
+      case Action.Control control -> control(control.verb(), control.nodes());
+      case Action.Wait wait -> idle(wait.time().toNanos());
+      case Action.Heal _ -> machines.heal();
+      case Action.Repeat _, Action.Run _ -> throw new AssertionError(name + " cannot be simulated");
     }
   }
 
@@ -166,13 +162,11 @@ final class StepPlayer {
             .map(replica -> replica.status().membership())
             .orElse(Membership.of(group.replicas()));
     return nodes.stream()
-        .anyMatch(
-            one ->
-                members.hasQuorum(
-                    replica -> {
-                      int other = ReplicaNumber.node(replica);
-                      return counts.test(other) && machines.areLinked(one, other);
-                    }));
+        .anyMatch(one ->
+            members.hasQuorum(replica -> {
+              int other = ReplicaNumber.node(replica);
+              return counts.test(other) && machines.areLinked(one, other);
+            }));
   }
 
   private void writeData() {

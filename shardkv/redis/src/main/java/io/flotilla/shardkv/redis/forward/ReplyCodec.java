@@ -14,32 +14,31 @@ final class ReplyCodec {
 
   static RedisValue encode(Reply reply) {
     RedisValue.Builder value = RedisValue.newBuilder();
-    if (reply instanceof Reply.Bulk bulk) {
-      value.setKind(Kind.BULK).setData(bulk.bytes());
-    } else if (reply instanceof Reply.Int number) {
-      value.setKind(Kind.INT).setNumber(number.value());
-    } else if (reply instanceof Reply.Status status) {
-      value.setKind(Kind.STATUS).setText(status.text());
-    } else if (reply instanceof Reply.Failure failure) {
-      value.setKind(Kind.FAILURE).setText(failure.line());
-      failure.refusal().map(Refusal::name).ifPresent(value::setRefusal);
-    } else if (reply instanceof Reply.Nil nil) {
-      value.setKind(nil.isArray() ? Kind.NIL_ARRAY : Kind.NIL);
-    } else if (reply instanceof Reply.Verbatim verbatim) {
-      value.setKind(Kind.VERBATIM).setFormat(verbatim.format()).setText(verbatim.text());
-    } else if (reply instanceof Reply.Bool bool) {
-      value.setKind(Kind.BOOL).setNumber(bool.value() ? 1 : 0);
-    } else if (reply instanceof Reply.Numeral numeral) {
-      value.setKind(numeral.isDouble() ? Kind.DOUBLE : Kind.BIG_NUMBER).setText(numeral.text());
-    } else if (reply instanceof Reply.Publishing publishing) {
-      value.setKind(Kind.PUBLISHING);
-      publishing.reply().ifPresent(own -> value.addItems(encode(own)));
-      for (Request request : publishing.requests()) {
-        value.addPublishedBuilder().addAllWords(request.words()).setDatabase(request.database());
+    switch (reply) {
+      case Reply.Bulk bulk -> value.setKind(Kind.BULK).setData(bulk.bytes());
+      case Reply.Int number -> value.setKind(Kind.INT).setNumber(number.value());
+      case Reply.Status status -> value.setKind(Kind.STATUS).setText(status.text());
+      case Reply.Failure failure -> {
+        value.setKind(Kind.FAILURE).setText(failure.line());
+        failure.refusal().map(Refusal::name).ifPresent(value::setRefusal);
       }
-    } else {
-      value.setKind(kindOf((Reply.Aggregate) reply));
-      ((Reply.Aggregate) reply).items().forEach(item -> value.addItems(encode(item)));
+      case Reply.Nil nil -> value.setKind(nil.isArray() ? Kind.NIL_ARRAY : Kind.NIL);
+      case Reply.Verbatim verbatim ->
+          value.setKind(Kind.VERBATIM).setFormat(verbatim.format()).setText(verbatim.text());
+      case Reply.Bool bool -> value.setKind(Kind.BOOL).setNumber(bool.value() ? 1 : 0);
+      case Reply.Numeral numeral ->
+          value.setKind(numeral.isDouble() ? Kind.DOUBLE : Kind.BIG_NUMBER).setText(numeral.text());
+      case Reply.Publishing publishing -> {
+        value.setKind(Kind.PUBLISHING);
+        publishing.reply().ifPresent(own -> value.addItems(encode(own)));
+        for (Request request : publishing.requests()) {
+          value.addPublishedBuilder().addAllWords(request.words()).setDatabase(request.database());
+        }
+      }
+      case Reply.Aggregate aggregate -> {
+        value.setKind(kindOf(aggregate));
+        aggregate.items().forEach(item -> value.addItems(encode(item)));
+      }
     }
     return value.build();
   }

@@ -102,15 +102,14 @@ public final class CheckpointWriter {
       CheckpointDirectory directory, StoreSeams seams, Plan plan, Listener listener) {
     seams
         .fileLoop()
-        .execute(
-            () -> {
-              try {
-                int layers = fitting(plan, seams.space().room());
-                new CheckpointWriter(directory, seams, plan, layers, listener).start();
-              } catch (DiskException failure) {
-                listener.failed(failure);
-              }
-            });
+        .execute(() -> {
+          try {
+            int layers = fitting(plan, seams.space().room());
+            new CheckpointWriter(directory, seams, plan, layers, listener).start();
+          } catch (DiskException failure) {
+            listener.failed(failure);
+          }
+        });
   }
 
   /**
@@ -192,7 +191,7 @@ public final class CheckpointWriter {
       Optional<Layer> merged = i == inputs.size() - 1 ? writer.layer() : Optional.empty();
       inputs.get(i).after(plan.step().first(), plan.step().next(), merged).ifPresent(layers::add);
     }
-    return layers;
+    return List.copyOf(layers);
   }
 
   /** The current checkpoint with {@code replacements} in place of the inputs. */
