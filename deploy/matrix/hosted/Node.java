@@ -13,10 +13,14 @@ public final class Node {
         ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       settings =
           Map.of(
-              "node.id", "1",
-              "node.dir", arguments[0],
-              "listen.client", "127.0.0.1:" + client.getLocalPort(),
-              "listen.peer", "127.0.0.1:" + peer.getLocalPort());
+              "node.id",
+              "1",
+              "node.dir",
+              arguments[0],
+              "listen.client",
+              "127.0.0.1:" + client.getLocalPort(),
+              "listen.peer",
+              "127.0.0.1:" + peer.getLocalPort());
     }
     try (FlotillaNode node = FlotillaNode.start(settings)) {
       node.awaitReady(Duration.ofMinutes(2));

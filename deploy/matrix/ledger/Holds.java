@@ -91,13 +91,12 @@ class Holds {
       return;
     }
     long amount = ThreadLocalRandom.current().nextLong(1, 1_000);
-    holds.atomically(
-        tx -> {
-          tx.put(UUID.randomUUID().toString(), amount, PutOptions.ttl(TTL));
-          tx.on(sums).increment("held", amount);
-          tx.on(sums).increment("placed", 1);
-          return true;
-        });
+    holds.atomically(tx -> {
+      tx.put(UUID.randomUUID().toString(), amount, PutOptions.ttl(TTL));
+      tx.on(sums).increment("held", amount);
+      tx.on(sums).increment("placed", 1);
+      return true;
+    });
   }
 
   /** The instances compete for each step. A loser opens a new feed from the stored position. */
@@ -126,14 +125,13 @@ class Holds {
   }
 
   private boolean step(Optional<String> position, String next, long expired) {
-    return store.atomically(
-        tx -> {
-          if (!tx.get(POSITION).equals(position)) {
-            return false;
-          }
-          tx.put(POSITION, next);
-          tx.on(sums).increment("held", -expired);
-          return true;
-        });
+    return store.atomically(tx -> {
+      if (!tx.get(POSITION).equals(position)) {
+        return false;
+      }
+      tx.put(POSITION, next);
+      tx.on(sums).increment("held", -expired);
+      return true;
+    });
   }
 }

@@ -23,11 +23,10 @@ final class Trends {
             new Trend("Disk", "MiB", 8, column(lines, 4, 1024)))) {
       trend
           .nodes()
-          .forEach(
-              (node, values) ->
-                  System.out.printf(
-                      "ledger: %s of instance %d, in %s: %s%n",
-                      trend.name(), node, trend.unit(), values.stream().map(Math::round).toList()));
+          .forEach((node, values) ->
+              System.out.printf(
+                  "ledger: %s of instance %d, in %s: %s%n",
+                  trend.name(), node, trend.unit(), values.stream().map(Math::round).toList()));
       trend.leaks().forEach(System.err::println);
       isLevel &= trend.canBeJudged() && trend.leaks().isEmpty();
     }

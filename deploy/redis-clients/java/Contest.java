@@ -51,11 +51,10 @@ final class Contest {
 
   /** The waiting sides must get each lock long before their patience ends. */
   Thread forLocks(List<Locks> sides, List<Locks> waitingSides) {
-    return inRounds(
-        round -> {
-          lockAndRelease(sides);
-          handOver(waitingSides);
-        });
+    return inRounds(round -> {
+      lockAndRelease(sides);
+      handOver(waitingSides);
+    });
   }
 
   Thread forLimiters(List<Predicate<String>> sides) {
@@ -112,15 +111,14 @@ final class Contest {
 
   /** The last round begins after the faults. */
   Thread inRounds(IntConsumer play) {
-    return new Thread(
-        () -> {
-          boolean isLast = false;
-          for (int round = 0; !isLast; round++) {
-            isLast = Files.exists(stop);
-            play.accept(round);
-          }
-          System.out.println("works: " + name);
-        });
+    return new Thread(() -> {
+      boolean isLast = false;
+      for (int round = 0; !isLast; round++) {
+        isLast = Files.exists(stop);
+        play.accept(round);
+      }
+      System.out.println("works: " + name);
+    });
   }
 
   private <T> List<T> onBothSides(IntFunction<T> call) {

@@ -49,11 +49,10 @@ public final class JavaClients {
   private JavaClients() {}
 
   public static void main(String[] arguments) throws Exception {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          System.exit(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      System.exit(1);
+    });
     int single = Integer.parseInt(arguments[0]);
     int second = Integer.parseInt(arguments[1]);
     int cluster = Integer.parseInt(arguments[2]);

@@ -13,11 +13,10 @@ public final class RedissonCluster {
   private RedissonCluster() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> {
-          failure.printStackTrace();
-          System.exit(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+      failure.printStackTrace();
+      System.exit(1);
+    });
     Config config = new Config().setNettyThreads(2).setThreads(2);
     config
         .useClusterServers()

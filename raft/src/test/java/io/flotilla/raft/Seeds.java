@@ -31,13 +31,12 @@ public final class Seeds {
   /** Runs {@code test} with each seed; a failure names its seed. */
   public static void each(int usual, LongConsumer test) {
     of(usual)
-        .forEach(
-            seed -> {
-              try {
-                test.accept(seed);
-              } catch (AssertionError | RuntimeException failure) {
-                throw new AssertionError("seed " + seed, failure);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            test.accept(seed);
+          } catch (AssertionError | RuntimeException failure) {
+            throw new AssertionError("seed " + seed, failure);
+          }
+        });
   }
 }

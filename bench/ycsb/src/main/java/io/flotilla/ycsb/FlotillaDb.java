@@ -60,12 +60,11 @@ public final class FlotillaDb extends DB {
   @Override
   public Status read(
       String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-    return attempt(
-        () -> {
-          Optional<ByteString> value = await(client().get(Records.key(table, key)));
-          value.ifPresent(found -> result.putAll(selected(found, fields)));
-          return value.isPresent() ? Status.OK : Status.NOT_FOUND;
-        });
+    return attempt(() -> {
+      Optional<ByteString> value = await(client().get(Records.key(table, key)));
+      value.ifPresent(found -> result.putAll(selected(found, fields)));
+      return value.isPresent() ? Status.OK : Status.NOT_FOUND;
+    });
   }
 
   @Override
@@ -76,39 +75,36 @@ public final class FlotillaDb extends DB {
       int count,
       Set<String> fields,
       Vector<HashMap<String, ByteIterator>> result) {
-    return attempt(
-        () -> {
-          Range rest = Range.prefix(Records.prefix(table)).from(Records.key(table, startKey));
-          for (int left = count; left > 0; left -= PAGE_ROWS_MAX) {
-            List<ScanPage.Row> rows =
-                await(client().scan(rest.first(Math.min(left, PAGE_ROWS_MAX)))).rows();
-            rows.forEach(row -> result.add(selected(row.value().value(), fields)));
-            if (rows.size() < PAGE_ROWS_MAX) {
-              break;
-            }
-            rest = rest.from(rows.get(rows.size() - 1).key().concat(LEAST_SUFFIX));
-          }
-          return Status.OK;
-        });
+    return attempt(() -> {
+      Range rest = Range.prefix(Records.prefix(table)).from(Records.key(table, startKey));
+      for (int left = count; left > 0; left -= PAGE_ROWS_MAX) {
+        List<ScanPage.Row> rows =
+            await(client().scan(rest.first(Math.min(left, PAGE_ROWS_MAX)))).rows();
+        rows.forEach(row -> result.add(selected(row.value().value(), fields)));
+        if (rows.size() < PAGE_ROWS_MAX) {
+          break;
+        }
+        rest = rest.from(rows.get(rows.size() - 1).key().concat(LEAST_SUFFIX));
+      }
+      return Status.OK;
+    });
   }
 
   @Override
   public Status update(String table, String key, Map<String, ByteIterator> values) {
-    return attempt(
-        () ->
-            updates.orElseThrow().update(table, Records.key(table, key), bytes(values))
-                ? Status.OK
-                : Status.NOT_FOUND);
+    return attempt(() ->
+        updates.orElseThrow().update(table, Records.key(table, key), bytes(values))
+            ? Status.OK
+            : Status.NOT_FOUND);
   }
 
   /** Replaces a record that exists, so that a load can be repeated. */
   @Override
   public Status insert(String table, String key, Map<String, ByteIterator> values) {
-    return attempt(
-        () -> {
-          await(client().put(Records.key(table, key), Records.encode(bytes(values))));
-          return Status.OK;
-        });
+    return attempt(() -> {
+      await(client().put(Records.key(table, key), Records.encode(bytes(values))));
+      return Status.OK;
+    });
   }
 
   @Override

@@ -73,13 +73,11 @@ final class Updates {
 
   private boolean merge(ByteString key, Map<String, byte[]> changed) {
     return await(
-        client.atomically(
-            tx ->
-                tx.get(key)
-                    .thenApply(
-                        found -> {
-                          found.ifPresent(value -> tx.put(key, Records.with(value, changed)));
-                          return found.isPresent();
-                        })));
+        client.atomically(tx ->
+            tx.get(key)
+                .thenApply(found -> {
+                  found.ifPresent(value -> tx.put(key, Records.with(value, changed)));
+                  return found.isPresent();
+                })));
   }
 }

@@ -137,13 +137,12 @@ final class FlotillaDbTest {
     for (int writer = 0; writer < THREADS; writer++) {
       Map<String, ByteIterator> changed = fields(values.apply(writer));
       FlotillaDb own = open(writesAllFields);
-      writers.add(
-          () -> {
-            connected.await();
-            Status status = own.update(table, "row", changed);
-            own.cleanup();
-            return status;
-          });
+      writers.add(() -> {
+        connected.await();
+        Status status = own.update(table, "row", changed);
+        own.cleanup();
+        return status;
+      });
     }
     ExecutorService threads = Executors.newCachedThreadPool();
     try {

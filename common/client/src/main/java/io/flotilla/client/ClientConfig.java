@@ -246,10 +246,8 @@ public record ClientConfig(
    * @throws FlotillaException with INVALID_ARGUMENT if the file cannot be used now
    */
   public ClientConfig withTokenFile(Path file) {
-    return withLogin(
-        () ->
-            new SecretFile("the token", file)
-                .login(secret -> Secrets.bearer(secret.toStringUtf8())));
+    return withLogin(() ->
+        new SecretFile("the token", file).login(secret -> Secrets.bearer(secret.toStringUtf8())));
   }
 
   private ClientConfig withLogin(Supplier<Authorization> login) {

@@ -125,26 +125,23 @@ public final class IdempotencyKey {
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     ByteString key = Utf8.encode(receipt());
     return tx.get(key)
-        .thenCompose(
-            found -> {
-              if (found.isPresent()) {
-                return tx.get(ReceiptScope.keyOf(key))
-                    .thenApply(
-                        scope -> {
-                          scope.flatMap(ReceiptScope::parse).ifPresent(this::requireOwn);
-                          return resultIn(key, found.get(), results);
-                        });
-              }
-              return function
-                  .apply(tx)
-                  .thenApply(
-                      result -> {
-                        // SAFETY receipts-commit-with-the-work: a retry would do the work again
-                        tx.put(key, receiptOf(result, results), PutOptions.ttl(ttl));
-                        tx.writeLast(written -> scopeOf(key, written));
-                        return result;
-                      });
-            });
+        .thenCompose(found -> {
+          if (found.isPresent()) {
+            return tx.get(ReceiptScope.keyOf(key))
+                .thenApply(scope -> {
+                  scope.flatMap(ReceiptScope::parse).ifPresent(this::requireOwn);
+                  return resultIn(key, found.get(), results);
+                });
+          }
+          return function
+              .apply(tx)
+              .thenApply(result -> {
+                // SAFETY receipts-commit-with-the-work: a retry would do the work again
+                tx.put(key, receiptOf(result, results), PutOptions.ttl(ttl));
+                tx.writeLast(written -> scopeOf(key, written));
+                return result;
+              });
+        });
   }
 
   private void requireOwn(ReceiptScope scope) {

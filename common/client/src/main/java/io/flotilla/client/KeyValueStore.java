@@ -335,16 +335,14 @@ public interface KeyValueStore extends AutoCloseable {
       ByteString key, Optional<ByteString> expected, ByteString value, PutOptions options) {
     Compare compare =
         expected.map(bytes -> Transaction.value(key, bytes)).orElse(Transaction.absent(key));
-    return failingAsCall(
-        () -> {
-          if (options.version().isPresent()) {
-            throw Requests.invalid(
-                "compareAndSet compares the value, and takes no other condition");
-          }
-          return Futures.map(
-              transact(Transaction.when(compare).then(Transaction.put(key, value, options))),
-              TransactionResult::succeeded);
-        });
+    return failingAsCall(() -> {
+      if (options.version().isPresent()) {
+        throw Requests.invalid("compareAndSet compares the value, and takes no other condition");
+      }
+      return Futures.map(
+          transact(Transaction.when(compare).then(Transaction.put(key, value, options))),
+          TransactionResult::succeeded);
+    });
   }
 
   /** Like {@link #compareAndSet}, and also returns the key's version afterwards. */
@@ -445,12 +443,11 @@ public interface KeyValueStore extends AutoCloseable {
   default CompletableFuture<Long> count(Range range) {
     // A range with a number of first rows has only one page.
     return scan(range.keysOnly().pageSize(KeyLimits.SCAN_ROWS_MAX).limitBytes(0))
-        .thenCompose(
-            page ->
-                page.next()
-                    .map(next -> count(range.after(next)))
-                    .orElse(CompletableFuture.completedFuture(0L))
-                    .thenApply(rest -> rest + page.rows().size()));
+        .thenCompose(page ->
+            page.next()
+                .map(next -> count(range.after(next)))
+                .orElse(CompletableFuture.completedFuture(0L))
+                .thenApply(rest -> rest + page.rows().size()));
   }
 
   /**

@@ -23,11 +23,10 @@ public record ScanPage(List<Row> rows, Optional<ByteString> next) {
   public static ScanPage of(ScanResponse response) {
     List<Row> rows =
         response.getRowsList().stream()
-            .map(
-                row ->
-                    new Row(
-                        row.getKey(),
-                        new VersionedValue(row.getValue(), row.getVersion(), row.getCollection())))
+            .map(row ->
+                new Row(
+                    row.getKey(),
+                    new VersionedValue(row.getValue(), row.getVersion(), row.getCollection())))
             .toList();
     return new ScanPage(
         rows, response.getMore() ? Optional.of(rows.get(rows.size() - 1).key()) : Optional.empty());

@@ -159,13 +159,12 @@ public final class TransactionLimits {
     }
     for (ByteString key : keys) {
       if (!KeyLimits.isKey(key)) {
-        return problem.or(
-            () ->
-                Optional.of(
-                    "a key has 1 to "
-                        + KeyLimits.KEY_BYTES_MAX
-                        + " bytes, this one has "
-                        + key.size()));
+        return problem.or(() ->
+            Optional.of(
+                "a key has 1 to "
+                    + KeyLimits.KEY_BYTES_MAX
+                    + " bytes, this one has "
+                    + key.size()));
       }
     }
     for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {

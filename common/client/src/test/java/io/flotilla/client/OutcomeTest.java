@@ -37,12 +37,11 @@ final class OutcomeTest {
     assertThat(future).isCompletedExceptionally();
     Code[] code = new Code[1];
     CompletableFuture<?> seen =
-        future.whenComplete(
-            (value, failure) -> {
-              if (failure instanceof FlotillaException refused) {
-                code[0] = refused.code();
-              }
-            });
+        future.whenComplete((value, failure) -> {
+          if (failure instanceof FlotillaException refused) {
+            code[0] = refused.code();
+          }
+        });
     assertThat(seen).isDone();
     return code[0];
   }

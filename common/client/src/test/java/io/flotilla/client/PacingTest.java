@@ -127,11 +127,10 @@ final class PacingTest {
     cluster.await(single.put("a", "1"));
     seams
         .loop()
-        .execute(
-            () -> {
-              var put = single.put("a", "2");
-              seams.loop().execute(() -> put.cancel(false));
-            });
+        .execute(() -> {
+          var put = single.put("a", "2");
+          seams.loop().execute(() -> put.cancel(false));
+        });
     cluster.simulation.runFor(SECOND / 10);
     assertThat(cluster.await(single.get("a")).join()).contains("1");
   }

@@ -12,10 +12,9 @@ public final class DiskImage {
   }
 
   void copyTo(SimNamespace names) {
-    inodes.forEach(
-        (path, inode) -> {
-          names.add(path, inode.durableCopy());
-          names.sync(SimNamespace.parent(path));
-        });
+    inodes.forEach((path, inode) -> {
+      names.add(path, inode.durableCopy());
+      names.sync(SimNamespace.parent(path));
+    });
   }
 }

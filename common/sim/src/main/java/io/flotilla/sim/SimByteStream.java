@@ -169,21 +169,19 @@ public final class SimByteStream implements ByteStream {
   private final class Frames implements RpcStream.Listener {
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
-      loop.execute(
-          () -> {
-            unread.add(new Fragment(frame, taken));
-            deliver();
-          });
+      loop.execute(() -> {
+        unread.add(new Fragment(frame, taken));
+        deliver();
+      });
     }
 
     @Override
     public void onReady() {
-      loop.execute(
-          () -> {
-            if (!isClosed) {
-              listener.orElseThrow().onWritable();
-            }
-          });
+      loop.execute(() -> {
+        if (!isClosed) {
+          listener.orElseThrow().onWritable();
+        }
+      });
     }
 
     @Override

@@ -291,12 +291,11 @@ public final class SimDisk implements Disk {
     List<String> files = new ArrayList<>();
     names
         .all()
-        .forEach(
-            (path, inode) -> {
-              if (!inode.directory) {
-                files.add(path);
-              }
-            });
+        .forEach((path, inode) -> {
+          if (!inode.directory) {
+            files.add(path);
+          }
+        });
     return files;
   }
 
@@ -319,9 +318,8 @@ public final class SimDisk implements Disk {
     long[] digest = {0};
     names
         .all()
-        .forEach(
-            (path, inode) ->
-                digest[0] = Trace.mix(Trace.mix(digest[0], path.hashCode()), inode.digest()));
+        .forEach((path, inode) ->
+            digest[0] = Trace.mix(Trace.mix(digest[0], path.hashCode()), inode.digest()));
     return digest[0];
   }
 

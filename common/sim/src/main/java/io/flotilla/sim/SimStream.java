@@ -145,15 +145,14 @@ final class SimStream {
       if (peer == this || doomed || breaks() || !peer.life.isAlive()) {
         return;
       }
-      peer.transport.arrive(
-          () -> {
-            Runnable taken = () -> drained(frame.size() + FRAME_OVERHEAD_BYTES);
-            if (peer.closed) {
-              taken.run();
-            } else {
-              peer.listener.onFrame(frame, taken);
-            }
-          });
+      peer.transport.arrive(() -> {
+        Runnable taken = () -> drained(frame.size() + FRAME_OVERHEAD_BYTES);
+        if (peer.closed) {
+          taken.run();
+        } else {
+          peer.listener.onFrame(frame, taken);
+        }
+      });
     }
 
     private void drained(int bytes) {
@@ -169,12 +168,11 @@ final class SimStream {
       readyComing = false;
       if (!ready && !closed && !doomed) {
         ready = true;
-        transport.arrive(
-            () -> {
-              if (!closed) {
-                listener.onReady();
-              }
-            });
+        transport.arrive(() -> {
+          if (!closed) {
+            listener.onReady();
+          }
+        });
       }
     }
 
@@ -183,13 +181,12 @@ final class SimStream {
         return;
       }
       life.forget(this);
-      transport.arrive(
-          () -> {
-            if (!closed) {
-              closed = true;
-              listener.onClosed(reason);
-            }
-          });
+      transport.arrive(() -> {
+        if (!closed) {
+          closed = true;
+          listener.onClosed(reason);
+        }
+      });
     }
   }
 

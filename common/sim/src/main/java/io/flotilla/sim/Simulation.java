@@ -156,10 +156,9 @@ public final class Simulation {
 
   /** Runs one event; false if none is pending. */
   public boolean step() {
-    failure.ifPresent(
-        failed -> {
-          throw failed;
-        });
+    failure.ifPresent(failed -> {
+      throw failed;
+    });
     Check.that(running == NONE, "a task of the simulation may not step it");
     if (!hasEventUntil(Long.MAX_VALUE)) {
       return false;

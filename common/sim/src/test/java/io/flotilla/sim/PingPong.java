@@ -38,15 +38,14 @@ final class PingPong {
 
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
-      loop.execute(
-          () -> {
-            taken.run();
-            long number = frame.asReadOnlyByteBuffer().getLong();
-            if (number > highest) {
-              highest = number;
-              diskLoop.execute(() -> persist(number));
-            }
-          });
+      loop.execute(() -> {
+        taken.run();
+        long number = frame.asReadOnlyByteBuffer().getLong();
+        if (number > highest) {
+          highest = number;
+          diskLoop.execute(() -> persist(number));
+        }
+      });
     }
 
     @Override

@@ -23,11 +23,10 @@ final class SimEventLoopTest {
     node.disk().timing(SLOW);
     DiskFile file = node.disk().create("f");
     List<Long> times = new ArrayList<>();
-    disk.execute(
-        () -> {
-          main.execute(() -> times.add(simulation.now()));
-          sync(file);
-        });
+    disk.execute(() -> {
+      main.execute(() -> times.add(simulation.now()));
+      sync(file);
+    });
     main.execute(() -> times.add(simulation.now()));
     simulation.runFor(100 * MILLI);
     assertThat(times.get(0)).isLessThan(MILLI);
@@ -92,12 +91,11 @@ final class SimEventLoopTest {
     DiskFile file = node.disk().create("f");
     List<String> ran = new ArrayList<>();
     node.disk().crashBefore(1, true);
-    disk.execute(
-        () -> {
-          main.execute(() -> ran.add("handed over"));
-          sync(file);
-          ran.add("after the sync");
-        });
+    disk.execute(() -> {
+      main.execute(() -> ran.add("handed over"));
+      sync(file);
+      ran.add("after the sync");
+    });
     simulation.runFor(100 * MILLI);
     assertThat(ran).isEmpty();
     assertThat(node.isAlive()).isFalse();

@@ -76,10 +76,9 @@ final class SimulationTest {
     SimNode node = simulation.node("n");
     simulation.tolerate((broken, thrown) -> broken == node);
     node.loop("main")
-        .execute(
-            () -> {
-              throw new IllegalStateException("bad disk");
-            });
+        .execute(() -> {
+          throw new IllegalStateException("bad disk");
+        });
     simulation.runFor(SECOND);
     assertThat(node.isAlive()).isFalse();
   }

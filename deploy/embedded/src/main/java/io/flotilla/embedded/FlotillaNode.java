@@ -96,10 +96,9 @@ public final class FlotillaNode implements AutoCloseable {
         };
     this.hosted =
         Optional.of(
-            call(
-                type ->
-                    type.getConstructor(Map.class, Consumer.class, Function.class)
-                        .newInstance(settings, onFailure, loggers)));
+            call(type ->
+                type.getConstructor(Map.class, Consumer.class, Function.class)
+                    .newInstance(settings, onFailure, loggers)));
     this.readiness = (Supplier<?>) ask("readiness");
     this.effective = (Map<?, ?>) ask("effective");
     this.endpoints = texts(ask("endpoints"));

@@ -163,11 +163,10 @@ final class CacheKeys {
   /** UTF-8 cannot hold half of a surrogate pair, so such a half is escaped too. */
   private static String quoted(String text) {
     return text.codePoints()
-        .mapToObj(
-            point ->
-                point == '"' || point == '\\' || Character.getType(point) == Character.SURROGATE
-                    ? "\\u" + HexFormat.of().toHexDigits((char) point)
-                    : Character.toString(point))
+        .mapToObj(point ->
+            point == '"' || point == '\\' || Character.getType(point) == Character.SURROGATE
+                ? "\\u" + HexFormat.of().toHexDigits((char) point)
+                : Character.toString(point))
         .collect(joining("", "\"", "\""));
   }
 

@@ -84,9 +84,8 @@ public final class FlotillaAutoConfiguration {
       ObjectProvider<ClusterListener> changes) {
     FlotillaClient client = connect(config, listeners);
     // The beans are looked up late, so that they may depend on the client.
-    client.onClusterChange(
-        (from, to, isSuccessor) ->
-            changes.orderedStream().forEach(bean -> bean.changed(from, to, isSuccessor)));
+    client.onClusterChange((from, to, isSuccessor) ->
+        changes.orderedStream().forEach(bean -> bean.changed(from, to, isSuccessor)));
     return client;
   }
 

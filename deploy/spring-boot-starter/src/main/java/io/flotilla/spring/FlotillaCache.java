@@ -101,12 +101,11 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
     return CompletableFuture.completedFuture(key)
         .thenApply(this::text)
-        .thenCompose(
-            text ->
-                loads.retrieve(
-                    text,
-                    () -> read(text),
-                    load -> loader.get().thenApplyAsync(value -> keep(key, load, value))))
+        .thenCompose(text ->
+            loads.retrieve(
+                text,
+                () -> read(text),
+                load -> loader.get().thenApplyAsync(value -> keep(key, load, value))))
         .thenApply(this::<T>given);
   }
 
@@ -114,11 +113,10 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   public void put(Object key, @Nullable Object value) {
     String text = text(key);
     Object stored = toStoreValue(value);
-    rows.afterCommit(
-        () -> {
-          loads.outdate(text);
-          write(text, stored);
-        });
+    rows.afterCommit(() -> {
+      loads.outdate(text);
+      write(text, stored);
+    });
   }
 
   private Object putAfterCommit(Object key, @Nullable Object value) {
@@ -161,11 +159,10 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
   @Override
   public boolean evictIfPresent(Object key) {
     String text = text(key);
-    return nowAndAfterCommit(
-        () -> {
-          loads.outdate(text);
-          return rows.delete(text);
-        });
+    return nowAndAfterCommit(() -> {
+      loads.outdate(text);
+      return rows.delete(text);
+    });
   }
 
   @Override
@@ -175,21 +172,18 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
 
   @Override
   public boolean invalidate() {
-    return nowAndAfterCommit(
-        () -> {
-          loads.outdateAll();
-          return rows.deleteEverything() > 0;
-        });
+    return nowAndAfterCommit(() -> {
+      loads.outdateAll();
+      return rows.deleteEverything() > 0;
+    });
   }
 
   private static boolean nowAndAfterCommit(BooleanSupplier eviction) {
     CurrentRun.get()
-        .ifPresent(
-            run ->
-                run.afterCommit(
-                    () -> {
-                      var unused = eviction.getAsBoolean();
-                    }));
+        .ifPresent(run ->
+            run.afterCommit(() -> {
+              var unused = eviction.getAsBoolean();
+            }));
     return CurrentRun.apart(eviction::getAsBoolean);
   }
 

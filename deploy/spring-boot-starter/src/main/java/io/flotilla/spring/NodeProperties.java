@@ -63,12 +63,10 @@ final class NodeProperties implements Condition {
     for (String name : names) {
       binder
           .bind(PREFIX + "." + name, Bindable.listOf(String.class))
-          .ifBound(
-              values -> {
-                settings.keySet().removeIf(spelling -> lettersOf(spelling).equals(lettersOf(name)));
-                settings.put(
-                    name, values.stream().map(NodeProperties::element).collect(joining(",")));
-              });
+          .ifBound(values -> {
+            settings.keySet().removeIf(spelling -> lettersOf(spelling).equals(lettersOf(name)));
+            settings.put(name, values.stream().map(NodeProperties::element).collect(joining(",")));
+          });
     }
     return settings;
   }

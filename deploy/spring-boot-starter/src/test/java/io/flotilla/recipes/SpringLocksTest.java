@@ -54,14 +54,13 @@ class SpringLocksTest {
     Instance(BlockingStore<String, String> store) {
       context.getBeanFactory().registerSingleton("store", store);
       context.register(SpringLocks.class);
-      context.addApplicationListener(
-          event -> {
-            if (event instanceof OnGrantedEvent grant) {
-              granted.add(store.reentrantLock("locks/" + grant.getRole()).held());
-            } else if (event instanceof OnRevokedEvent loss) {
-              revoked.add(loss);
-            }
-          });
+      context.addApplicationListener(event -> {
+        if (event instanceof OnGrantedEvent grant) {
+          granted.add(store.reentrantLock("locks/" + grant.getRole()).held());
+        } else if (event instanceof OnRevokedEvent loss) {
+          revoked.add(loss);
+        }
+      });
       context.refresh();
     }
 

@@ -167,11 +167,10 @@ final class CacheKeysTest {
             new LinkedHashSet<>(List.of(2, 1)),
             List.of(1, 2),
             Arrays.asList(1, 2))
-        .forEach(
-            (key, equal) -> {
-              cache.put(key, "value");
-              assertThat(cache.evictIfPresent(equal)).as("%s", key).isTrue();
-            });
+        .forEach((key, equal) -> {
+          cache.put(key, "value");
+          assertThat(cache.evictIfPresent(equal)).as("%s", key).isTrue();
+        });
   }
 
   @Test

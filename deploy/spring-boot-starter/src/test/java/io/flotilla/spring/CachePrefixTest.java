@@ -47,11 +47,10 @@ final class CachePrefixTest {
       String nobody = "flotilla.endpoints=127.0.0.1:" + silent.getLocalPort();
       caching
           .withPropertyValues(nobody)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasMessageContainingAll("spring.application.name", "flotilla.cache.prefix"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasMessageContainingAll("spring.application.name", "flotilla.cache.prefix"));
       plain.withPropertyValues(nobody).run(context -> assertThat(context).hasNotFailed());
     }
   }
@@ -60,22 +59,16 @@ final class CachePrefixTest {
   void readsAreConsistentByDefault() {
     plain
         .withPropertyValues("flotilla.test-kit=fake")
-        .run(
-            context ->
-                assertThat(context.getBean(FlotillaProperties.class).consistentReads()).isTrue());
+        .run(context ->
+            assertThat(context.getBean(FlotillaProperties.class).consistentReads()).isTrue());
   }
 
   private void assertUserIs(String loaded, String... properties) {
     caching
         .withBean(KeyValueStore.class, cluster::newClient)
         .withPropertyValues(properties)
-        .run(
-            context ->
-                assertThat(
-                        context
-                            .getBean(CacheManager.class)
-                            .getCache("users")
-                            .get("7", () -> loaded))
-                    .isEqualTo(loaded));
+        .run(context ->
+            assertThat(context.getBean(CacheManager.class).getCache("users").get("7", () -> loaded))
+                .isEqualTo(loaded));
   }
 }

@@ -69,53 +69,48 @@ final class EmbeddedNodeTest {
   @Test
   void availabilityFollowsTheNode() throws IOException {
     withNode(settings(1))
-        .run(
-            context -> {
-              FlotillaNode node = context.getBean(FlotillaNode.class);
-              node.awaitReady(PATIENCE);
-              assertThat(states(context)).isEqualTo("CORRECT ACCEPTING_TRAFFIC");
+        .run(context -> {
+          FlotillaNode node = context.getBean(FlotillaNode.class);
+          node.awaitReady(PATIENCE);
+          assertThat(states(context)).isEqualTo("CORRECT ACCEPTING_TRAFFIC");
 
-              Files.delete(temp.resolve("node1/LOCK"));
-              node.failure().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-              assertThat(states(context)).isEqualTo("BROKEN REFUSING_TRAFFIC");
-            });
+          Files.delete(temp.resolve("node1/LOCK"));
+          node.failure().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+          assertThat(states(context)).isEqualTo("BROKEN REFUSING_TRAFFIC");
+        });
   }
 
   @Test
   void emptyNodeOfAKnownClusterStartsButIsNotReady() throws IOException {
     withNode(settings(1))
         .withPropertyValues("flotilla.cluster-id=flotilla-7a288d-b0303837")
-        .run(
-            context -> {
-              FlotillaNode node = context.getBean(FlotillaNode.class);
-              assertThatThrownBy(() -> node.awaitReady(Duration.ofSeconds(3)))
-                  .hasMessageContaining("flotilla-7a288d-b0303837");
-              assertThat(states(context)).isEqualTo("CORRECT REFUSING_TRAFFIC");
-            });
+        .run(context -> {
+          FlotillaNode node = context.getBean(FlotillaNode.class);
+          assertThatThrownBy(() -> node.awaitReady(Duration.ofSeconds(3)))
+              .hasMessageContaining("flotilla-7a288d-b0303837");
+          assertThat(states(context)).isEqualTo("CORRECT REFUSING_TRAFFIC");
+        });
   }
 
   @Test
   void eventsFollowTheGetter() throws IOException {
     withNode(settings(1))
-        .run(
-            context -> {
-              BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
-              context.addApplicationListener(
-                  event -> {
-                    if (event instanceof AvailabilityChangeEvent<?> change
-                        && change.getState() instanceof ReadinessState state) {
-                      heard.add(state);
-                    }
-                  });
-              FlotillaNode node = context.getBean(FlotillaNode.class);
-              node.awaitReady(PATIENCE);
-              node.close();
-              AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
-              assertThat(heard.take()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
-              assertThat(heard.poll(1, TimeUnit.MINUTES))
-                  .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
-              assertThat(heard.poll(500, TimeUnit.MILLISECONDS)).isNull();
-            });
+        .run(context -> {
+          BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+          context.addApplicationListener(event -> {
+            if (event instanceof AvailabilityChangeEvent<?> change
+                && change.getState() instanceof ReadinessState state) {
+              heard.add(state);
+            }
+          });
+          FlotillaNode node = context.getBean(FlotillaNode.class);
+          node.awaitReady(PATIENCE);
+          node.close();
+          AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+          assertThat(heard.take()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+          assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+          assertThat(heard.poll(500, TimeUnit.MILLISECONDS)).isNull();
+        });
   }
 
   @Test
@@ -123,23 +118,21 @@ final class EmbeddedNodeTest {
     ApplicationContextRunner application =
         withNode(settings(1))
             .withConfiguration(AutoConfigurations.of(FlotillaHealthAutoConfiguration.class));
-    application.run(
-        context -> {
-          context.getBean(FlotillaNode.class).awaitReady(PATIENCE);
-          MeterRegistry meters = new SimpleMeterRegistry();
-          context.getBeansOfType(MeterBinder.class).values().forEach(each -> each.bindTo(meters));
+    application.run(context -> {
+      context.getBean(FlotillaNode.class).awaitReady(PATIENCE);
+      MeterRegistry meters = new SimpleMeterRegistry();
+      context.getBeansOfType(MeterBinder.class).values().forEach(each -> each.bindTo(meters));
 
-          Health health = context.getBean(HealthIndicator.class).health();
-          assertThat(health.getStatus()).isEqualTo(Status.UP);
-          assertThat(health.getDetails()).containsEntry("failuresTolerated", 0);
-          assertThat(health.getDetails().get("problems").toString())
-              .contains("no failure is tolerated");
-          assertThat(meters.get("flotilla.health.failures.tolerated").gauge().value()).isZero();
-          assertThat(meters.get("flotilla.node.ready").gauge().value()).isOne();
-          assertThat(meters.get("flotilla.raft.elections.won").functionCounter().count())
-              .isPositive();
-          assertThat(meters.get("flotilla.wal.sync").functionTimer().count()).isPositive();
-        });
+      Health health = context.getBean(HealthIndicator.class).health();
+      assertThat(health.getStatus()).isEqualTo(Status.UP);
+      assertThat(health.getDetails()).containsEntry("failuresTolerated", 0);
+      assertThat(health.getDetails().get("problems").toString())
+          .contains("no failure is tolerated");
+      assertThat(meters.get("flotilla.health.failures.tolerated").gauge().value()).isZero();
+      assertThat(meters.get("flotilla.node.ready").gauge().value()).isOne();
+      assertThat(meters.get("flotilla.raft.elections.won").functionCounter().count()).isPositive();
+      assertThat(meters.get("flotilla.wal.sync").functionTimer().count()).isPositive();
+    });
     application =
         application.withPropertyValues(
             "flotilla.test-kit=fake", "management.health.defaults.enabled=false");
@@ -186,13 +179,12 @@ final class EmbeddedNodeTest {
     ApplicationContextRunner application =
         withNode(settings(1)).withPropertyValues("flotilla.server.listen.redis=false");
     for (int start = 0; start < 2; start++) {
-      application.run(
-          context -> {
-            context.getBean(FlotillaNode.class).awaitReady(PATIENCE);
-            var store =
-                context.getBean(FlotillaClient.class).blocking().withLockTtl(Duration.ofHours(1));
-            assertThat(store.tryLock("job", Duration.ofSeconds(30))).isPresent();
-          });
+      application.run(context -> {
+        context.getBean(FlotillaNode.class).awaitReady(PATIENCE);
+        var store =
+            context.getBean(FlotillaClient.class).blocking().withLockTtl(Duration.ofHours(1));
+        assertThat(store.tryLock("job", Duration.ofSeconds(30))).isPresent();
+      });
     }
   }
 
@@ -201,29 +193,25 @@ final class EmbeddedNodeTest {
     ApplicationContextRunner application = withNode(settings(1));
     application
         .withPropertyValues("flotilla.test-kit=fake")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(FakeFlotilla.class)
-                    .doesNotHaveBean(FlotillaNode.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(FakeFlotilla.class)
+                .doesNotHaveBean(FlotillaNode.class));
     application
         .withPropertyValues("flotilla.server.node.id=")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(FlotillaClient.class)
-                    .doesNotHaveBean(FlotillaNode.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(FlotillaClient.class)
+                .doesNotHaveBean(FlotillaNode.class));
     application
         .withClassLoader(new FilteredClassLoader(FlotillaNode.class))
         .run(context -> assertThat(context).getFailure().hasMessageContaining("flotilla-embedded"));
     application
         .withPropertyValues("flotilla.server.raft.leese=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll(
-                        "'raft.lease'", "set in \"flotilla.server.raft.leese\""));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("'raft.lease'", "set in \"flotilla.server.raft.leese\""));
     assertThat(temp).isEmptyDirectory();
   }
 
@@ -274,55 +262,52 @@ final class EmbeddedNodeTest {
               "flotilla.endpoints=" + settings.get("listen.client"),
               "flotilla.ca=" + temp.resolve("ca.crt"),
               "flotilla.token-file=" + token)
-          .run(
-              context -> {
-                FlotillaClient client = context.getBean(FlotillaClient.class);
-                CompletableFuture<Long> first = client.increment("calls", 1);
-                first.join();
-                String old = Files.readString(token).strip();
-                String id = Secrets.describe(old, Instant.EPOCH, PATIENCE).getId();
+          .run(context -> {
+            FlotillaClient client = context.getBean(FlotillaClient.class);
+            CompletableFuture<Long> first = client.increment("calls", 1);
+            first.join();
+            String old = Files.readString(token).strip();
+            String id = Secrets.describe(old, Instant.EPOCH, PATIENCE).getId();
 
-                Files.writeString(token, flotilla("ctl user token admin" + admin));
-                flotilla("ctl user token admin --revoke " + id + admin);
-                assertThat(client.increment("calls", 1).join()).isEqualTo(2);
+            Files.writeString(token, flotilla("ctl user token admin" + admin));
+            flotilla("ctl user token admin --revoke " + id + admin);
+            assertThat(client.increment("calls", 1).join()).isEqualTo(2);
 
-                HeldLock held = client.coordination().lock("job").join();
-                CompletableFuture<?> pending = client.coordination().lock("job");
-                ((LoopFuture<?>) first).loop().reportError(new OutOfMemoryError());
-                assertThatThrownBy(pending::join).hasCauseInstanceOf(FlotillaException.class);
-                awaitAnswer(client);
-                assertThat(client.increment("calls", 1).join()).isEqualTo(3);
-                assertThat(held.isHeld()).isTrue();
-              });
+            HeldLock held = client.coordination().lock("job").join();
+            CompletableFuture<?> pending = client.coordination().lock("job");
+            ((LoopFuture<?>) first).loop().reportError(new OutOfMemoryError());
+            assertThatThrownBy(pending::join).hasCauseInstanceOf(FlotillaException.class);
+            awaitAnswer(client);
+            assertThat(client.increment("calls", 1).join()).isEqualTo(3);
+            assertThat(held.isHeld()).isTrue();
+          });
 
       Path mounted = Files.createDirectory(temp.resolve("secret")).resolve("flotilla.token");
       Files.copy(token, mounted);
       runner
-          .withInitializer(
-              context ->
-                  context
-                      .getEnvironment()
-                      .getPropertySources()
-                      .addLast(
-                          new ConfigTreePropertySource(
-                              "secret",
-                              mounted.getParent(),
-                              ConfigTreePropertySource.Option.AUTO_TRIM_TRAILING_NEW_LINE)))
+          .withInitializer(context ->
+              context
+                  .getEnvironment()
+                  .getPropertySources()
+                  .addLast(
+                      new ConfigTreePropertySource(
+                          "secret",
+                          mounted.getParent(),
+                          ConfigTreePropertySource.Option.AUTO_TRIM_TRAILING_NEW_LINE)))
           .withPropertyValues(
               "flotilla.endpoints=" + settings.get("listen.client"),
               "flotilla.ca=" + temp.resolve("ca.crt"))
-          .run(
-              context -> {
-                FlotillaClient client = context.getBean(FlotillaClient.class);
-                assertThat(client.increment("calls", 1).join()).isEqualTo(4);
-                String old = Files.readString(mounted).strip();
-                Files.writeString(mounted, flotilla("ctl user token admin" + admin));
-                flotilla(
-                    "ctl user token admin --revoke "
-                        + Secrets.describe(old, Instant.EPOCH, PATIENCE).getId()
-                        + admin);
-                assertThat(client.increment("calls", 1).join()).isEqualTo(5);
-              });
+          .run(context -> {
+            FlotillaClient client = context.getBean(FlotillaClient.class);
+            assertThat(client.increment("calls", 1).join()).isEqualTo(4);
+            String old = Files.readString(mounted).strip();
+            Files.writeString(mounted, flotilla("ctl user token admin" + admin));
+            flotilla(
+                "ctl user token admin --revoke "
+                    + Secrets.describe(old, Instant.EPOCH, PATIENCE).getId()
+                    + admin);
+            assertThat(client.increment("calls", 1).join()).isEqualTo(5);
+          });
     }
   }
 

@@ -88,11 +88,10 @@ final class Instances implements AutoCloseable {
   }
 
   void awaitReplicas(int count) throws InterruptedException {
-    await(
-        () ->
-            admin().query(-1).join().groups().values().stream()
-                    .allMatch(group -> group.nodes().size() == count)
-                && admin().placement().join().getBalanced());
+    await(() ->
+        admin().query(-1).join().groups().values().stream()
+                .allMatch(group -> group.nodes().size() == count)
+            && admin().placement().join().getBalanced());
     assertThat(admin().placement().join().getReplicas()).isEqualTo(count);
   }
 
@@ -103,11 +102,10 @@ final class Instances implements AutoCloseable {
       var accounts =
           node.client().blocking().withDeadline(PATIENCE).typed("account/", Codec.TEXT, Codec.LONG);
       String payee = "payee" + transfers++;
-      accounts.runAtomically(
-          tx -> {
-            tx.increment("bank", -1);
-            tx.increment(payee, 1);
-          });
+      accounts.runAtomically(tx -> {
+        tx.increment("bank", -1);
+        tx.increment(payee, 1);
+      });
       assertThat(accounts.get("bank")).contains(-transfers);
       assertThat(accounts.count(Range.prefix("payee"))).isEqualTo(transfers);
     }

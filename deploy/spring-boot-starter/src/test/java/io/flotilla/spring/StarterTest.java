@@ -63,46 +63,41 @@ final class StarterTest {
 
   @Test
   void theHealthFollowsTheStore() {
-    fake.run(
-        context -> {
-          assertThat(context).doesNotHaveBean(FlotillaClient.class);
-          assertThat(context).doesNotHaveBean(CacheManager.class);
-          HealthIndicator indicator = context.getBean(HealthIndicator.class);
-          assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
-          context.getBean(FakeFlotilla.class).close();
-          assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
-        });
+    fake.run(context -> {
+      assertThat(context).doesNotHaveBean(FlotillaClient.class);
+      assertThat(context).doesNotHaveBean(CacheManager.class);
+      HealthIndicator indicator = context.getBean(HealthIndicator.class);
+      assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+      context.getBean(FakeFlotilla.class).close();
+      assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
+    });
   }
 
   @Test
   void aPropertyTurnsConsistentReadsOn() {
     fake.withPropertyValues("flotilla.consistent-reads=true")
-        .run(
-            context -> {
-              var store = context.getBean(FakeFlotilla.class).blocking();
-              store.runAtomically(
-                  tx -> {
-                    boolean hasFirst = tx.exists("first");
-                    if (!hasFirst) {
-                      store.independently(
-                          own -> {
-                            own.put("first", "");
-                            own.put("second", "");
-                            return true;
-                          });
-                    }
-                    if (tx.exists("second") != hasFirst) {
-                      store.independently(
-                          own -> {
-                            own.put("torn", "");
-                            return true;
-                          });
-                    }
-                  });
-              assertThat(store.exists("torn")).isFalse();
-              FlotillaProperties properties = context.getBean(FlotillaProperties.class);
-              assertThat(properties.config(context.getEnvironment()).consistentReads()).isTrue();
-            });
+        .run(context -> {
+          var store = context.getBean(FakeFlotilla.class).blocking();
+          store.runAtomically(tx -> {
+            boolean hasFirst = tx.exists("first");
+            if (!hasFirst) {
+              store.independently(own -> {
+                own.put("first", "");
+                own.put("second", "");
+                return true;
+              });
+            }
+            if (tx.exists("second") != hasFirst) {
+              store.independently(own -> {
+                own.put("torn", "");
+                return true;
+              });
+            }
+          });
+          assertThat(store.exists("torn")).isFalse();
+          FlotillaProperties properties = context.getBean(FlotillaProperties.class);
+          assertThat(properties.config(context.getEnvironment()).consistentReads()).isTrue();
+        });
   }
 
   @Test
@@ -111,23 +106,22 @@ final class StarterTest {
     withNode(temp)
         .withPropertyValues("spring.application.name=shop", "flotilla.deadline=1m")
         .withUserConfiguration(Caching.class)
-        .run(
-            context -> {
-              context.getBean(FlotillaNode.class).awaitReady(Duration.ofMinutes(2));
-              FlotillaClient client = context.getBean(FlotillaClient.class);
-              Cache cache = context.getBean(CacheManager.class).getCache("a");
-              cache.put("key", "cached");
-              HeldLock held = client.coordination().withTtl(Duration.ofHours(1)).lock("job").join();
-              CompletableFuture<?> waiter = client.coordination().lock("job");
+        .run(context -> {
+          context.getBean(FlotillaNode.class).awaitReady(Duration.ofMinutes(2));
+          FlotillaClient client = context.getBean(FlotillaClient.class);
+          Cache cache = context.getBean(CacheManager.class).getCache("a");
+          cache.put("key", "cached");
+          HeldLock held = client.coordination().withTtl(Duration.ofHours(1)).lock("job").join();
+          CompletableFuture<?> waiter = client.coordination().lock("job");
 
-              ((LoopFuture<?>) waiter).loop().reportError(new OutOfMemoryError());
+          ((LoopFuture<?>) waiter).loop().reportError(new OutOfMemoryError());
 
-              assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
-              assertThat(cache.get("key").get()).isEqualTo("cached");
-              assertThat(held.isHeld()).isTrue();
-              assertThat(context.getBean(HealthIndicator.class).health().getStatus())
-                  .isEqualTo(Status.UP);
-            });
+          assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
+          assertThat(cache.get("key").get()).isEqualTo("cached");
+          assertThat(held.isHeld()).isTrue();
+          assertThat(context.getBean(HealthIndicator.class).health().getStatus())
+              .isEqualTo(Status.UP);
+        });
   }
 
   /** The test kit's cluster would need its package, which a test run alone does not have. */
@@ -147,26 +141,25 @@ final class StarterTest {
   @Test
   void aCacheKeepsValuesAndNullsForTheirTimeToLive() {
     fake.withUserConfiguration(Caching.class)
-        .run(
-            context -> {
-              FakeFlotilla store = context.getBean(FakeFlotilla.class);
-              Cache cache = context.getBean(CacheManager.class).getCache("a");
-              Cache other = context.getBean(CacheManager.class).getCache("a/b");
-              store.put("cache/a/key", "unreadable").join();
-              assertThat(cache.get("key", () -> "loaded")).isEqualTo("loaded");
-              assertThat(cache.get("key", () -> "again")).isEqualTo("loaded");
-              assertThat(cache.putIfAbsent("key", "again").get()).isEqualTo("loaded");
-              assertThatThrownBy(() -> cache.get(new Object())).hasMessageContaining("equals");
+        .run(context -> {
+          FakeFlotilla store = context.getBean(FakeFlotilla.class);
+          Cache cache = context.getBean(CacheManager.class).getCache("a");
+          Cache other = context.getBean(CacheManager.class).getCache("a/b");
+          store.put("cache/a/key", "unreadable").join();
+          assertThat(cache.get("key", () -> "loaded")).isEqualTo("loaded");
+          assertThat(cache.get("key", () -> "again")).isEqualTo("loaded");
+          assertThat(cache.putIfAbsent("key", "again").get()).isEqualTo("loaded");
+          assertThatThrownBy(() -> cache.get(new Object())).hasMessageContaining("equals");
 
-              assertThat(other.retrieve(1).join()).isNull();
-              assertThat(other.retrieve(1, () -> CompletableFuture.completedFuture(null)).join())
-                  .isNull();
-              cache.clear();
-              assertThat(cache.get("key")).isNull();
-              assertThat(other.get(1).get()).isNull();
-              store.advance(Duration.ofHours(1));
-              assertThat(other.get(1)).isNull();
-            });
+          assertThat(other.retrieve(1).join()).isNull();
+          assertThat(other.retrieve(1, () -> CompletableFuture.completedFuture(null)).join())
+              .isNull();
+          cache.clear();
+          assertThat(cache.get("key")).isNull();
+          assertThat(other.get(1).get()).isNull();
+          store.advance(Duration.ofHours(1));
+          assertThat(other.get(1)).isNull();
+        });
   }
 
   @Test
@@ -226,25 +219,24 @@ final class StarterTest {
               writeCa(temp.resolve("ca.crt")),
               "flotilla.user=" + (isToken ? "" : "ada"),
               "flotilla." + name + "=" + (isFile ? file : "first"))
-          .run(
-              context -> {
-                Authorization login = config(context).tls().login();
-                Files.writeString(file, "second\n");
-                TestPropertyValues.of("flotilla." + name + "=" + (isFile ? file : "second"))
-                    .applyTo(context);
+          .run(context -> {
+            Authorization login = config(context).tls().login();
+            Files.writeString(file, "second\n");
+            TestPropertyValues.of("flotilla." + name + "=" + (isFile ? file : "second"))
+                .applyTo(context);
 
-                CompletableFuture<Object> judged = new CompletableFuture<>();
-                RpcReply reply = RpcReply.of(judged::complete, judged::complete);
-                login
-                    .guard(login.header(), reply, () -> judged.complete("again"))
-                    .fail(new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "revoked"));
-                judged.join();
-                assertThat(login.header())
-                    .isEqualTo(
-                        isToken
-                            ? Secrets.bearer("second")
-                            : Secrets.basic("ada", ByteString.copyFromUtf8("second")));
-              });
+            CompletableFuture<Object> judged = new CompletableFuture<>();
+            RpcReply reply = RpcReply.of(judged::complete, judged::complete);
+            login
+                .guard(login.header(), reply, () -> judged.complete("again"))
+                .fail(new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "revoked"));
+            judged.join();
+            assertThat(login.header())
+                .isEqualTo(
+                    isToken
+                        ? Secrets.bearer("second")
+                        : Secrets.basic("ada", ByteString.copyFromUtf8("second")));
+          });
     }
   }
 

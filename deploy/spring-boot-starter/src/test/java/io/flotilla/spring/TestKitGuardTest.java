@@ -87,12 +87,11 @@ final class TestKitGuardTest {
                   .withClassLoader(new FilteredClassLoader(FakeFlotilla.class)),
               fake.withInitializer(
                   context -> context.getBeanFactory().registerSingleton("own", foreign())))) {
-        runner.run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContaining("the bean 'own' is not made from the test kit's store"));
+        runner.run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("the bean 'own' is not made from the test kit's store"));
       }
     }
   }
@@ -100,11 +99,10 @@ final class TestKitGuardTest {
   @Test
   void storesThatAreMadeFromTheFakeAreAllowed() {
     fake.withUserConfiguration(Derived.class)
-        .run(
-            context -> {
-              context.getBean(KeyValueStore.class).put("key", "value").join();
-              assertThat(context.getBean(FakeFlotilla.class).exists("key").join()).isTrue();
-            });
+        .run(context -> {
+          context.getBean(KeyValueStore.class).put("key", "value").join();
+          assertThat(context.getBean(FakeFlotilla.class).exists("key").join()).isTrue();
+        });
   }
 
   @Test

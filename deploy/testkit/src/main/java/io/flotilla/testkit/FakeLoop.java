@@ -88,14 +88,13 @@ final class FakeLoop implements EventLoop {
     timers.put(due, fire);
     Timeout realTimer = real.schedule(delayNanos, fire);
     var unused =
-        fired.thenAccept(
-            isDue -> {
-              realTimer.cancel();
-              timers.remove(due);
-              if (isDue) {
-                execute(task);
-              }
-            });
+        fired.thenAccept(isDue -> {
+          realTimer.cancel();
+          timers.remove(due);
+          if (isDue) {
+            execute(task);
+          }
+        });
     return () -> fired.complete(false);
   }
 

@@ -156,10 +156,9 @@ final class FakeRows {
   }
 
   void forgetPreviousValues() {
-    history.forEach(
-        changes ->
-            changes.replaceAll(
-                (version, event) -> event.getCreated() ? event : withoutPrevious(event)));
+    history.forEach(changes ->
+        changes.replaceAll(
+            (version, event) -> event.getCreated() ? event : withoutPrevious(event)));
   }
 
   private static KeyEvent withoutPrevious(KeyEvent event) {

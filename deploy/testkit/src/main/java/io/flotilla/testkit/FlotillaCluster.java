@@ -302,9 +302,8 @@ public final class FlotillaCluster
   }
 
   private RunningCluster started() {
-    return latest.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "the cluster is not started; use @RegisterExtension or call start()"));
+    return latest.orElseThrow(() ->
+        new IllegalStateException(
+            "the cluster is not started; use @RegisterExtension or call start()"));
   }
 }

@@ -54,31 +54,29 @@ record Holds(KeyValueStore store) {
     }
     return store
         .blocking()
-        .atomically(
-            tx -> {
-              if (tx.exists("hold/" + id) || tx.on(free()).get(account).orElse(0L) < amount) {
-                return false;
-              }
-              tx.on(free()).increment(account, -amount);
-              tx.on(held()).increment(account, amount);
-              tx.put("hold/" + id, amount + " " + account, PutOptions.ttl(ttl));
-              return true;
-            });
+        .atomically(tx -> {
+          if (tx.exists("hold/" + id) || tx.on(free()).get(account).orElse(0L) < amount) {
+            return false;
+          }
+          tx.on(free()).increment(account, -amount);
+          tx.on(held()).increment(account, amount);
+          tx.put("hold/" + id, amount + " " + account, PutOptions.ttl(ttl));
+          return true;
+        });
   }
 
   /** False if the hold has expired, or was captured before. */
   boolean capture(String id, String payee) {
     return store
         .blocking()
-        .atomically(
-            tx -> {
-              Optional<Hold> hold = tx.get("hold/" + id).map(Hold::parse);
-              if (hold.isPresent()) {
-                tx.delete("hold/" + id);
-                release(tx, hold.get(), payee);
-              }
-              return hold.isPresent();
-            });
+        .atomically(tx -> {
+          Optional<Hold> hold = tx.get("hold/" + id).map(Hold::parse);
+          if (hold.isPresent()) {
+            tx.delete("hold/" + id);
+            release(tx, hold.get(), payee);
+          }
+          return hold.isPresent();
+        });
   }
 
   /** Returns the holds that expire. After any failure, call it again, in any process. */
@@ -131,9 +129,8 @@ record Holds(KeyValueStore store) {
       position = view.cut().token().toString();
     }
     expired.values().removeIf(amount -> amount == 0);
-    expired.forEach(
-        (account, amount) ->
-            step(marker, marker, tx -> release(tx, new Hold(amount, account), account)));
+    expired.forEach((account, amount) ->
+        step(marker, marker, tx -> release(tx, new Hold(amount, account), account)));
     return step(marker, position, tx -> {});
   }
 
@@ -141,14 +138,13 @@ record Holds(KeyValueStore store) {
   private String step(String position, String next, Consumer<Tx<String, String>> writes) {
     store
         .blocking()
-        .runAtomically(
-            tx -> {
-              if (!tx.get(POSITION).equals(Optional.of(position))) {
-                throw new IllegalStateException("another worker has moved the position");
-              }
-              writes.accept(tx);
-              tx.put(POSITION, next);
-            });
+        .runAtomically(tx -> {
+          if (!tx.get(POSITION).equals(Optional.of(position))) {
+            throw new IllegalStateException("another worker has moved the position");
+          }
+          writes.accept(tx);
+          tx.put(POSITION, next);
+        });
     return next;
   }
 

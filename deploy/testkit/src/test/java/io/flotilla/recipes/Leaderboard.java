@@ -22,12 +22,11 @@ final class Leaderboard {
 
   /** Adds points, which may be negative, and returns the new score. */
   long add(String player, long points) {
-    return scores.atomically(
-        tx -> {
-          long score = Math.addExact(tx.get(player).orElse(0L), points);
-          tx.put(player, score);
-          return score;
-        });
+    return scores.atomically(tx -> {
+      long score = Math.addExact(tx.get(player).orElse(0L), points);
+      tx.put(player, score);
+      return score;
+    });
   }
 
   List<Entry> top(int count) {

@@ -148,12 +148,11 @@ final class PreviousValueRecipesTest {
     String one = "" + round % USERS;
     String other = "" + (3 * round + 1) % USERS;
     usersOf(store)
-        .runAtomically(
-            tx -> {
-              String before = tx.get(one).orElseThrow();
-              tx.put(one, tx.get(other).orElseThrow());
-              tx.put(other, before);
-            });
+        .runAtomically(tx -> {
+          String before = tx.get(one).orElseThrow();
+          tx.put(one, tx.get(other).orElseThrow());
+          tx.put(other, before);
+        });
   }
 
   private static void assertCatchesUp(CityIndex index, KeyValueStore store) {

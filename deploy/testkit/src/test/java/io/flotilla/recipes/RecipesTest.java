@@ -118,16 +118,14 @@ final class RecipesTest {
       jobs.forEach(job -> queue.add(job, start));
       JobQueue.Claim abandoned = queue.claim(SHORT).orElseThrow();
       List<String> finished = new CopyOnWriteArrayList<>();
-      await(
-          () -> {
-            concurrently(
-                worker ->
-                    queue
-                        .claim(LONG)
-                        .filter(queue::finish)
-                        .ifPresent(claim -> finished.add(claim.payload())));
-            return finished.size() >= jobs.size();
-          });
+      await(() -> {
+        concurrently(worker ->
+            queue
+                .claim(LONG)
+                .filter(queue::finish)
+                .ifPresent(claim -> finished.add(claim.payload())));
+        return finished.size() >= jobs.size();
+      });
 
       assertThat(abandoned.payload()).isEqualTo("job0");
       assertThat(queue.finish(abandoned)).isFalse();
@@ -174,24 +172,20 @@ final class RecipesTest {
     @Test
     void outboxPublishesCommittedMessagesInOrder() {
       Outbox outbox = new Outbox(store, "orders");
-      concurrently(
-          number ->
+      concurrently(number ->
+          store
+              .blocking()
+              .runAtomically(tx -> {
+                tx.append("order log", "order" + number);
+                outbox.add(tx, "order" + number);
+              }));
+      assertThatThrownBy(() ->
               store
                   .blocking()
-                  .runAtomically(
-                      tx -> {
-                        tx.append("order log", "order" + number);
-                        outbox.add(tx, "order" + number);
-                      }));
-      assertThatThrownBy(
-              () ->
-                  store
-                      .blocking()
-                      .runAtomically(
-                          tx -> {
-                            outbox.add(tx, "aborted");
-                            crash();
-                          }))
+                  .runAtomically(tx -> {
+                    outbox.add(tx, "aborted");
+                    crash();
+                  }))
           .hasMessage("crash");
       assertThatThrownBy(() -> outbox.relay((message, number) -> crash())).hasMessage("crash");
 
@@ -214,10 +208,9 @@ final class RecipesTest {
 
     private static void concurrently(IntConsumer task) {
       IntStream.range(0, THREADS)
-          .mapToObj(
-              number ->
-                  CompletableFuture.runAsync(
-                      () -> task.accept(number), work -> new Thread(work).start()))
+          .mapToObj(number ->
+              CompletableFuture.runAsync(
+                  () -> task.accept(number), work -> new Thread(work).start()))
           .toList()
           .forEach(CompletableFuture::join);
     }

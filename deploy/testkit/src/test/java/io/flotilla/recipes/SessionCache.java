@@ -32,12 +32,11 @@ record SessionCache(KeyValueStore store, Duration idle) {
     String key = key(id).toStringUtf8();
     return store
         .blocking()
-        .atomically(
-            tx -> {
-              Optional<String> data = tx.get(key);
-              data.ifPresent(old -> tx.put(key, change.apply(old), PutOptions.keepLifetime()));
-              return data.isPresent();
-            });
+        .atomically(tx -> {
+          Optional<String> data = tx.get(key);
+          data.ifPresent(old -> tx.put(key, change.apply(old), PutOptions.keepLifetime()));
+          return data.isPresent();
+        });
   }
 
   void close(String id) {

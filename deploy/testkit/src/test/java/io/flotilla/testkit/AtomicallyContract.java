@@ -113,19 +113,16 @@ interface AtomicallyContract {
   default void aRunWaitsForAStageThatTheFunctionDoesNotReturn() {
     Executor later = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
     store()
-        .atomically(
-            tx ->
-                tx.get("stray/1")
-                    .thenAccept(
-                        first -> {
-                          tx.put("stray/1", "x");
-                          tx.get("stray/2").thenAccept(old -> tx.put("stray/2", "x"));
-                          tx.get("stray/3").thenAcceptAsync(old -> tx.put("stray/3", "x"), later);
-                          CompletableFuture.allOf(tx.get("stray/4"))
-                              .thenRun(() -> tx.put("stray/4", "x"));
-                          tx.get("stray/1").thenAccept(own -> tx.put("stray/5", own.orElseThrow()));
-                          tx.get("stray/1").thenAcceptAsync(own -> tx.put("stray/6", "x"), later);
-                        }))
+        .atomically(tx ->
+            tx.get("stray/1")
+                .thenAccept(first -> {
+                  tx.put("stray/1", "x");
+                  tx.get("stray/2").thenAccept(old -> tx.put("stray/2", "x"));
+                  tx.get("stray/3").thenAcceptAsync(old -> tx.put("stray/3", "x"), later);
+                  CompletableFuture.allOf(tx.get("stray/4")).thenRun(() -> tx.put("stray/4", "x"));
+                  tx.get("stray/1").thenAccept(own -> tx.put("stray/5", own.orElseThrow()));
+                  tx.get("stray/1").thenAcceptAsync(own -> tx.put("stray/6", "x"), later);
+                }))
         .join();
 
     assertThat(IntStream.rangeClosed(1, 6).mapToObj(i -> store().get("stray/" + i).join()))
@@ -136,12 +133,11 @@ interface AtomicallyContract {
   default void aFailureInAStageThatIsNotReturnedFailsTheRun() {
     CompletableFuture<?> transfer =
         store()
-            .atomically(
-                tx -> {
-                  tx.put("half/from", "90");
-                  tx.get("half/to").thenAccept(to -> tx.put("half/to", to.orElseThrow()));
-                  return completedFuture(null);
-                });
+            .atomically(tx -> {
+              tx.put("half/from", "90");
+              tx.get("half/to").thenAccept(to -> tx.put("half/to", to.orElseThrow()));
+              return completedFuture(null);
+            });
 
     assertThatThrownBy(transfer::join).hasMessageContaining("No value present");
     assertThat(store().get("half/from").join()).isEmpty();
@@ -150,12 +146,11 @@ interface AtomicallyContract {
   @Test
   default void aHandledFailureDoesNotFailTheRun() {
     store()
-        .atomically(
-            tx ->
-                tx.get("handled")
-                    .thenCompose(any -> tx.get("handled/2").thenApply(Optional::orElseThrow))
-                    .exceptionally(failure -> "none")
-                    .thenAccept(value -> tx.put("handled", value)))
+        .atomically(tx ->
+            tx.get("handled")
+                .thenCompose(any -> tx.get("handled/2").thenApply(Optional::orElseThrow))
+                .exceptionally(failure -> "none")
+                .thenAccept(value -> tx.put("handled", value)))
         .join();
 
     assertThat(store().get("handled").join()).contains("none");
@@ -164,12 +159,11 @@ interface AtomicallyContract {
   @Test
   default void aFailureThatIsHandledOnAllOfDoesNotFailTheRun() {
     store()
-        .atomically(
-            tx ->
-                CompletableFuture.allOf(
-                        tx.get("all/absent").thenApply(Optional::orElseThrow), tx.get("all/other"))
-                    .handle((done, failure) -> failure == null ? "read" : "failed")
-                    .thenAccept(value -> tx.put("all", value)))
+        .atomically(tx ->
+            CompletableFuture.allOf(
+                    tx.get("all/absent").thenApply(Optional::orElseThrow), tx.get("all/other"))
+                .handle((done, failure) -> failure == null ? "read" : "failed")
+                .thenAccept(value -> tx.put("all", value)))
         .join();
     assertThat(store().get("all").join()).contains("failed");
   }
@@ -178,13 +172,12 @@ interface AtomicallyContract {
   default void aFailureInAnAllOfThatIsNotReturnedFailsTheRun() {
     CompletableFuture<?> transfer =
         store()
-            .atomically(
-                tx -> {
-                  tx.put("stray-all/from", "90");
-                  CompletableFuture.allOf(tx.get("stray-all/to").thenApply(Optional::orElseThrow))
-                      .thenRun(() -> tx.put("stray-all/to", "10"));
-                  return completedFuture(null);
-                });
+            .atomically(tx -> {
+              tx.put("stray-all/from", "90");
+              CompletableFuture.allOf(tx.get("stray-all/to").thenApply(Optional::orElseThrow))
+                  .thenRun(() -> tx.put("stray-all/to", "10"));
+              return completedFuture(null);
+            });
     assertThatThrownBy(transfer::join).hasMessageContaining("No value present");
     assertThat(store().get("stray-all/from").join()).isEmpty();
   }
@@ -203,10 +196,9 @@ interface AtomicallyContract {
       assertThatThrownBy(store.atomically(tx -> completedFuture(tx.get("waits").join()))::join)
           .hasCauseInstanceOf(IllegalStateException.class);
       assertThatThrownBy(
-              store.atomically(
-                      tx ->
-                          completedFuture(
-                              store.get(ByteString.copyFromUtf8("waits"), ReadLevel.STALE).join()))
+              store.atomically(tx ->
+                  completedFuture(
+                      store.get(ByteString.copyFromUtf8("waits"), ReadLevel.STALE).join()))
                   ::join)
           .hasCauseInstanceOf(IllegalStateException.class);
     }
@@ -220,13 +212,12 @@ interface AtomicallyContract {
     try {
       for (KeyValueStore store : List.of(storeOn(one), new Wrapper(storeOn(many)))) {
         store
-            .atomically(
-                tx -> {
-                  threads.add(Thread.currentThread().getName());
-                  tx.put("executor", tx.get("executor").join().orElse("") + "x");
-                  return tx.get("executor/other")
-                      .thenRun(() -> threads.add(Thread.currentThread().getName()));
-                })
+            .atomically(tx -> {
+              threads.add(Thread.currentThread().getName());
+              tx.put("executor", tx.get("executor").join().orElse("") + "x");
+              return tx.get("executor/other")
+                  .thenRun(() -> threads.add(Thread.currentThread().getName()));
+            })
             .orTimeout(1, TimeUnit.MINUTES)
             .join();
       }
@@ -245,11 +236,10 @@ interface AtomicallyContract {
     CompletableFuture<?> call =
         wrapper
             .withDeadline(Duration.ofSeconds(1))
-            .atomically(
-                tx ->
-                    tx.get("hot")
-                        .thenCompose(old -> store().increment("hot", 1))
-                        .thenRunAsync(() -> tx.put("hot/result", ""), later));
+            .atomically(tx ->
+                tx.get("hot")
+                    .thenCompose(old -> store().increment("hot", 1))
+                    .thenRunAsync(() -> tx.put("hot/result", ""), later));
 
     // On a slow machine, the read or the commit may miss the deadline instead.
     assertThatThrownBy(call::join).hasCauseInstanceOf(FlotillaException.class);
@@ -286,11 +276,10 @@ interface AtomicallyContract {
   default void aRunBeyondTheLimitsOfATransactionWritesNothing() {
     assertFails(
         store()
-            .atomically(
-                tx -> {
-                  IntStream.range(0, 16_385).forEach(i -> tx.put("many/" + i, ""));
-                  return completedFuture(null);
-                }),
+            .atomically(tx -> {
+              IntStream.range(0, 16_385).forEach(i -> tx.put("many/" + i, ""));
+              return completedFuture(null);
+            }),
         FlotillaException.Code.INVALID_ARGUMENT);
     assertFails(store().atomically(tx -> tx.get("")), FlotillaException.Code.INVALID_ARGUMENT);
     assertThat(store().exists("many/0").join()).isFalse();

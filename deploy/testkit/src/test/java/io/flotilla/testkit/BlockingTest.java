@@ -186,11 +186,10 @@ class BlockingTest {
     assertFails(
         Code.UNREADABLE,
         () ->
-            store.runAtomically(
-                tx -> {
-                  tx.put("k", "v");
-                  tx.on(stock).get("mug");
-                }));
+            store.runAtomically(tx -> {
+              tx.put("k", "v");
+              tx.on(stock).get("mug");
+            }));
     assertFalse(store.exists("k"));
   }
 
@@ -235,17 +234,16 @@ class BlockingTest {
     stock.put("mug", 10L);
     List<Thread> runs = new ArrayList<>();
     long left =
-        store.atomically(
-            tx -> {
-              runs.add(Thread.currentThread());
-              long seen = tx.on(stock).get("mug").orElseThrow();
-              if (runs.size() == 1) {
-                NestingContract.elsewhere(() -> stock.put("mug", 5L));
-              }
-              tx.on(stock).put("mug", seen - 1);
-              tx.put("order", "1 mug");
-              return tx.on(stock).get("mug").orElseThrow();
-            });
+        store.atomically(tx -> {
+          runs.add(Thread.currentThread());
+          long seen = tx.on(stock).get("mug").orElseThrow();
+          if (runs.size() == 1) {
+            NestingContract.elsewhere(() -> stock.put("mug", 5L));
+          }
+          tx.on(stock).put("mug", seen - 1);
+          tx.put("order", "1 mug");
+          return tx.on(stock).get("mug").orElseThrow();
+        });
 
     assertEquals(4, left);
     assertEquals(List.of(Thread.currentThread(), Thread.currentThread()), runs);
@@ -272,11 +270,10 @@ class BlockingTest {
     assertInterrupted(
         Code.INTERRUPTED,
         () ->
-            store.runAtomically(
-                tx -> {
-                  tx.put("k", "v");
-                  Thread.currentThread().interrupt();
-                }));
+            store.runAtomically(tx -> {
+              tx.put("k", "v");
+              Thread.currentThread().interrupt();
+            }));
     assertFalse(store.exists("k"));
   }
 
@@ -369,12 +366,11 @@ class BlockingTest {
       assertFails(
           Code.LEASE_EXPIRED,
           () ->
-              store.runAtomically(
-                  tx -> {
-                    tx.fence(lock);
-                    tx.put("k", "v");
-                    NestingContract.elsewhere(() -> fake.delete(lock.fence().getKey()).join());
-                  }));
+              store.runAtomically(tx -> {
+                tx.fence(lock);
+                tx.put("k", "v");
+                NestingContract.elsewhere(() -> fake.delete(lock.fence().getKey()).join());
+              }));
       assertFalse(store.exists("k"));
     }
   }
@@ -384,13 +380,12 @@ class BlockingTest {
     assertFails(
         Code.LEASE_EXPIRED,
         () ->
-            store.runAtomically(
-                tx -> {
-                  try (HeldLock lock = stock.lock("count")) {
-                    tx.fence(lock);
-                    tx.put("k", "v");
-                  }
-                }));
+            store.runAtomically(tx -> {
+              try (HeldLock lock = stock.lock("count")) {
+                tx.fence(lock);
+                tx.put("k", "v");
+              }
+            }));
     assertFalse(store.exists("k"));
   }
 

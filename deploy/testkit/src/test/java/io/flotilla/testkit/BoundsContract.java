@@ -80,14 +80,13 @@ interface BoundsContract {
             List.of("im", "img"));
 
     try (BlockingView<Tuple, String> view = files.view()) {
-      expected.forEach(
-          (bounds, names) ->
-              assertThat(
-                      List.of(
-                          values(files.scan(bounds.range())),
-                          values(view.scan(bounds.range())),
-                          files.atomically(tx -> values(tx.scan(bounds.range())))))
-                  .containsOnly(names));
+      expected.forEach((bounds, names) ->
+          assertThat(
+                  List.of(
+                      values(files.scan(bounds.range())),
+                      values(view.scan(bounds.range())),
+                      files.atomically(tx -> values(tx.scan(bounds.range())))))
+              .containsOnly(names));
     }
     assertThat(files.deleteRange(images.range())).isEqualTo(3);
   }

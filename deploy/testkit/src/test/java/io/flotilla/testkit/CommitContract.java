@@ -101,12 +101,11 @@ interface CommitContract {
     BlockingStore<String, Long> rows = numbers("raised/");
     for (int i = 0; i < 6; i++) {
       String limit = "limit" + i;
-      rows.runAtomically(
-          tx -> {
-            long most = tx.get(limit).orElse(0L);
-            elsewhere(() -> rows.putIfVersion(limit, 100L, 0));
-            tx.increment("used", 1, SumBounds.atMost(most));
-          });
+      rows.runAtomically(tx -> {
+        long most = tx.get(limit).orElse(0L);
+        elsewhere(() -> rows.putIfVersion(limit, 100L, 0));
+        tx.increment("used", 1, SumBounds.atMost(most));
+      });
     }
 
     assertThat(rows.get("used")).contains(6L);
@@ -169,17 +168,16 @@ interface CommitContract {
     Map<String, Written> written = new LinkedHashMap<>();
 
     Written removed =
-        rows.atomically(
-            tx -> {
-              for (String key : keys) {
-                tx.increment(key, 1);
-                written.put(key, tx.atomically(inner -> inner.written(key)));
-                tx.increment(key, 10);
-              }
-              assertThatThrownBy(written.get("k0")::sum).hasMessageContaining("not committed");
-              tx.delete("gone");
-              return tx.written("gone");
-            });
+        rows.atomically(tx -> {
+          for (String key : keys) {
+            tx.increment(key, 1);
+            written.put(key, tx.atomically(inner -> inner.written(key)));
+            tx.increment(key, 10);
+          }
+          assertThatThrownBy(written.get("k0")::sum).hasMessageContaining("not committed");
+          tx.delete("gone");
+          return tx.written("gone");
+        });
 
     for (String key : keys) {
       assertThat(written.get(key).sum()).isEqualTo(key.length() + 11);
@@ -197,21 +195,20 @@ interface CommitContract {
     rows.put("a", 1L, PutOptions.ttl(StoreContract.HOUR));
     List<Optional<Instant>> seen = new ArrayList<>();
 
-    rows.runAtomically(
-        tx -> {
-          Optional<Instant> deadline = tx.expiresAt("a");
-          if (!deadline.equals(Optional.of(end))) {
-            elsewhere(() -> rows.touch("a", PutOptions.expiresAt(end)));
-          }
-          seen.clear();
-          tx.put("a", 2L, PutOptions.keepLifetime());
-          seen.add(tx.expiresAt("a"));
-          tx.put("b", 2L, deadline.map(PutOptions::expiresAt).orElse(PutOptions.forever()));
-          tx.delete("a");
-          tx.put("c", 3L, PutOptions.ttl(StoreContract.HOUR));
-          Stream.of("a", "b", "absent").map(tx::expiresAt).forEach(seen::add);
-          assertThatThrownBy(() -> tx.expiresAt("c")).hasMessageContaining("only its commit");
-        });
+    rows.runAtomically(tx -> {
+      Optional<Instant> deadline = tx.expiresAt("a");
+      if (!deadline.equals(Optional.of(end))) {
+        elsewhere(() -> rows.touch("a", PutOptions.expiresAt(end)));
+      }
+      seen.clear();
+      tx.put("a", 2L, PutOptions.keepLifetime());
+      seen.add(tx.expiresAt("a"));
+      tx.put("b", 2L, deadline.map(PutOptions::expiresAt).orElse(PutOptions.forever()));
+      tx.delete("a");
+      tx.put("c", 3L, PutOptions.ttl(StoreContract.HOUR));
+      Stream.of("a", "b", "absent").map(tx::expiresAt).forEach(seen::add);
+      assertThatThrownBy(() -> tx.expiresAt("c")).hasMessageContaining("only its commit");
+    });
 
     assertThat(seen)
         .containsExactly(Optional.of(end), Optional.empty(), Optional.of(end), Optional.empty());

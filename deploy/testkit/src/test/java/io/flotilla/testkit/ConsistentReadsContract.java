@@ -52,15 +52,14 @@ interface ConsistentReadsContract {
     transfer(accounts);
     List<Long> sums = new ArrayList<>();
     AtomicBoolean isFirstRun = new AtomicBoolean(true);
-    accounts.runAtomically(
-        tx -> {
-          long first = tx.get("{a}").orElseThrow();
-          IntStream.range(0, 100).forEach(i -> tx.get("quiet/" + i));
-          if (isFirstRun.getAndSet(false)) {
-            transfer(accounts);
-          }
-          sums.add(first + tx.get("{b}").orElseThrow());
-        });
+    accounts.runAtomically(tx -> {
+      long first = tx.get("{a}").orElseThrow();
+      IntStream.range(0, 100).forEach(i -> tx.get("quiet/" + i));
+      if (isFirstRun.getAndSet(false)) {
+        transfer(accounts);
+      }
+      sums.add(first + tx.get("{b}").orElseThrow());
+    });
     assertThat(sums).containsExactly(0L);
   }
 
@@ -99,15 +98,14 @@ interface ConsistentReadsContract {
     Runnable transfers =
         () -> {
           for (int turn = 0; turn < 20; turn++) {
-            accounts.runAtomically(
-                tx -> {
-                  long from = tx.get("busy/from").orElse(0L);
-                  Thread.yield();
-                  long to = tx.get("busy/to").orElse(0L);
-                  wrong.addAndGet(from + to == 0 ? 0 : 1);
-                  tx.put("busy/from", from - 1);
-                  tx.put("busy/to", to + 1);
-                });
+            accounts.runAtomically(tx -> {
+              long from = tx.get("busy/from").orElse(0L);
+              Thread.yield();
+              long to = tx.get("busy/to").orElse(0L);
+              wrong.addAndGet(from + to == 0 ? 0 : 1);
+              tx.put("busy/from", from - 1);
+              tx.put("busy/to", to + 1);
+            });
           }
         };
 
@@ -127,24 +125,22 @@ interface ConsistentReadsContract {
     transfer(accounts);
     AtomicBoolean isFirstRun = new AtomicBoolean(true);
     List<Long> sums = new ArrayList<>();
-    accounts.runAtomically(
-        tx -> {
-          long first = tx.get("{a}").orElseThrow();
-          if (isFirstRun.getAndSet(false)) {
-            transfer(accounts);
-          }
-          sums.add(first + second.apply(tx));
-        });
+    accounts.runAtomically(tx -> {
+      long first = tx.get("{a}").orElseThrow();
+      if (isFirstRun.getAndSet(false)) {
+        transfer(accounts);
+      }
+      sums.add(first + second.apply(tx));
+    });
     return sums;
   }
 
   private static void transfer(BlockingStore<String, Long> accounts) {
-    accounts.independently(
-        tx -> {
-          tx.increment("{a}", -1);
-          tx.increment("{b}", 1);
-          return true;
-        });
+    accounts.independently(tx -> {
+      tx.increment("{a}", -1);
+      tx.increment("{b}", 1);
+      return true;
+    });
   }
 
   private static BlockingStore<String, Long> accounts(BlockingStore<String, String> store) {

@@ -176,10 +176,9 @@ interface CoordinationContract {
     BlockingQueue<ByteString> changed = new LinkedBlockingQueue<>();
     PrefixCache cache = store().coordination().cache(copyFromUtf8("cached/")).join();
     cache.onChange(key -> Integer.parseInt(key.toStringUtf8()));
-    cache.onChange(
-        key -> {
-          throw new NoClassDefFoundError("in a listener");
-        });
+    cache.onChange(key -> {
+      throw new NoClassDefFoundError("in a listener");
+    });
     cache.onChange(changed::add);
     assertThat(cache.get("cached/old")).contains("1");
 

@@ -77,14 +77,13 @@ final class FakeFaultsTest {
             () -> {
               AtomicInteger runs = new AtomicInteger();
               return fake.blocking()
-                  .atomically(
-                      tx -> {
-                        tx.put("copy", tx.get("hot").orElse(""));
-                        new CompletableFuture<>()
-                            .completeOnTimeout(true, 1_300, TimeUnit.MILLISECONDS)
-                            .join();
-                        return runs.incrementAndGet();
-                      });
+                  .atomically(tx -> {
+                    tx.put("copy", tx.get("hot").orElse(""));
+                    new CompletableFuture<>()
+                        .completeOnTimeout(true, 1_300, TimeUnit.MILLISECONDS)
+                        .join();
+                    return runs.incrementAndGet();
+                  });
             },
             task -> new Thread(task).start());
 
@@ -103,19 +102,17 @@ final class FakeFaultsTest {
     AtomicLong longestNanos = new AtomicLong();
     Executor ownThread = task -> new Thread(task).start();
 
-    assertThatThrownBy(
-            () ->
-                fake.blocking()
-                    .withDeadline(Duration.ofSeconds(3))
-                    .runAtomically(
-                        tx -> {
-                          tx.put("copy", tx.get("hot").orElse(""));
-                          long began = System.nanoTime();
-                          CompletableFuture.runAsync(() -> other.put("cold", "v").join(), ownThread)
-                              .thenRunAsync(() -> hasty.increment("hot", 1).join(), ownThread)
-                              .join();
-                          longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
-                        }))
+    assertThatThrownBy(() ->
+            fake.blocking()
+                .withDeadline(Duration.ofSeconds(3))
+                .runAtomically(tx -> {
+                  tx.put("copy", tx.get("hot").orElse(""));
+                  long began = System.nanoTime();
+                  CompletableFuture.runAsync(() -> other.put("cold", "v").join(), ownThread)
+                      .thenRunAsync(() -> hasty.increment("hot", 1).join(), ownThread)
+                      .join();
+                  longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
+                }))
         .hasMessageContaining("only half of that writer's timeout");
     assertThat(Duration.ofNanos(longestNanos.get()))
         .isBetween(Duration.ofMillis(100), Duration.ofMillis(900));
@@ -131,16 +128,15 @@ final class FakeFaultsTest {
     Executor ownThread = task -> new Thread(task).start();
 
     fake.blocking()
-        .runAtomically(
-            tx -> {
-              tx.put("copy", tx.get(KEY.toStringUtf8()).orElse(""));
-              if (runs.incrementAndGet() <= 3) {
-                LockSupport.parkNanos(ttl.toNanos());
-                long began = System.nanoTime();
-                CompletableFuture.runAsync(() -> other.touch(KEY, ttl).join(), ownThread).join();
-                touchNanos.set(System.nanoTime() - began);
-              }
-            });
+        .runAtomically(tx -> {
+          tx.put("copy", tx.get(KEY.toStringUtf8()).orElse(""));
+          if (runs.incrementAndGet() <= 3) {
+            LockSupport.parkNanos(ttl.toNanos());
+            long began = System.nanoTime();
+            CompletableFuture.runAsync(() -> other.touch(KEY, ttl).join(), ownThread).join();
+            touchNanos.set(System.nanoTime() - began);
+          }
+        });
 
     assertThat(Duration.ofNanos(touchNanos.get()))
         .isBetween(ttl.dividedBy(2), Duration.ofMillis(500));

@@ -52,13 +52,12 @@ interface FeedContract {
       untilCut(feed, changes);
     }
     assertThat(changes)
-        .map(
-            change ->
-                "%s %s %s"
-                    .formatted(
-                        change.key().toStringUtf8(),
-                        change.value().isPresent(),
-                        change.deadline().isPresent()))
+        .map(change ->
+            "%s %s %s"
+                .formatted(
+                    change.key().toStringUtf8(),
+                    change.value().isPresent(),
+                    change.deadline().isPresent()))
         .containsExactlyInAnyOrder("fed/a true false", "fed/a false false", "fed/b true true");
   }
 

@@ -79,19 +79,17 @@ interface FencedLockContract {
     assertThat(lock.tryLock()).isTrue();
     assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
     Task<Boolean> timed =
-        Task.start(
-            () -> {
-              assertThatThrownBy(() -> lock.tryLock(Long.MAX_VALUE, MINUTES))
-                  .isInstanceOf(InterruptedException.class);
-              return Thread.interrupted();
-            });
+        Task.start(() -> {
+          assertThatThrownBy(() -> lock.tryLock(Long.MAX_VALUE, MINUTES))
+              .isInstanceOf(InterruptedException.class);
+          return Thread.interrupted();
+        });
     Task<Boolean> stubborn =
-        Task.start(
-            () -> {
-              lock.lock();
-              lock.unlock();
-              return Thread.interrupted();
-            });
+        Task.start(() -> {
+          lock.lock();
+          lock.unlock();
+          return Thread.interrupted();
+        });
     while (store().blocking().count(Range.prefix("interrupts/{lock")) < 3) {
       Thread.yield();
     }

@@ -73,14 +73,12 @@ interface IdempotencyContract {
         };
 
     assertThatThrownBy(() -> numbers.runAtomically(key, fail)).hasMessage("declined");
-    assertThatThrownBy(
-            () ->
-                numbers.runAtomically(
-                    outer -> {
-                      assertThat(numbers.runAtomically(key, tx -> tx.put("n", 1L))).isTrue();
-                      assertThat(numbers.runAtomically(key, tx -> tx.put("n", 2L))).isFalse();
-                      fail.accept(outer);
-                    }))
+    assertThatThrownBy(() ->
+            numbers.runAtomically(outer -> {
+              assertThat(numbers.runAtomically(key, tx -> tx.put("n", 1L))).isTrue();
+              assertThat(numbers.runAtomically(key, tx -> tx.put("n", 2L))).isFalse();
+              fail.accept(outer);
+            }))
         .hasMessage("declined");
     assertFails(
         store().atomically(key, Codec.TEXT, tx -> completedFuture(null)), Code.INVALID_ARGUMENT);

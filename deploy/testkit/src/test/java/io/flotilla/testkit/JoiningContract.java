@@ -57,13 +57,11 @@ interface JoiningContract {
       BlockingStore<String, Long> rows = numbers(client, "alone/");
       assertThat(idsOfTwoRuns(rows, () -> rows.atomically(JoiningContract::nextId)))
           .containsExactly(1L, 2L);
-      assertThatThrownBy(
-              () ->
-                  rows.runAtomically(
-                      tx -> {
-                        tx.atomically(JoiningContract::nextId);
-                        throw new IllegalStateException("own");
-                      }))
+      assertThatThrownBy(() ->
+              rows.runAtomically(tx -> {
+                tx.atomically(JoiningContract::nextId);
+                throw new IllegalStateException("own");
+              }))
           .hasMessage("own");
       assertThat(rows.get("ids")).as("tx.atomically still joins").contains(2L);
     }
@@ -87,20 +85,17 @@ interface JoiningContract {
   @Test
   default void aStrayWriteThatNobodyWaitsForFailsItsTransaction() {
     BlockingStore<String, Long> rows = numbers(store(), "unseen/");
-    assertRefused(
-        () ->
-            rows.runAtomically(
-                tx -> {
-                  tx.put("own", 1L);
-                  var unused = store().put("unseen/stray", "1");
-                }));
+    assertRefused(() ->
+        rows.runAtomically(tx -> {
+          tx.put("own", 1L);
+          var unused = store().put("unseen/stray", "1");
+        }));
     assertThat(rows.count(Range.all())).isZero();
 
-    rows.runAtomically(
-        tx -> {
-          tx.put("own", 1L);
-          assertRefused(() -> rows.put("stray", 1L));
-        });
+    rows.runAtomically(tx -> {
+      tx.put("own", 1L);
+      assertRefused(() -> rows.put("stray", 1L));
+    });
     assertThat(rows.scan(Range.all()).map(Row::key)).containsExactly("own");
   }
 
@@ -121,12 +116,11 @@ interface JoiningContract {
     BlockingStore<String, Long> rows = numbers(store(), "peek/");
     rows.put("seen", 1L);
     List<Long> seen = new ArrayList<>();
-    rows.runAtomically(
-        tx -> {
-          tx.increment("seen", 10);
-          seen.add(tx.peek("seen").orElseThrow());
-          elsewhere(() -> rows.put("seen", 2L));
-        });
+    rows.runAtomically(tx -> {
+      tx.increment("seen", 10);
+      seen.add(tx.peek("seen").orElseThrow());
+      elsewhere(() -> rows.put("seen", 2L));
+    });
 
     assertThat(seen).containsExactly(11L);
     assertThat(rows.get("seen")).contains(12L);
@@ -136,15 +130,13 @@ interface JoiningContract {
   default void theOuterTxActsInItsOrderInsideAJoinedFunction() {
     BlockingStore<String, Long> rows = numbers(store(), "outer/");
     rows.put("balance", 100L);
-    rows.runAtomically(
-        tx ->
-            tx.runAtomically(
-                inner -> {
-                  inner.put("balance", inner.get("balance").orElseThrow() - 30);
-                  tx.put("balance", tx.get("balance").orElseThrow() - 1);
-                  inner.put("draft", 1L);
-                  tx.runAtomically(third -> tx.delete("draft"));
-                }));
+    rows.runAtomically(tx ->
+        tx.runAtomically(inner -> {
+          inner.put("balance", inner.get("balance").orElseThrow() - 30);
+          tx.put("balance", tx.get("balance").orElseThrow() - 1);
+          inner.put("draft", 1L);
+          tx.runAtomically(third -> tx.delete("draft"));
+        }));
 
     assertThat(rows.getAll(List.of("balance", "draft"))).isEqualTo(Map.of("balance", 69L));
   }
@@ -165,11 +157,10 @@ interface JoiningContract {
                         + caller.equals(Thread.currentThread()));
     Consumer<Keyspace<String, Long>> share =
         keys ->
-            keys.runAtomically(
-                tx -> {
-                  tx.increment("shared", 1);
-                  tx.afterCommit(mail.apply("shared"));
-                });
+            keys.runAtomically(tx -> {
+              tx.increment("shared", 1);
+              tx.afterCommit(mail.apply("shared"));
+            });
     Consumer<Tx<String, Long>> failing =
         tx -> {
           share.accept(tx);
@@ -177,15 +168,14 @@ interface JoiningContract {
         };
 
     assertThatThrownBy(() -> rows.runAtomically(failing)).hasMessage("own");
-    rows.runAtomically(
-        tx -> {
-          tx.get("other");
-          tx.afterCommit(() -> Optional.empty().orElseThrow());
-          assertThatThrownBy(() -> tx.runAtomically(failing)).hasMessage("own");
-          share.accept(tx);
-          rows.afterCommit(mail.apply("store"));
-          elsewhere(() -> rows.putIfVersion("other", 1L, 0));
-        });
+    rows.runAtomically(tx -> {
+      tx.get("other");
+      tx.afterCommit(() -> Optional.empty().orElseThrow());
+      assertThatThrownBy(() -> tx.runAtomically(failing)).hasMessage("own");
+      share.accept(tx);
+      rows.afterCommit(mail.apply("store"));
+      elsewhere(() -> rows.putIfVersion("other", 1L, 0));
+    });
     rows.runAtomically(tx -> tx.afterCommit(mail.apply("no writes")));
     rows.afterCommit(mail.apply("at once"));
 
@@ -204,10 +194,9 @@ interface JoiningContract {
             return CompletableFuture.completedFuture(null);
           };
       assertThat(
-              store.atomically(
-                  tx ->
-                      CompletableFuture.allOf(tx.atomically(count), store.independently(count))
-                          .thenRun(() -> Optional.empty().orElseThrow())))
+              store.atomically(tx ->
+                  CompletableFuture.allOf(tx.atomically(count), store.independently(count))
+                      .thenRun(() -> Optional.empty().orElseThrow())))
           .failsWithin(StoreContract.HOUR);
       store.atomically(tx -> tx.atomically(count)).join();
     }
@@ -219,16 +208,14 @@ interface JoiningContract {
   @Test
   default void aFencedWriteCommitsInsideAnotherTransactionIfItIsIndependent() {
     BlockingStore<String, Long> rows = numbers(store(), "fenced/");
-    rows.runAtomically(
-        tx -> {
-          try (HeldLock lock = rows.lock("report")) {
-            rows.independently(
-                own -> {
-                  own.fence(lock);
-                  return nextId(own);
-                });
-          }
+    rows.runAtomically(tx -> {
+      try (HeldLock lock = rows.lock("report")) {
+        rows.independently(own -> {
+          own.fence(lock);
+          return nextId(own);
         });
+      }
+    });
 
     assertThat(rows.get("ids")).contains(1L);
   }
@@ -273,13 +260,12 @@ interface JoiningContract {
   /** The ids that a function takes, which one conflict makes run twice. */
   private static List<Long> idsOfTwoRuns(BlockingStore<String, Long> rows, LongSupplier next) {
     List<Long> ids = new ArrayList<>();
-    rows.runAtomically(
-        tx -> {
-          tx.get("quota");
-          elsewhere(() -> rows.putIfVersion("quota", 1L, 0));
-          ids.add(next.getAsLong());
-          tx.put("file", 1L);
-        });
+    rows.runAtomically(tx -> {
+      tx.get("quota");
+      elsewhere(() -> rows.putIfVersion("quota", 1L, 0));
+      ids.add(next.getAsLong());
+      tx.put("file", 1L);
+    });
     return ids;
   }
 

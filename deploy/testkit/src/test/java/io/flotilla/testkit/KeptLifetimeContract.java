@@ -39,13 +39,12 @@ interface KeptLifetimeContract {
       assertThat(db.put(key, "stale", KEEP.ifVersion(version)).stored()).isFalse();
       assertThat(db.compareAndSet(key, Optional.of("2"), "3", KEEP)).isTrue();
       assertThat(db.compareAndSet(key, Optional.empty(), "stale", KEEP)).isFalse();
-      db.runAtomically(
-          tx -> {
-            tx.put(key, tx.get(key).orElseThrow() + "4", KEEP);
-            tx.append(key, "5");
-            tx.increment(key, 1);
-            tx.put("keep/elsewhere", "", KEEP);
-          });
+      db.runAtomically(tx -> {
+        tx.put(key, tx.get(key).orElseThrow() + "4", KEEP);
+        tx.append(key, "5");
+        tx.increment(key, 1);
+        tx.put("keep/elsewhere", "", KEEP);
+      });
       assertThat(db.get(key)).contains("346");
       assertThat(deadline(key)).isPositive().isEqualTo(deadline);
     }
@@ -65,13 +64,12 @@ interface KeptLifetimeContract {
 
     for (long end : List.of(future, 1L)) {
       Written written =
-          db.atomically(
-              tx -> {
-                tx.put("keep/window", "10", PutOptions.expiresAt(Instant.ofEpochMilli(end)));
-                tx.runAtomically(inner -> inner.increment("keep/window", -1));
-                assertThat(tx.get("keep/window")).contains("9");
-                return tx.written("keep/window");
-              });
+          db.atomically(tx -> {
+            tx.put("keep/window", "10", PutOptions.expiresAt(Instant.ofEpochMilli(end)));
+            tx.runAtomically(inner -> inner.increment("keep/window", -1));
+            assertThat(tx.get("keep/window")).contains("9");
+            return tx.written("keep/window");
+          });
 
       assertThat(written.sum()).isEqualTo(9);
       assertThat(db.get("keep/window").orElse("gone")).isEqualTo(end == future ? "9" : "gone");
@@ -79,12 +77,11 @@ interface KeptLifetimeContract {
     }
     assertInvalid(
         store()
-            .atomically(
-                tx -> {
-                  tx.put("keep/window", "text", PutOptions.expiresAt(Instant.ofEpochMilli(future)));
-                  tx.increment("keep/window", 1);
-                  return CompletableFuture.completedFuture(true);
-                }));
+            .atomically(tx -> {
+              tx.put("keep/window", "text", PutOptions.expiresAt(Instant.ofEpochMilli(future)));
+              tx.increment("keep/window", 1);
+              return CompletableFuture.completedFuture(true);
+            }));
   }
 
   @Test
@@ -92,13 +89,12 @@ interface KeptLifetimeContract {
     BlockingStore<String, String> db = store().blocking();
     List.of("keep/a", "keep/b", "keep/c").forEach(key -> db.put(key, "0", PutOptions.ttl(HOUR)));
 
-    db.runAtomically(
-        tx -> {
-          tx.delete("keep/a");
-          tx.increment("keep/b", 1);
-          tx.put("keep/new", "0", PutOptions.ttl(HOUR));
-          List.of("keep/a", "keep/b", "keep/new").forEach(key -> tx.put(key, "kept", KEEP));
-        });
+    db.runAtomically(tx -> {
+      tx.delete("keep/a");
+      tx.increment("keep/b", 1);
+      tx.put("keep/new", "0", PutOptions.ttl(HOUR));
+      List.of("keep/a", "keep/b", "keep/new").forEach(key -> tx.put(key, "kept", KEEP));
+    });
     db.transact(
         Transaction.always()
             .then(
@@ -128,12 +124,11 @@ interface KeptLifetimeContract {
   private static void extendBeside(BlockingStore<String, String> db, Runnable other) {
     CompletableFuture<Void> read = new CompletableFuture<>();
     CompletableFuture<Void> raced = read.thenRunAsync(other, task -> new Thread(task).start());
-    db.runAtomically(
-        tx -> {
-          tx.get("keep/raced").ifPresent(value -> tx.put("keep/raced", value + "+", KEEP));
-          read.complete(null);
-          raced.join();
-        });
+    db.runAtomically(tx -> {
+      tx.get("keep/raced").ifPresent(value -> tx.put("keep/raced", value + "+", KEEP));
+      read.complete(null);
+      raced.join();
+    });
   }
 
   private long deadline(String key) {

@@ -34,16 +34,15 @@ interface NestingContract {
     AtomicInteger runs = new AtomicInteger();
 
     long seen =
-        accounts.atomically(
-            tx -> {
-              tx.put("ada", tx.get("ada").orElseThrow() - 100);
-              charge(numbers("fee/"));
-              charge(tx);
-              if (runs.incrementAndGet() == 1) {
-                elsewhere(() -> charge(accounts));
-              }
-              return tx.get("ada").orElseThrow();
-            });
+        accounts.atomically(tx -> {
+          tx.put("ada", tx.get("ada").orElseThrow() - 100);
+          charge(numbers("fee/"));
+          charge(tx);
+          if (runs.incrementAndGet() == 1) {
+            elsewhere(() -> charge(accounts));
+          }
+          return tx.get("ada").orElseThrow();
+        });
 
     assertThat(runs).hasValue(2);
     assertThat(accounts.get("ada")).contains(897L).contains(seen);
@@ -54,13 +53,11 @@ interface NestingContract {
     BlockingStore<String, Long> accounts = numbers("undone/");
     accounts.put("ada", 10L);
 
-    assertThatThrownBy(
-            () ->
-                accounts.runAtomically(
-                    tx -> {
-                      charge(accounts);
-                      throw new IllegalStateException("own");
-                    }))
+    assertThatThrownBy(() ->
+            accounts.runAtomically(tx -> {
+              charge(accounts);
+              throw new IllegalStateException("own");
+            }))
         .hasMessage("own");
 
     assertThat(accounts.get("ada")).contains(10L);
@@ -71,21 +68,18 @@ interface NestingContract {
     BlockingStore<String, Long> rows = numbers("{caught}/");
     List<List<Long>> scans = new ArrayList<>();
 
-    rows.runAtomically(
-        tx -> {
-          tx.put("a", 1L);
-          assertThatThrownBy(
-                  () ->
-                      rows.runAtomically(
-                          inner -> {
-                            inner.increment("a", 1);
-                            inner.put("b", inner.get("z").orElse(0L));
-                            scans.add(inner.scan(Range.all().to("c")).map(Row::value).toList());
-                            throw new IllegalStateException("own");
-                          }))
-              .hasMessage("own");
-          elsewhere(() -> rows.putIfVersion("z", 9L, 0));
-        });
+    rows.runAtomically(tx -> {
+      tx.put("a", 1L);
+      assertThatThrownBy(() ->
+              rows.runAtomically(inner -> {
+                inner.increment("a", 1);
+                inner.put("b", inner.get("z").orElse(0L));
+                scans.add(inner.scan(Range.all().to("c")).map(Row::value).toList());
+                throw new IllegalStateException("own");
+              }))
+          .hasMessage("own");
+      elsewhere(() -> rows.putIfVersion("z", 9L, 0));
+    });
 
     assertThat(scans).containsExactly(List.of(2L, 0L), List.of(2L, 9L));
     assertThat(rows.getAll(List.of("a", "b"))).isEqualTo(Map.of("a", 1L));
@@ -97,25 +91,23 @@ interface NestingContract {
       store.put("turns", "").join();
       String seen =
           store
-              .atomically(
-                  tx ->
-                      CompletableFuture.allOf(extend(store), extend(store))
-                          .thenCompose(both -> tx.get("turns"))
-                          .thenCompose(any -> extend(store))
-                          .thenCompose(one -> extend(store))
-                          .thenCompose(two -> tx.get("turns")))
+              .atomically(tx ->
+                  CompletableFuture.allOf(extend(store), extend(store))
+                      .thenCompose(both -> tx.get("turns"))
+                      .thenCompose(any -> extend(store))
+                      .thenCompose(one -> extend(store))
+                      .thenCompose(two -> tx.get("turns")))
               .join()
               .orElseThrow();
       assertThat(store.get("turns").join()).contains("xxxx").contains(seen);
 
       // What follows a failed transaction is no part of it.
       store
-          .atomically(
-              tx ->
-                  tx.get("turns")
-                      .thenCompose(any -> extend(store))
-                      .thenCompose(one -> tx.get("turns"))
-                      .thenRun(() -> Optional.empty().orElseThrow()))
+          .atomically(tx ->
+              tx.get("turns")
+                  .thenCompose(any -> extend(store))
+                  .thenCompose(one -> tx.get("turns"))
+                  .thenRun(() -> Optional.empty().orElseThrow()))
           .exceptionallyCompose(failure -> extend(store))
           .join();
       assertThat(store.get("turns").join()).contains("xxxxx");
@@ -150,11 +142,10 @@ interface NestingContract {
               () -> view.on(foreign),
               () -> new Wrapper(store()).blocking().on(new Wrapper(new FakeFlotilla()).blocking()))
           .forEach(call -> assertThatThrownBy(call::run).hasMessageContaining("another client"));
-      own.runAtomically(
-          tx -> {
-            tx.fence(ownLock);
-            tx.on(new Wrapper(store()).blocking()).increment("own/k", 2);
-          });
+      own.runAtomically(tx -> {
+        tx.fence(ownLock);
+        tx.on(new Wrapper(store()).blocking()).increment("own/k", 2);
+      });
       assertThat(view.on(numbers("")).get("own/k")).isEmpty();
     }
     assertThat(own.get("k")).contains(2L);
@@ -174,15 +165,14 @@ interface NestingContract {
     for (BiConsumer<Tx<String, String>, String> use : usesOfANumber) {
       text.putAll(Map.of("torn/type", "number", "torn/value", "7"));
       String type =
-          text.atomically(
-              tx -> {
-                String seen = tx.get("torn/type").orElseThrow();
-                if (seen.equals("number")) {
-                  elsewhere(() -> text.putAll(Map.of("torn/type", "text", "torn/value", "seven")));
-                  use.accept(tx, "torn/value");
-                }
-                return seen;
-              });
+          text.atomically(tx -> {
+            String seen = tx.get("torn/type").orElseThrow();
+            if (seen.equals("number")) {
+              elsewhere(() -> text.putAll(Map.of("torn/type", "text", "torn/value", "seven")));
+              use.accept(tx, "torn/value");
+            }
+            return seen;
+          });
       assertThat(type).isEqualTo("text");
     }
     assertInvalid(
@@ -195,14 +185,13 @@ interface NestingContract {
     rows.putAll(Map.of("a", 1L, "b", 2L, "c", 3L));
 
     Map<String, Long> seen =
-        rows.atomically(
-            tx -> {
-              tx.delete("a");
-              tx.increment("b", 10);
-              Map<String, Long> found = tx.getAll(List.of("d", "c", "b", "a", "c"));
-              elsewhere(() -> rows.putIfVersion("d", 4L, 0));
-              return found;
-            });
+        rows.atomically(tx -> {
+          tx.delete("a");
+          tx.increment("b", 10);
+          Map<String, Long> found = tx.getAll(List.of("d", "c", "b", "a", "c"));
+          elsewhere(() -> rows.putIfVersion("d", 4L, 0));
+          return found;
+        });
 
     assertThat(seen).containsExactly(Map.entry("d", 4L), Map.entry("c", 3L), Map.entry("b", 12L));
     assertThat(store().atomically(tx -> tx.getAll(List.of())).join()).isEmpty();

@@ -117,17 +117,15 @@ final class RandomCalls {
     Range range = range(prefix + "{a}");
     ByteString deleted = pick(keys);
     ByteString appended = pick(keys);
-    return store.atomically(
-        tx -> {
-          tx.delete(deleted);
-          tx.append(appended, copyFromUtf8("1"));
-          return tx.scan(range)
-              .thenApply(
-                  page ->
-                      page.rows().stream()
-                          .map(row -> row.key().concat(row.value().value()).toStringUtf8())
-                          .toList());
-        });
+    return store.atomically(tx -> {
+      tx.delete(deleted);
+      tx.append(appended, copyFromUtf8("1"));
+      return tx.scan(range)
+          .thenApply(page ->
+              page.rows().stream()
+                  .map(row -> row.key().concat(row.value().value()).toStringUtf8())
+                  .toList());
+    });
   }
 
   private Range range() {
@@ -169,9 +167,8 @@ final class RandomCalls {
                 .then(then)
                 .otherwise(some(2, this::write))
                 .read(some(3, () -> pick(keys))))
-        .handle(
-            (result, failure) ->
-                failure == null ? result.succeeded() + " " + rows(result.rows()) : text(failure));
+        .handle((result, failure) ->
+            failure == null ? result.succeeded() + " " + rows(result.rows()) : text(failure));
   }
 
   private Range emptyFrom(ByteString key) {
@@ -239,11 +236,10 @@ final class RandomCalls {
     }
     return changes.stream()
         .sorted(Comparator.comparing(change -> change.key().toStringUtf8()))
-        .map(
-            change ->
-                change.key().toStringUtf8()
-                    + change.value().map(ByteString::toStringUtf8)
-                    + (change.isExpired() ? " expired" : ""))
+        .map(change ->
+            change.key().toStringUtf8()
+                + change.value().map(ByteString::toStringUtf8)
+                + (change.isExpired() ? " expired" : ""))
         .toList();
   }
 
@@ -253,15 +249,14 @@ final class RandomCalls {
 
   private static List<String> rows(List<KeyValue> rows) {
     return rows.stream()
-        .map(
-            row ->
-                List.of(
-                        row.getKey().toStringUtf8(),
-                        row.getValue().toStringUtf8(),
-                        row.getOmittedBytes(),
-                        row.getLease() > 0,
-                        row.getExpiresAtMs() > 0)
-                    .toString())
+        .map(row ->
+            List.of(
+                    row.getKey().toStringUtf8(),
+                    row.getValue().toStringUtf8(),
+                    row.getOmittedBytes(),
+                    row.getLease() > 0,
+                    row.getExpiresAtMs() > 0)
+                .toString())
         .toList();
   }
 

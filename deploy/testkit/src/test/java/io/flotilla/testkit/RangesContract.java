@@ -111,16 +111,13 @@ interface RangesContract {
     AtomicInteger runs = new AtomicInteger();
 
     IntStream.range(0, 20)
-        .mapToObj(
-            i ->
-                store()
-                    .atomically(
-                        tx -> {
-                          runs.incrementAndGet();
-                          Stream.of("{a}sum", "{b}sum", "{c}sum")
-                              .forEach(key -> tx.increment(key, 2));
-                          return CompletableFuture.completedFuture(true);
-                        }))
+        .mapToObj(i ->
+            store()
+                .atomically(tx -> {
+                  runs.incrementAndGet();
+                  Stream.of("{a}sum", "{b}sum", "{c}sum").forEach(key -> tx.increment(key, 2));
+                  return CompletableFuture.completedFuture(true);
+                }))
         .toList()
         .forEach(CompletableFuture::join);
 
@@ -151,13 +148,12 @@ interface RangesContract {
     db.put("timed-sum", "1", PutOptions.ttl(StoreContract.HOUR));
 
     Optional<String> seen =
-        db.atomically(
-            tx -> {
-              tx.increment("timed-sum", 1);
-              tx.append("timed-sum", "0");
-              tx.increment("timed-sum", 3);
-              return tx.get("timed-sum");
-            });
+        db.atomically(tx -> {
+          tx.increment("timed-sum", 1);
+          tx.append("timed-sum", "0");
+          tx.increment("timed-sum", 3);
+          return tx.get("timed-sum");
+        });
 
     assertThat(seen).contains("23").isEqualTo(db.get("timed-sum"));
     assertThat(db.timeToLive("timed-sum")).isPresent();
@@ -170,18 +166,17 @@ interface RangesContract {
     List<String> seen =
         store()
             .blocking()
-            .atomically(
-                tx -> {
-                  tx.delete("{own}1");
-                  tx.delete("{own}2");
-                  tx.increment("{own}3", 10);
-                  tx.put("{own}35", "new");
-                  tx.put("{own}9", "last");
-                  return Stream.of(Range.prefix("{own}"), Range.prefix("{own}").reverse())
-                      .flatMap(range -> tx.scan(range.pageSize(2)))
-                      .map(row -> row.value())
-                      .toList();
-                });
+            .atomically(tx -> {
+              tx.delete("{own}1");
+              tx.delete("{own}2");
+              tx.increment("{own}3", 10);
+              tx.put("{own}35", "new");
+              tx.put("{own}9", "last");
+              return Stream.of(Range.prefix("{own}"), Range.prefix("{own}").reverse())
+                  .flatMap(range -> tx.scan(range.pageSize(2)))
+                  .map(row -> row.value())
+                  .toList();
+            });
 
     assertThat(seen).containsExactly("13", "new", "4", "5", "last", "last", "5", "4", "new", "13");
     StoreContract.assertInvalid(store().atomically(tx -> tx.scan(Range.prefix("no-tag/"))));
@@ -194,12 +189,11 @@ interface RangesContract {
       fill("{name}", 1, 3);
       Range all = Range.all().pageSize(pageSize);
 
-      db.runAtomically(
-          tx -> {
-            tx.put("4", "own");
-            rename(tx, all, "z");
-            tx.runAtomically(inner -> rename(inner, all.reverse(), "a"));
-          });
+      db.runAtomically(tx -> {
+        tx.put("4", "own");
+        rename(tx, all, "z");
+        tx.runAtomically(inner -> rename(inner, all.reverse(), "a"));
+      });
 
       assertThat(db.scan(all).map(Row::key)).containsExactly("az1", "az2", "az3", "az4");
       db.deleteEverything();
@@ -210,11 +204,10 @@ interface RangesContract {
   private static void rename(Tx<String, String> tx, Range range, String prefix) {
     tx.scan(range)
         .limit(10)
-        .forEach(
-            row -> {
-              tx.delete(row.key());
-              tx.put(prefix + row.key(), row.value());
-            });
+        .forEach(row -> {
+          tx.delete(row.key());
+          tx.put(prefix + row.key(), row.value());
+        });
   }
 
   @Test
@@ -230,11 +223,10 @@ interface RangesContract {
   private static CompletableFuture<Void> chase(TransactionScope tx, Range range, int pages) {
     assertThat(pages).isLessThan(12);
     return tx.scan(range)
-        .thenCompose(
-            page -> {
-              page.rows().forEach(row -> tx.put(row.key().toStringUtf8().replace("}", "}z"), ""));
-              return chase(tx, range.after(page.next().orElseThrow()), pages + 1);
-            });
+        .thenCompose(page -> {
+          page.rows().forEach(row -> tx.put(row.key().toStringUtf8().replace("}", "}z"), ""));
+          return chase(tx, range.after(page.next().orElseThrow()), pages + 1);
+        });
   }
 
   @Test
@@ -252,13 +244,12 @@ interface RangesContract {
     Range jobs = Range.prefix("{jobs}");
     BlockingStore<String, String> db = store().blocking();
 
-    db.runAtomically(
-        tx -> {
-          for (int i = 1_000; i < 1_012; i++) {
-            tx.delete(tx.scan(jobs.from("{jobs}" + i)).findFirst().orElseThrow().key());
-          }
-          assertThat(tx.scan(Range.prefix("{jobs}15").reverse())).hasSize(100);
-        });
+    db.runAtomically(tx -> {
+      for (int i = 1_000; i < 1_012; i++) {
+        tx.delete(tx.scan(jobs.from("{jobs}" + i)).findFirst().orElseThrow().key());
+      }
+      assertThat(tx.scan(Range.prefix("{jobs}15").reverse())).hasSize(100);
+    });
 
     assertThat(db.deleteRange(jobs)).isEqualTo(988);
   }
@@ -290,17 +281,16 @@ interface RangesContract {
     db.deleteRange(Range.prefix("{lap}"));
     fill("{lap}", 1, 5);
     AtomicInteger runs = new AtomicInteger();
-    db.runAtomically(
-        tx -> {
-          long rows = tx.scan(first).count();
-          if (runs.incrementAndGet() == 1) {
-            NestingContract.elsewhere(() -> between.accept(db));
-          }
-          tx.put("laps", "" + (rows + tx.scan(second).count()));
-          if (runs.get() == 1) {
-            NestingContract.elsewhere(() -> after.accept(db));
-          }
-        });
+    db.runAtomically(tx -> {
+      long rows = tx.scan(first).count();
+      if (runs.incrementAndGet() == 1) {
+        NestingContract.elsewhere(() -> between.accept(db));
+      }
+      tx.put("laps", "" + (rows + tx.scan(second).count()));
+      if (runs.get() == 1) {
+        NestingContract.elsewhere(() -> after.accept(db));
+      }
+    });
     return runs.get();
   }
 
@@ -310,14 +300,13 @@ interface RangesContract {
     db.deleteRange(Range.prefix("{page}"));
     fill("{page}", 1, 5);
     AtomicInteger runs = new AtomicInteger();
-    db.runAtomically(
-        tx -> {
-          List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").first(2)).toList();
-          if (runs.incrementAndGet() == 1) {
-            NestingContract.elsewhere(() -> other.accept(db));
-          }
-          tx.put("pages", "" + rows.size());
-        });
+    db.runAtomically(tx -> {
+      List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").first(2)).toList();
+      if (runs.incrementAndGet() == 1) {
+        NestingContract.elsewhere(() -> other.accept(db));
+      }
+      tx.put("pages", "" + rows.size());
+    });
     return runs.get();
   }
 

@@ -32,12 +32,11 @@ interface TableContract {
     table.build(byNumber);
 
     List<String> seen =
-        table.atomically(
-            tx -> {
-              tx.put("a", 3L, PutOptions.keepLifetime());
-              tx.put("c", 1L);
-              return tx.find(byNumber, Range.all()).map(Row::key).toList();
-            });
+        table.atomically(tx -> {
+          tx.put("a", 3L, PutOptions.keepLifetime());
+          tx.put("c", 1L);
+          return tx.find(byNumber, Range.all()).map(Row::key).toList();
+        });
 
     assertThat(seen).containsExactly("c", "b", "a");
     assertThatThrownBy(() -> table.put("d", 2L)).hasMessageContaining("{table}/row/b");

@@ -339,16 +339,15 @@ final class TablesTest {
   void aTransactionQueriesItsOwnWritesAndCommitsThemWithOthers() {
     Table<String, String> table = open(List.of(IN_CITY, BY_NAME));
     List<String> seen =
-        store.atomically(
-            tx -> {
-              tx.on(table).put("1", "eve rome", PutOptions.ttl(HOUR));
-              tx.on(table).put("1", "bob rome", PutOptions.keepLifetime());
-              tx.on(table).put("2", "ada rome");
-              assertThatThrownBy(() -> tx.on(table).put("3", "ada rome"))
-                  .hasMessageContaining("same tuple");
-              tx.put("log", "two");
-              return keys(tx.on(table).find(IN_CITY, Tuple.of(Tuple.tag("rome"))));
-            });
+        store.atomically(tx -> {
+          tx.on(table).put("1", "eve rome", PutOptions.ttl(HOUR));
+          tx.on(table).put("1", "bob rome", PutOptions.keepLifetime());
+          tx.on(table).put("2", "ada rome");
+          assertThatThrownBy(() -> tx.on(table).put("3", "ada rome"))
+              .hasMessageContaining("same tuple");
+          tx.put("log", "two");
+          return keys(tx.on(table).find(IN_CITY, Tuple.of(Tuple.tag("rome"))));
+        });
 
     assertThat(seen).containsExactly("2", "1");
     assertThat(table.timeToLive("1")).contains(HOUR);
@@ -357,11 +356,10 @@ final class TablesTest {
         Code.DUPLICATE,
         "same tuple",
         () ->
-            store.runAtomically(
-                tx -> {
-                  tx.put("log", "three");
-                  tx.on(table).put("3", "ada oslo");
-                }));
+            store.runAtomically(tx -> {
+              tx.put("log", "three");
+              tx.on(table).put("3", "ada oslo");
+            }));
   }
 
   @Test
@@ -400,11 +398,8 @@ final class TablesTest {
     HexFormat hex = HexFormat.of();
     return bytes
         .scan(Range.all())
-        .map(
-            row ->
-                hex.formatHex(row.key().toByteArray())
-                    + " "
-                    + hex.formatHex(row.value().toByteArray()))
+        .map(row ->
+            hex.formatHex(row.key().toByteArray()) + " " + hex.formatHex(row.value().toByteArray()))
         .toList();
   }
 

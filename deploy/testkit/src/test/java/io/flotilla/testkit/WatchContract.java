@@ -42,44 +42,38 @@ interface WatchContract {
     TIMED_GET(next -> next.get(200, MICROSECONDS)),
     TIMED_GET_OF_A_STAGE(next -> next.thenApply(List::copyOf).get(200, MICROSECONDS)),
     OR_TIMEOUT(next -> next.orTimeout(200, MICROSECONDS).join()),
-    OR_TIMEOUT_OF_A_STAGE(
-        next ->
-            next.thenApply(List::copyOf).thenApply(List::copyOf).orTimeout(1, MILLISECONDS).join()),
+    OR_TIMEOUT_OF_A_STAGE(next ->
+        next.thenApply(List::copyOf).thenApply(List::copyOf).orTimeout(1, MILLISECONDS).join()),
     COMPLETE_ON_TIMEOUT(next -> next.completeOnTimeout(List.of(), 200, MICROSECONDS).join()),
     TIMED_GET_BEFORE_A_TIMEOUT(next -> next.orTimeout(1, MINUTES).get(200, MICROSECONDS)),
     GET_NOW(next -> next.getNow(List.of())),
     CANCEL(next -> next.cancel(false) ? List.of() : next.join()),
-    CANCEL_OF_A_STAGE(
-        next -> {
-          CompletableFuture<List<KeyChange>> stage = next.thenApply(List::copyOf);
-          return stage.cancel(false) ? List.of() : stage.join();
-        }),
-    INTERRUPT(
-        next -> {
-          Thread.currentThread().interrupt();
-          try {
-            return next.get();
-          } finally {
-            Thread.interrupted();
-          }
-        }),
-    LOST_RACE(
-        next -> {
-          CompletableFuture<Object> other = new CompletableFuture<>();
-          CompletableFuture<Object> first = CompletableFuture.anyOf(next, other);
-          other.complete(List.of());
-          return first.isDone() ? List.of() : next.join();
-        }),
-    TIMED_GET_OF_ANY_OF(
-        next ->
-            CompletableFuture.anyOf(next, new CompletableFuture<>())
-                .thenApply(WatchContract::asChanges)
-                .get(2, MILLISECONDS)),
-    TIMED_GET_OF_ALL_OF(
-        next -> {
-          CompletableFuture.allOf(next).get(2, MILLISECONDS);
-          return next.join();
-        }),
+    CANCEL_OF_A_STAGE(next -> {
+      CompletableFuture<List<KeyChange>> stage = next.thenApply(List::copyOf);
+      return stage.cancel(false) ? List.of() : stage.join();
+    }),
+    INTERRUPT(next -> {
+      Thread.currentThread().interrupt();
+      try {
+        return next.get();
+      } finally {
+        Thread.interrupted();
+      }
+    }),
+    LOST_RACE(next -> {
+      CompletableFuture<Object> other = new CompletableFuture<>();
+      CompletableFuture<Object> first = CompletableFuture.anyOf(next, other);
+      other.complete(List.of());
+      return first.isDone() ? List.of() : next.join();
+    }),
+    TIMED_GET_OF_ANY_OF(next ->
+        CompletableFuture.anyOf(next, new CompletableFuture<>())
+            .thenApply(WatchContract::asChanges)
+            .get(2, MILLISECONDS)),
+    TIMED_GET_OF_ALL_OF(next -> {
+      CompletableFuture.allOf(next).get(2, MILLISECONDS);
+      return next.join();
+    }),
     TIMED_GET_OF_ANOTHER_FUTURE(
         next -> CompletableFuture.completedFuture(0).thenCompose(any -> next).get(2, MILLISECONDS)),
     NONE(next -> List.of());

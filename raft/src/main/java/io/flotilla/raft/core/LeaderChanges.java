@@ -108,9 +108,8 @@ final class LeaderChanges {
     long last = replica.log().lastIndex();
     peers.all().stream()
         .filter(peer -> replica.membership().isVoter(peer.peer()))
-        .filter(
-            peer ->
-                peer.match() == last || (peer.state() == PeerState.REPLICATE && peer.next() > last))
+        .filter(peer ->
+            peer.match() == last || (peer.state() == PeerState.REPLICATE && peer.next() > last))
         .max(Comparator.comparingLong(Progress::match))
         .ifPresent(peer -> LeadershipTransfer.tell(replica, peer.peer()));
     replica.follow(0);

@@ -41,15 +41,14 @@ final class RelayedStream implements RpcStream.Listener {
 
   @Override
   public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          if (target.isPresent() || isOver) {
-            hold(requests, new Held(frame, taken));
-          } else {
-            connect(frame);
-            taken.run();
-          }
-        });
+    loop.execute(() -> {
+      if (target.isPresent() || isOver) {
+        hold(requests, new Held(frame, taken));
+      } else {
+        connect(frame);
+        taken.run();
+      }
+    });
   }
 
   @Override

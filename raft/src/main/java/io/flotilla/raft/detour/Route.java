@@ -148,11 +148,10 @@ final class Route {
     if (!next.equals(relay)) {
       relay = next;
       List.copyOf(streams)
-          .forEach(
-              stream ->
-                  stream.end(
-                      new RpcFailure(
-                          RpcFailure.Code.NO_ANSWER, "the route to " + address + " has changed")));
+          .forEach(stream ->
+              stream.end(
+                  new RpcFailure(
+                      RpcFailure.Code.NO_ANSWER, "the route to " + address + " has changed")));
     }
   }
 

@@ -81,15 +81,14 @@ public final class Fitness {
   /** From the responses to the controller's survey, by node. */
   public static Fitness ofLinks(Map<Integer, LinksResponse> responses) {
     SortedMap<Integer, NodeHealth> nodes = new TreeMap<>();
-    responses.forEach(
-        (node, links) ->
-            nodes.put(
-                node,
-                NodeHealth.newBuilder()
-                    .addAllLinksDown(links.getDownList())
-                    .setDiskFull(links.getDiskFull())
-                    .setFitness(links.getFitness())
-                    .build()));
+    responses.forEach((node, links) ->
+        nodes.put(
+            node,
+            NodeHealth.newBuilder()
+                .addAllLinksDown(links.getDownList())
+                .setDiskFull(links.getDiskFull())
+                .setFitness(links.getFitness())
+                .build()));
     return new Fitness(nodes);
   }
 

@@ -59,24 +59,19 @@ public final class GroupHealth {
   /** The health of the {@code expected} groups, by the reports of the nodes that responded. */
   static List<GroupHealth> of(List<Topology.Group> expected, Map<Integer, NodeHealth> nodes) {
     Map<GroupId, Map<Integer, ReplicaStatus>> replicas = new TreeMap<>();
-    nodes.forEach(
-        (node, report) -> {
-          for (ReplicaStatus replica : report.getReplicasList()) {
-            replicas
-                .computeIfAbsent(
-                    new GroupId(replica.getGid(), replica.getIncarnation()), any -> new TreeMap<>())
-                .put(node, replica);
-          }
-        });
+    nodes.forEach((node, report) -> {
+      for (ReplicaStatus replica : report.getReplicasList()) {
+        replicas
+            .computeIfAbsent(
+                new GroupId(replica.getGid(), replica.getIncarnation()), any -> new TreeMap<>())
+            .put(node, replica);
+      }
+    });
     Fitness fitness = Fitness.ofHealth(nodes);
     return expected.stream()
-        .map(
-            group ->
-                new GroupHealth(
-                    group,
-                    replicas.getOrDefault(idOf(group), Collections.emptyMap()),
-                    nodes,
-                    fitness))
+        .map(group ->
+            new GroupHealth(
+                group, replicas.getOrDefault(idOf(group), Collections.emptyMap()), nodes, fitness))
         .toList();
   }
 

@@ -116,9 +116,8 @@ public final class StopCheck {
     absent.removeAll(stopping);
     List<String> parts = new ArrayList<>();
     parts.add(names(needing) + " would have no majority");
-    absent.forEach(
-        other ->
-            parts.add("node " + other + " " + faultOf(other, stopping, now) + lagOf(other, now)));
+    absent.forEach(other ->
+        parts.add("node " + other + " " + faultOf(other, stopping, now) + lagOf(other, now)));
     if (absent.isEmpty()) {
       parts.add("the other replicas are too few, or do not reach each other");
     }

@@ -117,10 +117,8 @@ final class Bootstrap {
     }
     boolean isNamed =
         controllers.stream()
-            .anyMatch(
-                each ->
-                    each.getNode() == uninitialized.node()
-                        && each.getStore() == uninitialized.store());
+            .anyMatch(each ->
+                each.getNode() == uninitialized.node() && each.getStore() == uninitialized.store());
     return isNamed
         ? ClusterName.mismatch(config.clusterName(), request.getCluster()).orElse("")
         : "node " + uninitialized.node() + " is not among the controllers named";

@@ -41,11 +41,10 @@ public final class CompactService {
         return;
       }
       pending++;
-      reclaimer.request(
-          result -> {
-            pending--;
-            failure = result.map(cause -> String.valueOf(cause.getMessage())).orElse("");
-          });
+      reclaimer.request(result -> {
+        pending--;
+        failure = result.map(cause -> String.valueOf(cause.getMessage())).orElse("");
+      });
     }
     reply.answer(
         CompactResponse.newBuilder()

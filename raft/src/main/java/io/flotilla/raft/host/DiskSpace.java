@@ -152,17 +152,16 @@ public final class DiskSpace {
     return Optional.ofNullable(replicas.get(group))
         .map(GroupRunner::unfitSnapshotBytes)
         .filter(bytes -> bytes > 0)
-        .map(
-            bytes ->
-                String.format(
-                    Locale.ROOT,
-                    "group %d cannot catch up on node %d: its snapshot of %d MiB does not fit on the"
-                        + " disk%s; free space there, or start the node with an empty directory"
-                        + " while all other nodes are healthy",
-                    group.gid(),
-                    node,
-                    (bytes + MIB - 1) / MIB,
-                    quota.map(known -> " (" + known.directory() + ")").orElse("")));
+        .map(bytes ->
+            String.format(
+                Locale.ROOT,
+                "group %d cannot catch up on node %d: its snapshot of %d MiB does not fit on the"
+                    + " disk%s; free space there, or start the node with an empty directory"
+                    + " while all other nodes are healthy",
+                group.gid(),
+                node,
+                (bytes + MIB - 1) / MIB,
+                quota.map(known -> " (" + known.directory() + ")").orElse("")));
   }
 
   /** Whether dead data should go at once, before it makes the node refuse writes. */
@@ -228,11 +227,10 @@ public final class DiskSpace {
       long measured = Math.min(AMPLE_BYTES, seams.disk().freeSpace());
       seams
           .loop()
-          .execute(
-              () -> {
-                freeBytes = measured;
-                measuredLentBytes = Math.min(lentBefore, lentBytes);
-              });
+          .execute(() -> {
+            freeBytes = measured;
+            measuredLentBytes = Math.min(lentBefore, lentBytes);
+          });
     } catch (DiskException unknown) {
       // The last measurement stays. The next write reports the fault.
     }

@@ -225,15 +225,14 @@ public final class Node {
   private void write(Identity identity, Runnable written) {
     seams
         .logLoop()
-        .execute(
-            () -> {
-              try {
-                Wal.create(locationOf(identity), config.wal());
-                seams.fileLoop().execute(() -> writeIdentity(identity, written));
-              } catch (DiskException failure) {
-                fail(failure);
-              }
-            });
+        .execute(() -> {
+          try {
+            Wal.create(locationOf(identity), config.wal());
+            seams.fileLoop().execute(() -> writeIdentity(identity, written));
+          } catch (DiskException failure) {
+            fail(failure);
+          }
+        });
   }
 
   private void writeIdentity(Identity identity, Runnable written) {
@@ -250,22 +249,20 @@ public final class Node {
     bindHello(identity);
     Bootstrap.refuse(seams, identity.cluster());
     ClusterName.mismatch(config.clusterName(), identity.cluster())
-        .ifPresent(
-            line ->
-                listener.noticed(
-                    line + "; correct it: with an empty directory this node could not join again"));
+        .ifPresent(line ->
+            listener.noticed(
+                line + "; correct it: with an empty directory this node could not join again"));
     seams
         .logLoop()
-        .execute(
-            () -> {
-              try {
-                WalRecovery.Result log = ballast.runWithSpace(() -> openLog(identity));
-                ballast.refill();
-                seams.loop().execute(() -> recovered(identity, log));
-              } catch (DiskException | WalDamage failure) {
-                fail(failure);
-              }
-            });
+        .execute(() -> {
+          try {
+            WalRecovery.Result log = ballast.runWithSpace(() -> openLog(identity));
+            ballast.refill();
+            seams.loop().execute(() -> recovered(identity, log));
+          } catch (DiskException | WalDamage failure) {
+            fail(failure);
+          }
+        });
   }
 
   private WalRecovery.Result openLog(Identity identity) throws DiskException, WalDamage {

@@ -11,11 +11,10 @@ record NodeFiles(Seams seams, Identity identity, Wal wal) {
   void check(Consumer<Optional<String>> then) {
     seams
         .logLoop()
-        .execute(
-            () -> {
-              Optional<String> fault = identityFault().or(wal::fileFault);
-              seams.loop().execute(() -> then.accept(fault));
-            });
+        .execute(() -> {
+          Optional<String> fault = identityFault().or(wal::fileFault);
+          seams.loop().execute(() -> then.accept(fault));
+        });
   }
 
   private Optional<String> identityFault() {

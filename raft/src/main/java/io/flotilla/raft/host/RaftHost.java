@@ -177,11 +177,10 @@ public final class RaftHost {
    */
   public void suspend(GroupId id) {
     take(id)
-        .ifPresent(
-            runner -> {
-              closed.put(runner.promised());
-              close(runner);
-            });
+        .ifPresent(runner -> {
+          closed.put(runner.promised());
+          close(runner);
+        });
   }
 
   /** Gives a suspended replica its log back. From {@code then} on, it opens as after a restart. */

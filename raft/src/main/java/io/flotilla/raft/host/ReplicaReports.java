@@ -63,17 +63,16 @@ public final class ReplicaReports {
   /** The report of the replica of {@code group}; empty if none is open. On the loop. */
   public static Optional<ReplicaReport.Builder> of(RaftHost host, GroupId group) {
     return host.status(group)
-        .map(
-            status ->
-                ReplicaReport.newBuilder()
-                    .setGid(group.gid())
-                    .setIncarnation(group.incarnation())
-                    .setReplica(host.replica(group))
-                    .setLeader(status.leader())
-                    .setDamaged(host.suspects().contains(group))
-                    .setApplied(status.applied().index())
-                    .addAllVoters(status.membership().voters())
-                    .addAllOutgoing(status.membership().outgoing())
-                    .setDecision(status.membership().decision()));
+        .map(status ->
+            ReplicaReport.newBuilder()
+                .setGid(group.gid())
+                .setIncarnation(group.incarnation())
+                .setReplica(host.replica(group))
+                .setLeader(status.leader())
+                .setDamaged(host.suspects().contains(group))
+                .setApplied(status.applied().index())
+                .addAllVoters(status.membership().voters())
+                .addAllOutgoing(status.membership().outgoing())
+                .setDecision(status.membership().decision()));
   }
 }

@@ -103,9 +103,8 @@ public final class SlownessDetector {
   public boolean isUnreachedBy(List<Integer> peers) {
     return !peers.isEmpty()
         && peers.stream()
-            .allMatch(
-                peer ->
-                    speeds.of(peer).filter(it -> it.getUnreachedList().contains(node)).isPresent());
+            .allMatch(peer ->
+                speeds.of(peer).filter(it -> it.getUnreachedList().contains(node)).isPresent());
   }
 
   /**

@@ -166,16 +166,15 @@ public final class QuiescentReplicas {
     if (ticks % TICKS_PER_HEARTBEAT == 0) {
       links.pulseForProbes();
     }
-    neighbours.forEach(
-        (node, neighbour) -> {
-          if (neighbour.followed > 0 && ticks % TICKS_PER_HEARTBEAT == 0) {
-            links.pulse(node);
-          }
-          if (++neighbour.ticksSilent > ticksOfSilence) {
-            // SAFETY silence-wakes: a quiescent group cannot detect a dead leader by itself
-            neighbour.wake(GroupRunner::leaderSilent);
-          }
-        });
+    neighbours.forEach((node, neighbour) -> {
+      if (neighbour.followed > 0 && ticks % TICKS_PER_HEARTBEAT == 0) {
+        links.pulse(node);
+      }
+      if (++neighbour.ticksSilent > ticksOfSilence) {
+        // SAFETY silence-wakes: a quiescent group cannot detect a dead leader by itself
+        neighbour.wake(GroupRunner::leaderSilent);
+      }
+    });
   }
 
   /** Entries are never removed; the number of nodes bounds them. */

@@ -193,12 +193,11 @@ final class GroupHandle<R> implements RaftGroup<R> {
   @Override
   public void checkpoint(Runnable then) {
     if (!isClosed) {
-      checkpoints.whenIdle(
-          () -> {
-            checkpoints.start();
-            checkpoints.whenIdle(then);
-            wake.run(); // Retries need ticks, which a quiescent replica does not get.
-          });
+      checkpoints.whenIdle(() -> {
+        checkpoints.start();
+        checkpoints.whenIdle(then);
+        wake.run(); // Retries need ticks, which a quiescent replica does not get.
+      });
     }
   }
 

@@ -77,10 +77,9 @@ public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRe
       Optional<LogPosition> ofCheckpoint, LogPosition checkpoint, RecoveredGroup log) {
     Optional<LogPosition> lasting = ofCheckpoint.filter(upTo -> !holds(upTo, checkpoint, log));
     return Stream.concat(lasting.stream(), log.lost().stream())
-        .reduce(
-            (one, other) ->
-                new LogPosition(
-                    Math.max(one.term(), other.term()), Math.max(one.index(), other.index())));
+        .reduce((one, other) ->
+            new LogPosition(
+                Math.max(one.term(), other.term()), Math.max(one.index(), other.index())));
   }
 
   /**

@@ -173,12 +173,11 @@ public final class GroupRunner<R>
    * {@code then} receives a failure of either, unless the replica is closed first.
    */
   public void freeSpace(StateMachine.Thrift thrift, Consumer<Optional<DiskException>> then) {
-    handle.checkpoint(
-        () -> {
-          if (!isClosed()) {
-            checkpoints.freeSpace(thrift, then);
-          }
-        });
+    handle.checkpoint(() -> {
+      if (!isClosed()) {
+        checkpoints.freeSpace(thrift, then);
+      }
+    });
   }
 
   /** Whether its last checkpoint has failed, and also the retry. */

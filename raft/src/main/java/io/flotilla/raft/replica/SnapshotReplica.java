@@ -82,17 +82,16 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
   @Override
   public void beforeInstall(SnapshotHeader header, Runnable commit, Runnable overtaken) {
     applier.hold();
-    checkpoints.whenIdle(
-        () -> {
-          // Replication may have passed the snapshot while its last bytes were staged.
-          if (header.position().index() > applier.applied().index()) {
-            commit.run();
-          } else {
-            applier.resume();
-            owner.wake();
-            overtaken.run();
-          }
-        });
+    checkpoints.whenIdle(() -> {
+      // Replication may have passed the snapshot while its last bytes were staged.
+      if (header.position().index() > applier.applied().index()) {
+        commit.run();
+      } else {
+        applier.resume();
+        owner.wake();
+        overtaken.run();
+      }
+    });
   }
 
   @Override

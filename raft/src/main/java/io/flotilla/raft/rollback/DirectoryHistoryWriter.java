@@ -74,15 +74,14 @@ public final class DirectoryHistoryWriter {
   private void write(boolean sync, Runnable then) {
     isChanged = false;
     HistoryRecord record = history.toRecord();
-    fileLoop.execute(
-        () -> {
-          try {
-            file.write(record, sync);
-          } catch (DiskException failure) {
-            meter.count("flotilla_raft_history_failures_total", 1);
-            loop.execute(this::changed);
-          }
-          loop.execute(then);
-        });
+    fileLoop.execute(() -> {
+      try {
+        file.write(record, sync);
+      } catch (DiskException failure) {
+        meter.count("flotilla_raft_history_failures_total", 1);
+        loop.execute(this::changed);
+      }
+      loop.execute(then);
+    });
   }
 }

@@ -150,11 +150,10 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
       files.write(bytes);
       loops
           .loop()
-          .execute(
-              () -> {
-                durable = bytes;
-                done.durable();
-              });
+          .execute(() -> {
+            durable = bytes;
+            done.durable();
+          });
     } catch (DiskException failure) {
       loops.loop().execute(() -> done.failed(failure));
     }

@@ -168,10 +168,9 @@ public final class IncomingSnapshot {
     sink.abort();
     loops
         .loop()
-        .execute(
-            () -> {
-              isOver = true;
-              port.failed(reason);
-            });
+        .execute(() -> {
+          isOver = true;
+          port.failed(reason);
+        });
   }
 }

@@ -95,11 +95,10 @@ public final class PeerLinks {
         new Wire.Listener() {
           @Override
           public void onFrame(ByteString frame, Runnable taken) {
-            loop.execute(
-                () -> {
-                  open(frame, receiver);
-                  taken.run();
-                });
+            loop.execute(() -> {
+              open(frame, receiver);
+              taken.run();
+            });
           }
 
           @Override

@@ -74,11 +74,10 @@ public final class PeerNotes implements Notes {
   public void hurry() {
     if (!isHurrying && !byNode.isEmpty()) {
       isHurrying = true;
-      loop.execute(
-          () -> {
-            isHurrying = false;
-            sendNow(List.copyOf(byNode.keySet()));
-          });
+      loop.execute(() -> {
+        isHurrying = false;
+        sendNow(List.copyOf(byNode.keySet()));
+      });
     }
   }
 

@@ -270,14 +270,13 @@ final class LogTail {
     unfinished.add(() -> next.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 2, place(next))));
     unfinished.add(next::sync);
     unfinished.add(() -> files.publish(next));
-    unfinished.add(
-        () -> {
-          full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));
-          uninitialized = Optional.empty();
-          segments.addLast(next);
-          lastBatch += 2;
-          sync(full);
-        });
+    unfinished.add(() -> {
+      full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));
+      uninitialized = Optional.empty();
+      segments.addLast(next);
+      lastBatch += 2;
+      sync(full);
+    });
     finish();
   }
 

@@ -138,11 +138,10 @@ public final class Wal {
    * Like an empty {@link #append}, but it always writes and syncs, so it shows the disk's speed.
    */
   public void probe(EventLoop replyTo, Runnable onDurable) {
-    logLoop.execute(
-        () -> {
-          isSyncWanted = true;
-          enqueue(List.of(), replyTo, onDurable);
-        });
+    logLoop.execute(() -> {
+      isSyncWanted = true;
+      enqueue(List.of(), replyTo, onDurable);
+    });
   }
 
   /**
@@ -197,11 +196,10 @@ public final class Wal {
   }
 
   private void afterAppends(Reader whose, Runnable read) {
-    logLoop.execute(
-        () -> {
-          reads.put(whose, read);
-          serveReads();
-        });
+    logLoop.execute(() -> {
+      reads.put(whose, read);
+      serveReads();
+    });
   }
 
   /**
@@ -210,14 +208,13 @@ public final class Wal {
    * restart. Any loop.
    */
   public void keepAfter(GroupId group, long last) {
-    logLoop.execute(
-        () -> {
-          if (!latched) {
-            index.find(group).ifPresent(known -> known.keepAfter(last));
-            tail.unpinned();
-            queueFlush();
-          }
-        });
+    logLoop.execute(() -> {
+      if (!latched) {
+        index.find(group).ifPresent(known -> known.keepAfter(last));
+        tail.unpinned();
+        queueFlush();
+      }
+    });
   }
 
   /**
@@ -225,13 +222,12 @@ public final class Wal {
    * first, until the log is trimmed or the disk is full. Any loop.
    */
   public void keepCovered(boolean isWanted) {
-    logLoop.execute(
-        () -> {
-          if (!latched) {
-            tail.keepCovered(isWanted);
-            queueFlush();
-          }
-        });
+    logLoop.execute(() -> {
+      if (!latched) {
+        tail.keepCovered(isWanted);
+        queueFlush();
+      }
+    });
   }
 
   /**
@@ -242,14 +238,13 @@ public final class Wal {
    */
   public void trim(boolean isUrgent, EventLoop replyTo, Consumer<Optional<DiskException>> then) {
     Consumer<Optional<DiskException>> reply = result -> replyTo.execute(() -> then.accept(result));
-    logLoop.execute(
-        () -> {
-          if (isFull) {
-            reply.accept(Optional.of(new DiskException.Full("the log waits for space")));
-          } else if (!latched && trim.request(isUrgent, reply)) {
-            queueFlush();
-          }
-        });
+    logLoop.execute(() -> {
+      if (isFull) {
+        reply.accept(Optional.of(new DiskException.Full("the log waits for space")));
+      } else if (!latched && trim.request(isUrgent, reply)) {
+        queueFlush();
+      }
+    });
   }
 
   /**

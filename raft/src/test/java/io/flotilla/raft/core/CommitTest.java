@@ -41,12 +41,11 @@ class CommitTest {
     cluster.node(4).restartWith(new HardState(3, 5, 1), shared);
     cluster.node(5).restartWith(new HardState(3, 5, 1), withThree);
     // (c): S1 leads again and replicates its entry of term 2 to S3, but not its no-op.
-    cluster.block(
-        (from, out) ->
-            out.to() == 5
-                || from == 5
-                || (out.message() instanceof AppendEntries append
-                    && append.entries().stream().anyMatch(entry -> entry.term() > 3)));
+    cluster.block((from, out) ->
+        out.to() == 5
+            || from == 5
+            || (out.message() instanceof AppendEntries append
+                && append.entries().stream().anyMatch(entry -> entry.term() > 3)));
     CoreNode first = cluster.electLeader(1);
     LogPosition ofTermTwo = new LogPosition(2, 2);
     long term = first.core().status().term();

@@ -146,9 +146,8 @@ final class CoreCluster {
 
   /** Only nodes on the same side can communicate; unlisted nodes are isolated. */
   void partition(List<List<Integer>> sides) {
-    block(
-        (from, out) ->
-            sides.stream().noneMatch(side -> side.contains(from) && side.contains(out.to())));
+    block((from, out) ->
+        sides.stream().noneMatch(side -> side.contains(from) && side.contains(out.to())));
   }
 
   void isolate(int... ids) {
@@ -226,11 +225,10 @@ final class CoreCluster {
     LogPosition last = leader.core().status().last();
     return leader.core().status().membership().all().stream()
         .map(this::node)
-        .allMatch(
-            member ->
-                member.up()
-                    && member.core().status().last().equals(last)
-                    && member.applied().equals(last));
+        .allMatch(member ->
+            member.up()
+                && member.core().status().last().equals(last)
+                && member.applied().equals(last));
   }
 
   void send(int from, Outbound out) {

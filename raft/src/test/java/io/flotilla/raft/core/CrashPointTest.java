@@ -33,14 +33,13 @@ class CrashPointTest {
     CoreCluster cluster = new CoreCluster(NODES, 17);
     cluster.slowDisks(3);
     CoreNode victim = cluster.node(node);
-    cluster.afterEachEvent(
-        () -> {
-          if (cluster.eventsRun() == cut) {
-            victim.crash(writesKept);
-          } else if (cluster.eventsRun() == cut + 60) {
-            victim.restart();
-          }
-        });
+    cluster.afterEachEvent(() -> {
+      if (cluster.eventsRun() == cut) {
+        victim.crash(writesKept);
+      } else if (cluster.eventsRun() == cut + 60) {
+        victim.restart();
+      }
+    });
     CoreNode leader = cluster.electLeader();
     for (int i = 0; i < 6; i++) {
       if (leader.leads()) {

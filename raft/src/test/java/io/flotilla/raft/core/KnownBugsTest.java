@@ -47,13 +47,12 @@ final class KnownBugsTest {
     int slow = leader.id() % 5 + 1;
     boolean[] loseHeartbeats = new boolean[1];
     int[] asked = new int[1];
-    cluster.block(
-        (from, out) -> {
-          asked[0] += from == slow && out.message() instanceof PreVote ? 1 : 0;
-          return out.to() == slow
-              && (out.message() instanceof AppendEntries
-                  || (loseHeartbeats[0] && out.message() instanceof Heartbeat));
-        });
+    cluster.block((from, out) -> {
+      asked[0] += from == slow && out.message() instanceof PreVote ? 1 : 0;
+      return out.to() == slow
+          && (out.message() instanceof AppendEntries
+              || (loseHeartbeats[0] && out.message() instanceof Heartbeat));
+    });
     for (int at = 0; at < 300; at++) {
       loseHeartbeats[0] = at % 10 < 7;
       leader.propose("c" + at);
@@ -92,12 +91,11 @@ final class KnownBugsTest {
     assertThat(cluster.runUntil(5_000, cluster::converged)).isTrue();
     cluster.runMillis(500);
     assertThat(cluster.leader().orElseThrow().core().probe().peers())
-        .allSatisfy(
-            peer -> {
-              assertThat(peer.inflightMessages()).isZero();
-              assertThat(peer.inflightBytes()).isZero();
-              assertThat(peer.state()).isEqualTo(GroupProbe.PeerState.REPLICATE);
-            });
+        .allSatisfy(peer -> {
+          assertThat(peer.inflightMessages()).isZero();
+          assertThat(peer.inflightBytes()).isZero();
+          assertThat(peer.state()).isEqualTo(GroupProbe.PeerState.REPLICATE);
+        });
   }
 
   @Test // a follower that has stopped costs its leader neither memory nor log

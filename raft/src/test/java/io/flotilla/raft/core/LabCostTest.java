@@ -67,11 +67,10 @@ final class LabCostTest {
 
   private CoreCluster counting(long seed) {
     CoreCluster cluster = new CoreCluster(SERVERS, seed);
-    cluster.block(
-        (from, out) -> {
-          count(out.message());
-          return false;
-        });
+    cluster.block((from, out) -> {
+      count(out.message());
+      return false;
+    });
     return cluster;
   }
 

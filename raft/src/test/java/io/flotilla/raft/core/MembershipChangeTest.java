@@ -220,11 +220,10 @@ class MembershipChangeTest {
     cluster.runMillis(200);
     assertThat(leader.changes()).containsExactly(new ChangeResult.Done(alone));
     boolean[] campaigned = new boolean[1];
-    cluster.block(
-        (from, out) -> {
-          campaigned[0] |= out.message() instanceof PreVote || out.message() instanceof RequestVote;
-          return false;
-        });
+    cluster.block((from, out) -> {
+      campaigned[0] |= out.message() instanceof PreVote || out.message() instanceof RequestVote;
+      return false;
+    });
 
     cluster.runMillis(5_000);
 

@@ -232,20 +232,19 @@ final class PaperElectionTest {
   @Test // 5.6: one lost heartbeat must not cause an election
   void electionTimeoutBelowThreeHeartbeatsIsRefused() {
     CoreConfig usual = CoreConfig.from(RaftConfig.FAST);
-    assertThatThrownBy(
-            () ->
-                new CoreConfig(
-                    usual.heartbeatNanos(),
-                    3 * usual.heartbeatNanos() - 1,
-                    usual.electionMaxNanos(),
-                    usual.maxEntriesPerMessage(),
-                    usual.maxBytesPerMessage(),
-                    usual.maxInflightMessages(),
-                    usual.maxInflightBytes(),
-                    usual.maxUnappliedBytes(),
-                    usual.maxCommittedBytes(),
-                    usual.tailBytes(),
-                    false))
+    assertThatThrownBy(() ->
+            new CoreConfig(
+                usual.heartbeatNanos(),
+                3 * usual.heartbeatNanos() - 1,
+                usual.electionMaxNanos(),
+                usual.maxEntriesPerMessage(),
+                usual.maxBytesPerMessage(),
+                usual.maxInflightMessages(),
+                usual.maxInflightBytes(),
+                usual.maxUnappliedBytes(),
+                usual.maxCommittedBytes(),
+                usual.tailBytes(),
+                false))
         .hasMessageContaining("3 heartbeats");
   }
 

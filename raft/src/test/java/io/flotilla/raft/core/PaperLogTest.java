@@ -142,9 +142,8 @@ final class PaperLogTest {
     CoreCluster cluster = new CoreCluster(5, 77);
     CoreNode leader = cluster.electLeader();
     cluster.runUntil(1_000, cluster::converged);
-    cluster.block(
-        (from, out) ->
-            from == leader.id() && (subset & (1 << ((out.to() - from + 5) % 5 - 1))) == 0);
+    cluster.block((from, out) ->
+        from == leader.id() && (subset & (1 << ((out.to() - from + 5) % 5 - 1))) == 0);
     leader.propose("x");
     cluster.runMillis(20);
     boolean wasCommitted = leader.core().status().commitIndex() == 2;

@@ -395,13 +395,12 @@ class ReplicationTest {
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(500);
     List<Entry> carried = new ArrayList<>();
-    cluster.block(
-        (from, out) -> {
-          if (out.message() instanceof AppendEntries append) {
-            carried.addAll(append.entries());
-          }
-          return false;
-        });
+    cluster.block((from, out) -> {
+      if (out.message() instanceof AppendEntries append) {
+        carried.addAll(append.entries());
+      }
+      return false;
+    });
 
     for (int i = 0; i < 50; i++) {
       leader.propose("c" + i);

@@ -30,18 +30,16 @@ class VoteCrashTest {
     cluster.unreliable(0.05, 0.2, 60);
     SplittableRandom random = new SplittableRandom(~seed);
     TreeSet<Integer> voted = new TreeSet<>();
-    cluster.block(
-        (from, out) -> {
-          if (out.message() instanceof VoteReply reply && reply.granted() && random.nextBoolean()) {
-            voted.add(from);
-          }
-          return false;
-        });
-    cluster.afterEachEvent(
-        () -> {
-          voted.forEach(id -> cluster.node(id).crash(0));
-          voted.clear();
-        });
+    cluster.block((from, out) -> {
+      if (out.message() instanceof VoteReply reply && reply.granted() && random.nextBoolean()) {
+        voted.add(from);
+      }
+      return false;
+    });
+    cluster.afterEachEvent(() -> {
+      voted.forEach(id -> cluster.node(id).crash(0));
+      voted.clear();
+    });
     for (int step = 0; step < STEPS; step++) {
       cluster.runMillis(2);
       for (CoreNode node : cluster.nodes()) {

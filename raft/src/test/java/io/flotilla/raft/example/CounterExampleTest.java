@@ -80,11 +80,10 @@ final class CounterExampleTest {
         () ->
             counters
                 .get(node)
-                .read(
-                    result -> {
-                      assertThat(result).isInstanceOf(ReadResult.Ready.class);
-                      sums.add(counters.get(node).sum());
-                    }));
+                .read(result -> {
+                  assertThat(result).isInstanceOf(ReadResult.Ready.class);
+                  sums.add(counters.get(node).sum());
+                }));
     assertThat(simulation.runUntil(() -> !sums.isEmpty(), SECOND)).isTrue();
     return sums.get(0);
   }

@@ -23,11 +23,10 @@ class ClosingReplicasTest {
     simulation.runUntil(() -> node.isStarted() && second.group.status().isLeader(), SECOND);
     node.process()
         .loop("main")
-        .execute(
-            () -> {
-              first.group.propose(ByteString.EMPTY, result -> node.host().close(second.group.id()));
-              second.group.propose(ByteString.EMPTY, result -> {});
-            });
+        .execute(() -> {
+          first.group.propose(ByteString.EMPTY, result -> node.host().close(second.group.id()));
+          second.group.propose(ByteString.EMPTY, result -> {});
+        });
     simulation.runFor(SECOND);
     assertThat(second.isClosed).isTrue();
   }

@@ -198,19 +198,18 @@ final class DamagedLogTest {
     for (LedgerGroup ledger : ledgers) {
       cluster
           .leader(ledger)
-          .ifPresent(
-              leader -> {
-                ByteString command = ByteString.copyFromUtf8("command " + ++proposals);
-                cluster
-                    .replica(leader.id(), ledger)
-                    .propose(
-                        command,
-                        result -> {
-                          if (result instanceof ProposeResult.Applied<Long> done) {
-                            ledger.acknowledged(done.position(), command);
-                          }
-                        });
-              });
+          .ifPresent(leader -> {
+            ByteString command = ByteString.copyFromUtf8("command " + ++proposals);
+            cluster
+                .replica(leader.id(), ledger)
+                .propose(
+                    command,
+                    result -> {
+                      if (result instanceof ProposeResult.Applied<Long> done) {
+                        ledger.acknowledged(done.position(), command);
+                      }
+                    });
+          });
     }
   }
 

@@ -229,11 +229,10 @@ class RaftClusterTest {
   private void restartAll() {
     cluster.nodes().stream()
         .filter(SimRaftNode::isLatched)
-        .forEach(
-            node -> {
-              LATCHED.incrementAndGet();
-              node.crash(random.nextBoolean());
-            });
+        .forEach(node -> {
+          LATCHED.incrementAndGet();
+          node.crash(random.nextBoolean());
+        });
     cluster.nodes().stream()
         .filter(node -> !node.process().isAlive())
         .forEach(SimRaftNode::restart);
@@ -319,10 +318,9 @@ class RaftClusterTest {
   /** The members according to the leader; empty without a leader. */
   private Stream<SimRaftNode> membersOf(LedgerGroup ledger) {
     return cluster.leader(ledger).stream()
-        .flatMap(
-            leader ->
-                cluster.replica(leader.id(), ledger).status().membership().all().stream()
-                    .map(cluster::node));
+        .flatMap(leader ->
+            cluster.replica(leader.id(), ledger).status().membership().all().stream()
+                .map(cluster::node));
   }
 
   /** After the faults, a change that adds all nodes must succeed. */
@@ -336,14 +334,13 @@ class RaftClusterTest {
                 onLeaders(ledger, group -> group.changeMembers(everybody, result -> {}));
               }
               return cluster.nodes().stream()
-                  .allMatch(
-                      node ->
-                          node.isStarted()
-                              && cluster
-                                  .replica(node.id(), ledger)
-                                  .status()
-                                  .membership()
-                                  .equals(everybody));
+                  .allMatch(node ->
+                      node.isStarted()
+                          && cluster
+                              .replica(node.id(), ledger)
+                              .status()
+                              .membership()
+                              .equals(everybody));
             },
             60 * SECOND);
     assertThat(done).as("all nodes join group %s", ledger.id()).isTrue();

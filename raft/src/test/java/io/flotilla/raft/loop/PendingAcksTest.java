@@ -108,13 +108,12 @@ final class PendingAcksTest {
   /** Returns the time of the first vote request; peer 3 sends a higher term at the given time. */
   private long candidacy(long laterTermNanos) {
     AtomicLong asksAt = new AtomicLong();
-    node.tap(
-        message -> {
-          if (message instanceof RequestVote) {
-            assertThat(message.term()).isEqualTo(term());
-            asksAt.compareAndSet(0, simulation.now());
-          }
-        });
+    node.tap(message -> {
+      if (message instanceof RequestVote) {
+        assertThat(message.term()).isEqualTo(term());
+        asksAt.compareAndSet(0, simulation.now());
+      }
+    });
     SimBootstrap.initialize(simulation, List.of(node));
     simulation.runUntil(() -> heard.stream().anyMatch(PreVote.class::isInstance), 5_000 * MILLI);
     say(2, new PreVoteReply(term(), term() + 1, true));
@@ -140,13 +139,12 @@ final class PendingAcksTest {
   /** Returns the time of the reply to a chunk; peer 3 sends a higher term at the given time. */
   private long stage(long laterTermNanos) {
     AtomicLong answersAt = new AtomicLong();
-    node.tap(
-        message -> {
-          if (message instanceof SnapshotReply) {
-            assertThat(message.term()).isEqualTo(term());
-            answersAt.compareAndSet(0, simulation.now());
-          }
-        });
+    node.tap(message -> {
+      if (message instanceof SnapshotReply) {
+        assertThat(message.term()).isEqualTo(term());
+        answersAt.compareAndSet(0, simulation.now());
+      }
+    });
     SimBootstrap.initialize(simulation, List.of(node));
     ByteString half = ByteString.copyFrom(new byte[1_000]);
     CRC32C crc = new CRC32C();

@@ -77,19 +77,17 @@ class QuiescentGroupsTest {
     SimRaftNode node = cluster.leader(ledger).orElseThrow();
     TreeMap<GroupId, GroupStatus> before = leaders();
     cluster.onLoop(node, () -> node.host().close(ledger.id()));
-    await(
-        () ->
-            survivorsOf(node)
-                .anyMatch(other -> cluster.replica(other.id(), ledger).status().isLeader()));
+    await(() ->
+        survivorsOf(node)
+            .anyMatch(other -> cluster.replica(other.id(), ledger).status().isLeader()));
     simulation.runFor(2 * SECOND);
     TreeMap<GroupId, GroupStatus> after = leaders();
     cluster.ledgers().stream()
         .skip(1)
-        .forEach(
-            other ->
-                assertThat(after.get(other.id()))
-                    .as("surviving leaders stay")
-                    .isEqualTo(before.get(other.id())));
+        .forEach(other ->
+            assertThat(after.get(other.id()))
+                .as("surviving leaders stay")
+                .isEqualTo(before.get(other.id())));
   }
 
   @Test
@@ -132,10 +130,9 @@ class QuiescentGroupsTest {
     simulation.runFor(2 * SECOND);
     assertThat(cluster.leads(leader, ledger)).isTrue();
     follower.restart();
-    await(
-        () ->
-            follower.isStarted()
-                && cluster.replica(follower.id(), ledger).status().leader() == leader.id());
+    await(() ->
+        follower.isStarted()
+            && cluster.replica(follower.id(), ledger).status().leader() == leader.id());
     await(this::allQuiescent);
   }
 

@@ -65,11 +65,10 @@ final class DistantReaderTest {
     long acknowledged = ledger.acknowledged();
     cluster
         .replica(node.id(), ledger)
-        .readAnywhere(
-            result -> {
-              if (result instanceof ReadResult.Ready ready) {
-                missedWrites.add(Math.max(0, acknowledged - ready.applied().index()));
-              }
-            });
+        .readAnywhere(result -> {
+          if (result instanceof ReadResult.Ready ready) {
+            missedWrites.add(Math.max(0, acknowledged - ready.applied().index()));
+          }
+        });
   }
 }

@@ -116,15 +116,14 @@ final class LogBudgetTest {
   private void propose(LedgerGroup ledger) {
     cluster
         .leader(ledger)
-        .ifPresent(
-            leader ->
-                cluster
-                    .replica(leader.id(), ledger)
-                    .propose(
-                        ByteString.copyFrom(new byte[VALUE_BYTES]),
-                        result -> {
-                          done += result instanceof ProposeResult.Applied ? 1 : 0;
-                          busy += result instanceof ProposeResult.Busy ? 1 : 0;
-                        }));
+        .ifPresent(leader ->
+            cluster
+                .replica(leader.id(), ledger)
+                .propose(
+                    ByteString.copyFrom(new byte[VALUE_BYTES]),
+                    result -> {
+                      done += result instanceof ProposeResult.Applied ? 1 : 0;
+                      busy += result instanceof ProposeResult.Busy ? 1 : 0;
+                    }));
   }
 }

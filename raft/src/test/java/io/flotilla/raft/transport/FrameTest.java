@@ -43,11 +43,10 @@ class FrameTest {
     ByteString whole = bytes(items);
     for (int length = 0; length < whole.size(); length++) {
       Optional<Frame> cut = Frame.parse(whole.substring(0, length));
-      cut.ifPresent(
-          frame ->
-              assertThat(frame.items())
-                  .isEqualTo(items.subList(0, frame.items().size()))
-                  .hasSizeLessThan(items.size()));
+      cut.ifPresent(frame ->
+          assertThat(frame.items())
+              .isEqualTo(items.subList(0, frame.items().size()))
+              .hasSizeLessThan(items.size()));
     }
   }
 

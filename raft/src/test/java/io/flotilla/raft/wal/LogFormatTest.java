@@ -96,12 +96,11 @@ class LogFormatTest {
   private static byte[] bytes(String text) {
     byte[] bytes = new byte[BYTES];
     text.lines()
-        .forEach(
-            line -> {
-              int at = HexFormat.fromHexDigits(line, 0, 4);
-              byte[] part = HexFormat.of().parseHex(line.substring(6));
-              System.arraycopy(part, 0, bytes, at, part.length);
-            });
+        .forEach(line -> {
+          int at = HexFormat.fromHexDigits(line, 0, 4);
+          byte[] part = HexFormat.of().parseHex(line.substring(6));
+          System.arraycopy(part, 0, bytes, at, part.length);
+        });
     return bytes;
   }
 

@@ -57,12 +57,11 @@ class WalLifeTest {
       life.store.open();
       life.writeColdGroups();
       int[] percentFull = {0};
-      life.store.sim.afterEveryEvent(
-          () ->
-              disk.capacity(
-                  random.nextInt(100) < percentFull[0]
-                      ? disk.used() + random.nextInt(10_000)
-                      : 1 << 30));
+      life.store.sim.afterEveryEvent(() ->
+          disk.capacity(
+              random.nextInt(100) < percentFull[0]
+                  ? disk.used() + random.nextInt(10_000)
+                  : 1 << 30));
       for (int round = 0; round < 6; round++) {
         percentFull[0] = 60;
         life.live(60);

@@ -40,17 +40,15 @@ class WalOnFilesTest {
     CompletableFuture<Throwable> fatal = new CompletableFuture<>();
     try (ThreadEventLoop logLoop = new ThreadEventLoop("log", fatal::complete)) {
       CompletableFuture<WalRecovery.Result> opened = new CompletableFuture<>();
-      logLoop.execute(
-          () -> {
-            WalLocation home = new WalLocation(disk, "wal", WalStore.STORE, List::of);
-            try {
-              Wal.create(home, WalConfig.SMALL);
-              opened.complete(
-                  Wal.open(home, WalConfig.SMALL, logLoop, Meter.NONE, fatal::complete));
-            } catch (Exception failure) {
-              opened.completeExceptionally(failure);
-            }
-          });
+      logLoop.execute(() -> {
+        WalLocation home = new WalLocation(disk, "wal", WalStore.STORE, List::of);
+        try {
+          Wal.create(home, WalConfig.SMALL);
+          opened.complete(Wal.open(home, WalConfig.SMALL, logLoop, Meter.NONE, fatal::complete));
+        } catch (Exception failure) {
+          opened.completeExceptionally(failure);
+        }
+      });
       WalRecovery.Result result = opened.get(30, TimeUnit.SECONDS);
       Wal wal = result.wal();
       if (count > 0) {

@@ -62,19 +62,18 @@ final class WalStore {
     opened = Optional.empty();
     refused = Optional.empty();
     start();
-    logLoop.execute(
-        () -> {
-          WalLocation home = new WalLocation(disk(), DIRECTORY, store, () -> roster);
-          try {
-            if (!isCreated) {
-              Wal.create(home, config);
-              isCreated = true;
-            }
-            opened = Optional.of(Wal.open(home, config, logLoop, meter, broken::add));
-          } catch (DiskException | WalDamage failure) {
-            refused = Optional.of(failure);
-          }
-        });
+    logLoop.execute(() -> {
+      WalLocation home = new WalLocation(disk(), DIRECTORY, store, () -> roster);
+      try {
+        if (!isCreated) {
+          Wal.create(home, config);
+          isCreated = true;
+        }
+        opened = Optional.of(Wal.open(home, config, logLoop, meter, broken::add));
+      } catch (DiskException | WalDamage failure) {
+        refused = Optional.of(failure);
+      }
+    });
     settle();
     return node.isAlive();
   }

@@ -78,14 +78,13 @@ class WalTest {
     store.append(entries(G1, 1, 1, 1, 10));
     long before = batches();
     int[] durable = new int[1];
-    store.onLoop(
-        () -> {
-          for (int i = 0; i < 20; i++) {
-            GroupId group = new GroupId(10 + i, 1);
-            List<WalRecord> records = List.of(entries(group, 1, 1, 1, 10));
-            store.wal().append(records, store.loop(), () -> durable[0]++);
-          }
-        });
+    store.onLoop(() -> {
+      for (int i = 0; i < 20; i++) {
+        GroupId group = new GroupId(10 + i, 1);
+        List<WalRecord> records = List.of(entries(group, 1, 1, 1, 10));
+        store.wal().append(records, store.loop(), () -> durable[0]++);
+      }
+    });
     store.settle();
     assertThat(durable[0]).isEqualTo(20);
     assertThat(batches() - before).isEqualTo(1);
@@ -157,11 +156,10 @@ class WalTest {
   void readsSeeEveryAppendMadeBefore() {
     store.open();
     List<Entry> read = new ArrayList<>();
-    store.onLoop(
-        () -> {
-          store.wal().append(List.of(entries(G1, 1, 1, 4, 10)), store.loop(), () -> {});
-          store.wal().read(G1, new FetchRequest(2, 2, 4, 1 << 20), store.loop(), read::addAll);
-        });
+    store.onLoop(() -> {
+      store.wal().append(List.of(entries(G1, 1, 1, 4, 10)), store.loop(), () -> {});
+      store.wal().read(G1, new FetchRequest(2, 2, 4, 1 << 20), store.loop(), read::addAll);
+    });
     store.settle();
     assertThat(read).isEqualTo(entries(G1, 1, 2, 2, 10).entries());
   }

@@ -93,10 +93,9 @@ public final class MethodRights {
     ServiceDescriptor kv = KvOuterClass.getDescriptor().findServiceByName("Kv");
     for (MethodDescriptor method : kv.getMethods()) {
       Operation.getDescriptor().getFields().stream()
-          .filter(
-              field ->
-                  field.getContainingOneof() != null
-                      && field.getMessageType().equals(method.getInputType()))
+          .filter(field ->
+              field.getContainingOneof() != null
+                  && field.getMessageType().equals(method.getInputType()))
           .forEach(field -> rules.put(kv.getFullName() + "/" + method.getName(), operation(field)));
     }
   }

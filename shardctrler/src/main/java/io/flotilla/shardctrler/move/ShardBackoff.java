@@ -26,12 +26,11 @@ final class ShardBackoff {
 
   SortedSet<Integer> now(long nowNanos) {
     TreeSet<Integer> shards = new TreeSet<>();
-    rests.forEach(
-        (shard, rest) -> {
-          if (rest.untilNanos() - nowNanos > 0) {
-            shards.add(shard);
-          }
-        });
+    rests.forEach((shard, rest) -> {
+      if (rest.untilNanos() - nowNanos > 0) {
+        shards.add(shard);
+      }
+    });
     return shards;
   }
 }

@@ -68,12 +68,11 @@ final class FactsBuilder {
     reports.replicas().values().stream()
         .flatMap(node -> node.getLoadsList().stream())
         .filter(load -> load.getShard() >= 0 && load.getShard() < state.map().shardCount())
-        .forEach(
-            load -> {
-              operations.merge(
-                  state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum);
-              shardBytes.merge(load.getShard(), load.getBytes(), Math::max);
-            });
+        .forEach(load -> {
+          operations.merge(
+              state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum);
+          shardBytes.merge(load.getShard(), load.getBytes(), Math::max);
+        });
     this.sizes = new Sizes(config.groupBytes(), shardBytes);
     state.group(Seats.GID).ifPresent(members::add);
     members.addAll(state.map().groups().values());
@@ -90,11 +89,8 @@ final class FactsBuilder {
     TreeMap<Integer, NodeFacts> nodes = new TreeMap<>();
     state.nodes().forEach((id, address) -> nodes.put(id, node(address)));
     // A first member of the controller may not have registered yet.
-    members.forEach(
-        group ->
-            group
-                .nodes()
-                .forEach(member -> nodes.computeIfAbsent(member.node(), id -> node(member))));
+    members.forEach(group ->
+        group.nodes().forEach(member -> nodes.computeIfAbsent(member.node(), id -> node(member))));
     return new ClusterFacts(
         nodes,
         groups,
@@ -153,10 +149,9 @@ final class FactsBuilder {
     Predicate<Integer> isStalled = id -> fitness.faults(id).contains(Condition.STALLED_LOG);
     Set<Integer> nodes = reports.links().keySet();
     return fitness.faults(node).stream()
-        .anyMatch(
-            fault ->
-                fault != Condition.STALLED_LOG
-                    || 2 * nodes.stream().filter(isStalled).count() < nodes.size());
+        .anyMatch(fault ->
+            fault != Condition.STALLED_LOG
+                || 2 * nodes.stream().filter(isStalled).count() < nodes.size());
   }
 
   private Health health(NodeAddress node) {

@@ -104,13 +104,12 @@ final class NodeObservations {
     track.health = silentNanos > 0 ? Health.SILENT : Health.STARTING;
     inherited
         .failedCopy(node)
-        .ifPresent(
-            timers -> {
-              track.backoffNanos = timers.getBackoffNanos();
-              track.retryNanos = nanos + timers.getRetryInNanos();
-              track.copyRetryNanos = track.retryNanos;
-              track.failure = timers.getFailure();
-            });
+        .ifPresent(timers -> {
+          track.backoffNanos = timers.getBackoffNanos();
+          track.retryNanos = nanos + timers.getRetryInNanos();
+          track.copyRetryNanos = track.retryNanos;
+          track.failure = timers.getFailure();
+        });
     return track;
   }
 
@@ -152,12 +151,11 @@ final class NodeObservations {
   NodeObservations withSilentLost() {
     NodeObservations later = new NodeObservations(replaceAfterNanos, surveyedNanos);
     later.nanos = nanos;
-    tracks.forEach(
-        (node, track) -> {
-          Track lost = new Track(track.address, track.sinceNanos);
-          lost.health = Health.LOST;
-          later.tracks.put(node, track.responds() ? track : lost);
-        });
+    tracks.forEach((node, track) -> {
+      Track lost = new Track(track.address, track.sinceNanos);
+      lost.health = Health.LOST;
+      later.tracks.put(node, track.responds() ? track : lost);
+    });
     return later;
   }
 

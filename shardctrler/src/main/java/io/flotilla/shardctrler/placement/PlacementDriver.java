@@ -178,10 +178,8 @@ public final class PlacementDriver {
     List<PlacementStep> next = Planner.next(facts, plan, node.host().distanceNanos());
     List<PlacementStep> transfers =
         next.stream()
-            .takeWhile(
-                step ->
-                    step.isTransfer()
-                        && leaders.allows(step, WarmUp.gapNanos(facts), loop.nanoTime()))
+            .takeWhile(step ->
+                step.isTransfer() && leaders.allows(step, WarmUp.gapNanos(facts), loop.nanoTime()))
             .toList();
     List<PlacementStep> changes = next.stream().filter(step -> !step.isTransfer()).toList();
     if (!transfers.isEmpty() || !changes.isEmpty()) {
@@ -205,10 +203,8 @@ public final class PlacementDriver {
     nodes.record(state.get(), reports, loop.nanoTime());
     leaders
         .record(groups, state.get()::leaderRank, loop.nanoTime())
-        .forEach(
-            failed ->
-                nodes.backOff(
-                    failed, "did not keep a leadership; unless it was slow then, " + ADVICE));
+        .forEach(failed ->
+            nodes.backOff(failed, "did not keep a leadership; unless it was slow then, " + ADVICE));
     for (Replacement each : state.get().replacements().ended()) {
       if (each.hasFailed() && !ended.contains(each)) {
         nodes.backOffCopies(each.to(), "did not take a replica (" + each.reason() + "); " + ADVICE);

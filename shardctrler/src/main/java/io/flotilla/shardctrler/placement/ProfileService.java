@@ -81,11 +81,10 @@ public final class ProfileService {
     long measured = freeSpace();
     node.seams()
         .loop()
-        .execute(
-            () -> {
-              freeBytes = measured;
-              isMeasuring = false;
-            });
+        .execute(() -> {
+          freeBytes = measured;
+          isMeasuring = false;
+        });
   }
 
   private long freeSpace() {

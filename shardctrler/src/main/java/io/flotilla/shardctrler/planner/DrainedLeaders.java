@@ -28,13 +28,11 @@ final class DrainedLeaders {
           .successors(group)
           .min(Comparator.comparingInt(node -> counts.getOrDefault(node, 0)))
           .filter(to -> !layout.isFull())
-          .ifPresent(
-              to -> {
-                counts.merge(to, 1, Integer::sum);
-                layout.add(
-                    new PlacementStep(
-                        Cause.LEADER_DRAIN, group.gid(), group.leader(), List.of(to)));
-              });
+          .ifPresent(to -> {
+            counts.merge(to, 1, Integer::sum);
+            layout.add(
+                new PlacementStep(Cause.LEADER_DRAIN, group.gid(), group.leader(), List.of(to)));
+          });
     }
     return layout.steps();
   }

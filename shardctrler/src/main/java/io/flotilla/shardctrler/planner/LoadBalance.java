@@ -97,10 +97,9 @@ final class LoadBalance {
   /** Compares rank by rank, because the busiest node may be beyond help while the second is not. */
   private boolean gains(List<Long> before, IntToLongFunction after) {
     return IntStream.range(0, before.size())
-        .anyMatch(
-            rank ->
-                Math.max((double) after.applyAsLong(rank), enough / TOLERANCE)
-                    < (1 - PLAN_GAIN) * before.get(rank));
+        .anyMatch(rank ->
+            Math.max((double) after.applyAsLong(rank), enough / TOLERANCE)
+                < (1 - PLAN_GAIN) * before.get(rank));
   }
 
   private void relieveAll(Cause remedy) {
@@ -226,17 +225,12 @@ final class LoadBalance {
     return layout.groupsOn(from).stream()
         .filter(group -> !group.isManual() && loads.leaderOf(group) != from)
         .filter(group -> isWorthMoving(Cause.REPLICA_LOAD, group, from))
-        .flatMap(
-            group ->
-                targets.stream()
-                    .filter(
-                        to ->
-                            layout.canMove(group, from, to)
-                                && layout.bytes().allows(group, from, to))
-                    .filter(to -> facts.leaderRank(to) == facts.leaderRank(from))
-                    .map(
-                        to ->
-                            new PlacementStep(Cause.REPLICA_LOAD, group.gid(), from, List.of(to))));
+        .flatMap(group ->
+            targets.stream()
+                .filter(
+                    to -> layout.canMove(group, from, to) && layout.bytes().allows(group, from, to))
+                .filter(to -> facts.leaderRank(to) == facts.leaderRank(from))
+                .map(to -> new PlacementStep(Cause.REPLICA_LOAD, group.gid(), from, List.of(to))));
   }
 
   private Stream<Integer> idlest() {

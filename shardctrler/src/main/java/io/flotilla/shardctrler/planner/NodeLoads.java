@@ -60,11 +60,10 @@ final class NodeLoads {
     // No step could relieve a node that only forwards calls, and one that is down does no work.
     nodes
         .keySet()
-        .removeIf(
-            node ->
-                !facts.nodes().containsKey(node)
-                    || !facts.node(node).holdsData()
-                    || !facts.node(node).responds());
+        .removeIf(node ->
+            !facts.nodes().containsKey(node)
+                || !facts.node(node).holdsData()
+                || !facts.node(node).responds());
     long all = nodes.values().stream().mapToLong(Long::longValue).sum();
     this.mean = all / Math.max(1, facts.dataNodes().size());
     this.averageLeader =

@@ -86,9 +86,8 @@ final class Pacing {
   private static boolean hasUnevenCounts(ClusterFacts facts) {
     LongSummaryStatistics counts =
         facts.dataNodes().stream()
-            .mapToLong(
-                node ->
-                    facts.groups().stream().filter(group -> group.nodes().contains(node)).count())
+            .mapToLong(node ->
+                facts.groups().stream().filter(group -> group.nodes().contains(node)).count())
             .summaryStatistics();
     return counts.getCount() > 0 && counts.getMax() - counts.getMin() > 1;
   }

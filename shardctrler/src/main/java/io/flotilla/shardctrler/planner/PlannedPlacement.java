@@ -38,14 +38,13 @@ final class PlannedPlacement {
     this.facts = facts;
     this.bytes = new ByteBalance(facts);
     this.loads =
-        Suppliers.memoize(
-            () ->
-                facts
-                    .load()
-                    .respected()
-                    .map(load -> new NodeLoads(facts, load))
-                    .filter(load -> 2 * load.peak() >= facts.load().busyLoad())
-                    .toList());
+        Suppliers.memoize(() ->
+            facts
+                .load()
+                .respected()
+                .map(load -> new NodeLoads(facts, load))
+                .filter(load -> 2 * load.peak() >= facts.load().busyLoad())
+                .toList());
     for (GroupFacts group : facts.groups()) {
       members.put(group.gid(), new ArrayList<>(group.nodes()));
       group.nodes().forEach(node -> usageOf(node).groups.put(group.gid(), group));

@@ -110,9 +110,8 @@ final class ReplicaBalance {
         .filter(group -> !group.isController() && !group.isManual())
         .filter(group -> isWanted.test(group) && layout.canMove(group, from, to))
         .min(
-            Comparator.<GroupFacts, Boolean>comparing(
-                    group ->
-                        group.change().isPresent() || !group.nodes().equals(layout.nodesOf(group)))
+            Comparator.<GroupFacts, Boolean>comparing(group ->
+                    group.change().isPresent() || !group.nodes().equals(layout.nodesOf(group)))
                 .thenComparing(group -> group.leader() == from));
   }
 

@@ -100,9 +100,8 @@ final class ShardBalance {
     return more == 0
         || (bytesOf(to) + more <= limit
             && layout.nodesOf(to).stream()
-                .allMatch(
-                    node ->
-                        layout.nodesOf(from).contains(node) || layout.bytes().takes(node, weight)));
+                .allMatch(node ->
+                    layout.nodesOf(from).contains(node) || layout.bytes().takes(node, weight)));
   }
 
   private boolean hasRoom(GroupFacts from, GroupFacts to, long size) {

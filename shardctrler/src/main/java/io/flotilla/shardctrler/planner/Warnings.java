@@ -133,9 +133,8 @@ public final class Warnings {
     return facts.nodes().values().stream()
         .filter(node -> node.responds() && !node.isDrained() && node.hasFailedCopy())
         .findFirst()
-        .map(
-            node ->
-                "placement will try node " + node.id() + " again by itself, after a failed step");
+        .map(node ->
+            "placement will try node " + node.id() + " again by itself, after a failed step");
   }
 
   /** Names the space that the largest of these replicas lacks, if only space holds it up. */
@@ -143,13 +142,12 @@ public final class Warnings {
     return groups
         .filter(group -> layout.candidates(group, leaving).findAny().isEmpty())
         .sorted(Comparator.comparingLong(GroupFacts::fileBytes).reversed())
-        .flatMap(
-            group ->
-                layout
-                    .others(group, leaving)
-                    .max(Comparator.comparingLong(layout::freeBytes))
-                    .map(node -> missingSpace(group, node))
-                    .stream())
+        .flatMap(group ->
+            layout
+                .others(group, leaving)
+                .max(Comparator.comparingLong(layout::freeBytes))
+                .map(node -> missingSpace(group, node))
+                .stream())
         .findFirst();
   }
 
@@ -215,11 +213,10 @@ public final class Warnings {
     if (isAutomatic && facts.isHealthy()) {
       PlannedPlacement grown = new PlannedPlacement(facts);
       NewGroups.plan(facts, grown)
-          .ifPresent(
-              node ->
-                  add(
-                      "new group %d waits for disk space on node %d; free some or add a node",
-                      facts.nextGid() + grown.steps().size(), node));
+          .ifPresent(node ->
+              add(
+                  "new group %d waits for disk space on node %d; free some or add a node",
+                  facts.nextGid() + grown.steps().size(), node));
     }
   }
 

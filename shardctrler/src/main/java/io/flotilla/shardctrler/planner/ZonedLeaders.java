@@ -15,11 +15,10 @@ final class ZonedLeaders {
     return group.nodes().contains(group.leader())
         && group.nodes().stream()
             .filter(node -> facts.leaderRank(node) < facts.leaderRank(group.leader()))
-            .anyMatch(
-                node ->
-                    group.live().contains(node)
-                        && !group.lagging().contains(node)
-                        && isWell(facts.node(node)));
+            .anyMatch(node ->
+                group.live().contains(node)
+                    && !group.lagging().contains(node)
+                    && isWell(facts.node(node)));
   }
 
   /** Names the zones without a node, and the groups that cannot be led from the best other one. */
@@ -29,15 +28,14 @@ final class ZonedLeaders {
     facts.leaderZones().names().stream()
         .filter(zones::contains)
         .findFirst()
-        .flatMap(
-            best ->
-                Warnings.aboutGroups(
-                    facts,
-                    group -> !group.isController() && !canBeLedFrom(best, facts, group),
-                    "the leader zone '"
-                        + best
-                        + "' has no healthy replica, so another zone leads; repair its nodes,"
-                        + " or move a replica there with 'ctl replace'"))
+        .flatMap(best ->
+            Warnings.aboutGroups(
+                facts,
+                group -> !group.isController() && !canBeLedFrom(best, facts, group),
+                "the leader zone '"
+                    + best
+                    + "' has no healthy replica, so another zone leads; repair its nodes,"
+                    + " or move a replica there with 'ctl replace'"))
         .ifPresent(lines::add);
     return lines;
   }
@@ -45,9 +43,8 @@ final class ZonedLeaders {
   private static boolean canBeLedFrom(String zone, ClusterFacts facts, GroupFacts group) {
     return group.nodes().stream()
         .map(facts::node)
-        .anyMatch(
-            node ->
-                node.domain().zone().equals(zone) && (isWell(node) || node.id() == group.leader()));
+        .anyMatch(node ->
+            node.domain().zone().equals(zone) && (isWell(node) || node.id() == group.leader()));
   }
 
   private static boolean isWell(NodeFacts node) {

@@ -52,9 +52,8 @@ public final class Rebalancer {
   private static SortedMap<Integer, Integer> quotas(
       List<ShardAssignment> places, SortedMap<Integer, List<Integer>> held) {
     TreeMap<Integer, Integer> pinned = new TreeMap<>();
-    held.forEach(
-        (gid, shards) ->
-            pinned.put(gid, (int) shards.stream().filter(s -> isPinned(places, s)).count()));
+    held.forEach((gid, shards) ->
+        pinned.put(gid, (int) shards.stream().filter(s -> isPinned(places, s)).count()));
     int level = places.size() / held.size();
     while (sumAtLeast(pinned, level) > places.size()) {
       level--;
@@ -106,9 +105,8 @@ public final class Rebalancer {
     PriorityQueue<Deficit> lacking =
         new PriorityQueue<>(
             Comparator.comparingInt(Deficit::shards).reversed().thenComparingInt(Deficit::gid));
-    held.forEach(
-        (gid, shards) ->
-            lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
+    held.forEach((gid, shards) ->
+        lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
     for (int shard : free) {
       Deficit most = lacking.remove();
       Check.that(most.shards() > 0, "no room for shard %d", shard);

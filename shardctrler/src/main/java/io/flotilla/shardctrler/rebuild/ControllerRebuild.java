@@ -69,36 +69,33 @@ public final class ControllerRebuild {
       List<Integer> lost, Consumer<String> progress) {
     NodeSurvey survey = new NodeSurvey(calls);
     return plan(survey)
-        .thenCompose(
-            plan -> {
-              if (plan.isEmpty()) {
-                return CompletableFuture.completedFuture(plan);
-              }
-              if (!new TreeSet<>(lost).equals(new TreeSet<>(plan.get().lostNodes()))) {
-                throw RebuildFailure.refused(
-                    "nodes " + plan.get().lostNodes() + " are missing, but --lost names " + lost);
-              }
-              return rebuild(survey, plan.get().state(), progress).thenApply(Optional::of);
-            });
+        .thenCompose(plan -> {
+          if (plan.isEmpty()) {
+            return CompletableFuture.completedFuture(plan);
+          }
+          if (!new TreeSet<>(lost).equals(new TreeSet<>(plan.get().lostNodes()))) {
+            throw RebuildFailure.refused(
+                "nodes " + plan.get().lostNodes() + " are missing, but --lost names " + lost);
+          }
+          return rebuild(survey, plan.get().state(), progress).thenApply(Optional::of);
+        });
   }
 
   private CompletableFuture<Optional<RebuildPlan>> plan(NodeSurvey survey) {
     return calls
         .pause()
         .thenCompose(onLoop -> survey.discover(endpoints))
-        .thenCompose(
-            found ->
-                found.hasController()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : requireLost(found)
-                        .thenApply(
-                            lost ->
-                                Optional.of(
-                                    RebuildPlan.of(
-                                        found,
-                                        found.incarnation() + 1,
-                                        holders,
-                                        RebuildPlan.orders(found)))));
+        .thenCompose(found ->
+            found.hasController()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : requireLost(found)
+                    .thenApply(lost ->
+                        Optional.of(
+                            RebuildPlan.of(
+                                found,
+                                found.incarnation() + 1,
+                                holders,
+                                RebuildPlan.orders(found)))));
   }
 
   /** A firewall may hide the controller's nodes from this machine, and not from the other nodes. */
@@ -110,34 +107,31 @@ public final class ControllerRebuild {
   private CompletableFuture<Boolean> requireLost(NodeAddress node) {
     return calls
         .isAnswered(node.client(), PublicApi.Controller.MOVES, MovesRequest.getDefaultInstance())
-        .thenApply(
-            isAnswered -> {
-              if (isAnswered) {
-                throw RebuildFailure.refused(
-                    "the controller works, and node "
-                        + node.node()
-                        + " reaches it; only this machine cannot reach its nodes");
-              }
-              return true;
-            });
+        .thenApply(isAnswered -> {
+          if (isAnswered) {
+            throw RebuildFailure.refused(
+                "the controller works, and node "
+                    + node.node()
+                    + " reaches it; only this machine cannot reach its nodes");
+          }
+          return true;
+        });
   }
 
   private CompletableFuture<RebuildPlan> rebuild(
       NodeSurvey survey, RebuiltState planned, Consumer<String> progress) {
     return fence(planned)
-        .thenCompose(
-            fenced -> {
-              progress.accept("the lost controller is fenced");
-              return survey.settle();
-            })
-        .thenCompose(
-            settled -> {
-              progress.accept("all groups are surveyed");
-              GroupMembers seats = planned.seats().members();
-              RebuildPlan plan =
-                  RebuildPlan.of(settled, seats.incarnation(), seats.nodeIds(), planned.orders());
-              return install(plan.state()).thenApply(installed -> plan);
-            })
+        .thenCompose(fenced -> {
+          progress.accept("the lost controller is fenced");
+          return survey.settle();
+        })
+        .thenCompose(settled -> {
+          progress.accept("all groups are surveyed");
+          GroupMembers seats = planned.seats().members();
+          RebuildPlan plan =
+              RebuildPlan.of(settled, seats.incarnation(), seats.nodeIds(), planned.orders());
+          return install(plan.state()).thenApply(installed -> plan);
+        })
         .exceptionally(ControllerRebuild::unfinished);
   }
 

@@ -32,10 +32,9 @@ final class GroupView {
     List<ReplicaReport> replicas =
         nodes.stream()
             .flatMap(node -> node.replicas().stream())
-            .filter(
-                replica ->
-                    replica.getGid() == mapped.gid()
-                        && replica.getIncarnation() == mapped.incarnation())
+            .filter(replica ->
+                replica.getGid() == mapped.gid()
+                    && replica.getIncarnation() == mapped.incarnation())
             .toList();
     Optional<ReplicaReport> leader =
         furthest(replicas.stream().filter(ReplicaReport::getConfirmed).toList());
@@ -127,9 +126,8 @@ final class GroupView {
         .filter(each -> each.node() == node)
         .findFirst()
         .map(each -> new NodeAddress(node, 0, each.client(), ""))
-        .orElseThrow(
-            () ->
-                RebuildFailure.unavailable("node " + node + " of group " + gid() + " is unknown"));
+        .orElseThrow(() ->
+            RebuildFailure.unavailable("node " + node + " of group " + gid() + " is unknown"));
   }
 
   /** Covers every replica number and membership decision that the lost controller can have used. */

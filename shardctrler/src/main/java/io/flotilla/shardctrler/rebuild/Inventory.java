@@ -33,10 +33,9 @@ final class Inventory {
         nodes.stream()
             .flatMap(node -> node.map().stream())
             .max(Comparator.comparingLong(ShardMap::version))
-            .orElseThrow(
-                () ->
-                    RebuildFailure.refused(
-                        "no reachable node has a shard map: add data nodes to --endpoints"));
+            .orElseThrow(() ->
+                RebuildFailure.refused(
+                    "no reachable node has a shard map: add data nodes to --endpoints"));
     map.groups().forEach((gid, members) -> groups.put(gid, new GroupView(members, nodes)));
   }
 

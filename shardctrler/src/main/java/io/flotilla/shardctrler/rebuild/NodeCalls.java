@@ -49,11 +49,10 @@ final class NodeCalls {
     Retry.Time time = Retry.Time.until(deadline(), timeoutNanos / 2);
     return retry
         .ask(new Endpoints(List.of(address)), method, request, time)
-        .thenApply(
-            result ->
-                result
-                    .response()
-                    .orElseThrow(() -> failureOf(address, result.failure().orElseThrow())));
+        .thenApply(result ->
+            result
+                .response()
+                .orElseThrow(() -> failureOf(address, result.failure().orElseThrow())));
   }
 
   /** Whether a call succeeds within a few seconds. */

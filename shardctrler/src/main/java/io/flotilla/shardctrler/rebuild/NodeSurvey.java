@@ -36,14 +36,13 @@ final class NodeSurvey {
   /** Asks {@code endpoints} and every node that an answer names. Once. */
   CompletableFuture<Inventory> discover(List<String> endpoints) {
     return visit(endpoints.stream())
-        .thenCompose(
-            done -> {
-              if (reached.isEmpty()) {
-                throw RebuildFailure.unavailable(
-                    "no node of a cluster responds at " + String.join(",", endpoints));
-              }
-              return collect(false, calls.deadline());
-            });
+        .thenCompose(done -> {
+          if (reached.isEmpty()) {
+            throw RebuildFailure.unavailable(
+                "no node of a cluster responds at " + String.join(",", endpoints));
+          }
+          return collect(false, calls.deadline());
+        });
   }
 
   /** Asks the nodes that were found again; their leaders settle first. */
@@ -60,18 +59,16 @@ final class NodeSurvey {
   private CompletableFuture<Boolean> visit(String address) {
     return calls
         .ask(address, InternalApi.Node.HELLO, HelloRequest.getDefaultInstance())
-        .exceptionally(
-            failure -> {
-              if (failure.getCause() instanceof FlotillaException denied) {
-                throw denied;
-              }
-              return HelloResponse.getDefaultInstance();
-            })
-        .thenCompose(
-            hello ->
-                hello.getCluster().isEmpty()
-                    ? CompletableFuture.completedFuture(true)
-                    : report(address, hello));
+        .exceptionally(failure -> {
+          if (failure.getCause() instanceof FlotillaException denied) {
+            throw denied;
+          }
+          return HelloResponse.getDefaultInstance();
+        })
+        .thenCompose(hello ->
+            hello.getCluster().isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : report(address, hello));
   }
 
   private CompletableFuture<Boolean> report(String address, HelloResponse hello) {
@@ -84,11 +81,10 @@ final class NodeSurvey {
               + "; upgrade it first");
     }
     return seatAt(address)
-        .thenCompose(
-            report -> {
-              add(report);
-              return visit(report.getPeersList().stream().map(Voter::getClient));
-            });
+        .thenCompose(report -> {
+          add(report);
+          return visit(report.getPeersList().stream().map(Voter::getClient));
+        });
   }
 
   private CompletableFuture<SeatReport> seatAt(String address) {
@@ -114,20 +110,17 @@ final class NodeSurvey {
   private CompletableFuture<Inventory> collect(boolean settle, long deadline) {
     return Futures.all(reached.values().stream().map(found -> reportAgain(found, settle)).toList())
         .thenApply(Inventory::new)
-        .thenCompose(
-            inventory -> {
-              List<Integer> awaited = inventory.groups(GroupView.Health.ELECTING);
-              if (awaited.isEmpty()) {
-                return CompletableFuture.completedFuture(inventory);
-              }
-              if (calls.isExceeded(deadline)) {
-                throw RebuildFailure.unavailable(
-                    "groups "
-                        + awaited
-                        + " may have a majority, but none of their leaders responds");
-              }
-              return calls.pause().thenCompose(due -> collect(settle, deadline));
-            });
+        .thenCompose(inventory -> {
+          List<Integer> awaited = inventory.groups(GroupView.Health.ELECTING);
+          if (awaited.isEmpty()) {
+            return CompletableFuture.completedFuture(inventory);
+          }
+          if (calls.isExceeded(deadline)) {
+            throw RebuildFailure.unavailable(
+                "groups " + awaited + " may have a majority, but none of their leaders responds");
+          }
+          return calls.pause().thenCompose(due -> collect(settle, deadline));
+        });
   }
 
   /** The first report may name a leader that had only just died. */

@@ -158,10 +158,9 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
           inventory.nodes().stream()
               .filter(node -> node.address().node() == id)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      RebuildFailure.refused(
-                          "node " + id + " does not respond and cannot hold the controller")));
+              .orElseThrow(() ->
+                  RebuildFailure.refused(
+                      "node " + id + " does not respond and cannot hold the controller")));
     }
     if (found.stream().map(RebuildPlan::processOf).distinct().count() < found.size()) {
       throw RebuildFailure.refused("two nodes of one process cannot both hold the controller");

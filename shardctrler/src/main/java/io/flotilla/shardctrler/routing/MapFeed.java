@@ -113,15 +113,13 @@ public final class MapFeed {
                 .setEpoch(entry.epoch()));
       }
     }
-    groupVersions.forEach(
-        (gid, version) -> {
-          if (version > base) {
-            Optional.ofNullable(newest.map().groups().get(gid))
-                .ifPresentOrElse(
-                    group -> changes.addGroups(ShardMaps.encode(group)),
-                    () -> changes.addRemoved(gid));
-          }
-        });
+    groupVersions.forEach((gid, version) -> {
+      if (version > base) {
+        Optional.ofNullable(newest.map().groups().get(gid))
+            .ifPresentOrElse(
+                group -> changes.addGroups(ShardMaps.encode(group)), () -> changes.addRemoved(gid));
+      }
+    });
     return changes.build();
   }
 

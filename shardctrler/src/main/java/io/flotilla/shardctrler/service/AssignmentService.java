@@ -103,10 +103,8 @@ final class AssignmentService {
     return answers.stream()
         .flatMap(node -> node.getReplicasList().stream())
         .filter(replica -> replica.getGid() == replace.gid())
-        .anyMatch(
-            replica ->
-                replica.getDivergedCount() > 1
-                    || replica.getDivergedList().contains(replace.from()));
+        .anyMatch(replica ->
+            replica.getDivergedCount() > 1 || replica.getDivergedList().contains(replace.from()));
   }
 
   private void replaceDespiteDifference(Replace replace, Reply<ChangeResponse> reply) {

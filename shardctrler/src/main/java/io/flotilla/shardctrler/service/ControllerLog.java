@@ -101,15 +101,14 @@ final class ControllerLog implements CommandProposer {
 
   /** Runs {@code read} after a read index, so that it is linearizable. */
   void read(Reply<?> reply, Runnable read) {
-    group.readIndex(
-        result -> {
-          if (result instanceof ReadResult.Ready) {
-            read.run();
-          } else if (result instanceof ReadResult.NotLeader) {
-            reply.fail(Failures.unavailable(NOT_LEADER));
-          } else {
-            reply.fail(Failures.busy("the controller has too many reads waiting"));
-          }
-        });
+    group.readIndex(result -> {
+      if (result instanceof ReadResult.Ready) {
+        read.run();
+      } else if (result instanceof ReadResult.NotLeader) {
+        reply.fail(Failures.unavailable(NOT_LEADER));
+      } else {
+        reply.fail(Failures.busy("the controller has too many reads waiting"));
+      }
+    });
   }
 }

@@ -124,17 +124,16 @@ final class ControllerReplica {
    * be safe, but would send obsolete commands to groups.
    */
   private void takeOver(Scope term) {
-    group.readIndex(
-        result -> {
-          if (term.isClosed() || result instanceof ReadResult.NotLeader) {
-            return;
-          }
-          if (result instanceof ReadResult.Ready) {
-            startDrivers(term);
-          } else {
-            term.schedule(RETRY_NANOS, () -> takeOver(term));
-          }
-        });
+    group.readIndex(result -> {
+      if (term.isClosed() || result instanceof ReadResult.NotLeader) {
+        return;
+      }
+      if (result instanceof ReadResult.Ready) {
+        startDrivers(term);
+      } else {
+        term.schedule(RETRY_NANOS, () -> takeOver(term));
+      }
+    });
   }
 
   private void startDrivers(Scope term) {

@@ -145,12 +145,11 @@ final class LevelService {
     return LevelRules.holders(state.get()).stream()
         .filter(node -> announced.getOrDefault(node, 0) < FeatureLevel.FLOOR)
         .findFirst()
-        .map(
-            node ->
-                "the new cluster waits for node "
-                    + node
-                    + " to announce feature level "
-                    + FeatureLevel.FLOOR)
+        .map(node ->
+            "the new cluster waits for node "
+                + node
+                + " to announce feature level "
+                + FeatureLevel.FLOOR)
         .orElse("the new cluster has not recorded its controllers yet");
   }
 
@@ -177,28 +176,27 @@ final class LevelService {
   private void awaitNodes(long untilNanos, Reply<FinishUpgradeResponse> reply) {
     Survey.Round round = survey.before(reply.call()).of(state.get().nodes().values());
     SortedMap<Integer, ProfileResponse> profiles = round.profiles();
-    round.then(
-        () -> {
-          int level = state.get().featureLevel();
-          profiles.values().removeIf(profile -> profile.getClusterLevel() < level);
-          List<Integer> behind =
-              state.get().nodes().keySet().stream()
-                  .filter(node -> !profiles.containsKey(node))
-                  .toList();
-          if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
-            loop.schedule(RECHECK_NANOS, () -> awaitNodes(untilNanos, reply));
-            return;
-          }
-          FinishUpgradeResponse.Builder response =
-              FinishUpgradeResponse.newBuilder().setFeatureLevel(level);
-          if (!behind.isEmpty()) {
-            response.addWarnings(
-                "nodes "
-                    + behind
-                    + " have not confirmed the level; they need the new release,"
-                    + " or 'ctl nodes forget' if they are gone for good");
-          }
-          reply.answer(response.build());
-        });
+    round.then(() -> {
+      int level = state.get().featureLevel();
+      profiles.values().removeIf(profile -> profile.getClusterLevel() < level);
+      List<Integer> behind =
+          state.get().nodes().keySet().stream()
+              .filter(node -> !profiles.containsKey(node))
+              .toList();
+      if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
+        loop.schedule(RECHECK_NANOS, () -> awaitNodes(untilNanos, reply));
+        return;
+      }
+      FinishUpgradeResponse.Builder response =
+          FinishUpgradeResponse.newBuilder().setFeatureLevel(level);
+      if (!behind.isEmpty()) {
+        response.addWarnings(
+            "nodes "
+                + behind
+                + " have not confirmed the level; they need the new release,"
+                + " or 'ctl nodes forget' if they are gone for good");
+      }
+      reply.answer(response.build());
+    });
   }
 }

@@ -148,11 +148,10 @@ final class LocalController implements LocalSeat.Replica, ControllerBackend {
     }
     ControllerReplica opened = new ControllerReplica(node, config, machine, group, announced);
     replica = Optional.of(opened);
-    replicated.onApplied(
-        () -> {
-          opened.onApplied();
-          onApplied.run();
-        });
+    replicated.onApplied(() -> {
+      opened.onApplied();
+      onApplied.run();
+    });
     opened.onStatus(group.status());
     then.run();
   }

@@ -81,11 +81,10 @@ final class PlacementService {
   void start(Scope leadership) {
     isLeading = true;
     onApplied();
-    leadership.onClose(
-        () -> {
-          isLeading = false;
-          onApplied();
-        });
+    leadership.onClose(() -> {
+      isLeading = false;
+      onApplied();
+    });
   }
 
   void onApplied() {
@@ -149,11 +148,9 @@ final class PlacementService {
     return Warnings.of(
         driver
             .flatMap(PlacementDriver::latestFacts)
-            .orElseGet(
-                () ->
-                    factsOf(
-                        state.get(),
-                        new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
+            .orElseGet(() ->
+                factsOf(
+                    state.get(), new SurveyReports(new TreeMap<>(), replicas, links.answers()))),
         state.get().placement().isEnabled());
   }
 
@@ -234,13 +231,12 @@ final class PlacementService {
   /** A script that runs {@code init} and then {@code ctl join} expects only its own groups. */
   private void join(CtrlCommand.Join join, Reply<ChangeResponse> reply) {
     if (PlacementRules.hasOnlyAutomaticGroups(state.get())) {
-      calls.survey(
-          reports ->
-              changes.change(
-                  reports.showNoData(state.get().map())
-                      ? new PlacementCommand.TakeOver(join).entry()
-                      : join,
-                  reply));
+      calls.survey(reports ->
+          changes.change(
+              reports.showNoData(state.get().map())
+                  ? new PlacementCommand.TakeOver(join).entry()
+                  : join,
+              reply));
     } else {
       changes.change(join, reply);
     }

@@ -101,13 +101,9 @@ final class PlacementView {
   /** Counts the controller's replica, and one whose removal has not ended. */
   private static boolean hasReplicas(ClusterFacts facts, int node) {
     return facts.groups().stream()
-        .anyMatch(
-            group ->
-                group.nodes().contains(node)
-                    || group
-                        .change()
-                        .filter(it -> it.from() == node || it.to() == node)
-                        .isPresent());
+        .anyMatch(group ->
+            group.nodes().contains(node)
+                || group.change().filter(it -> it.from() == node || it.to() == node).isPresent());
   }
 
   static PlannedStep.Builder step(PlacementStep step) {

@@ -98,13 +98,12 @@ final class StatusViews {
   /** The feature level of each node that responded to {@code Hello}. */
   static SortedMap<Integer, Integer> featureLevels(SortedMap<Integer, HelloResponse> hellos) {
     TreeMap<Integer, Integer> levels = new TreeMap<>();
-    hellos.forEach(
-        (node, hello) -> {
-          // Another node may answer at an address that this one has left.
-          if (hello.getNode() == node) {
-            levels.put(node, FeatureLevel.of(hello.getFeatureLevel()));
-          }
-        });
+    hellos.forEach((node, hello) -> {
+      // Another node may answer at an address that this one has left.
+      if (hello.getNode() == node) {
+        levels.put(node, FeatureLevel.of(hello.getFeatureLevel()));
+      }
+    });
     return levels;
   }
 
@@ -116,19 +115,18 @@ final class StatusViews {
     TreeMap<Integer, ReplicaStatus> furthest = new TreeMap<>();
     TreeMap<Integer, Integer> leaders = new TreeMap<>();
     TreeMap<Integer, TreeSet<Integer>> diverged = new TreeMap<>();
-    replicas.forEach(
-        (node, answer) -> {
-          for (ReplicaStatus replica : answer.getReplicasList()) {
-            diverged
-                .computeIfAbsent(replica.getGid(), gid -> new TreeSet<>())
-                .addAll(replica.getDivergedList());
-            ReplicaStatus known = furthest.get(replica.getGid());
-            if (known == null || isFurther(replica, known)) {
-              furthest.put(replica.getGid(), replica);
-              leaders.put(replica.getGid(), replica.getLeader() ? node : 0);
-            }
-          }
-        });
+    replicas.forEach((node, answer) -> {
+      for (ReplicaStatus replica : answer.getReplicasList()) {
+        diverged
+            .computeIfAbsent(replica.getGid(), gid -> new TreeSet<>())
+            .addAll(replica.getDivergedList());
+        ReplicaStatus known = furthest.get(replica.getGid());
+        if (known == null || isFurther(replica, known)) {
+          furthest.put(replica.getGid(), replica);
+          leaders.put(replica.getGid(), replica.getLeader() ? node : 0);
+        }
+      }
+    });
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setCluster(cluster)

@@ -84,14 +84,13 @@ public final class Evacuation {
     return state.moves().stream()
         .filter(move -> isEvacuated(move.from()) || isEvacuated(move.to()))
         .findFirst()
-        .map(
-            move ->
-                String.format(
-                    Locale.ROOT,
-                    "move %d of shard %d waits for group %d",
-                    move.id(),
-                    move.shard(),
-                    isEvacuated(move.to()) ? move.from() : move.to()))
+        .map(move ->
+            String.format(
+                Locale.ROOT,
+                "move %d of shard %d waits for group %d",
+                move.id(),
+                move.shard(),
+                isEvacuated(move.to()) ? move.from() : move.to()))
         .orElse("the controller starts no move");
   }
 

@@ -162,10 +162,9 @@ public final class PlacementRules {
     placement.replicas = factor;
     placement.isShrinking = true;
     ReplicaGoals goals = ReplicaGoals.of(state);
-    state.replacements.withdraw(
-        live ->
-            live.leaving() == 0
-                && state.group(live.gid()).orElseThrow().nodes().size() > goals.wanted(live.gid()));
+    state.replacements.withdraw(live ->
+        live.leaving() == 0
+            && state.group(live.gid()).orElseThrow().nodes().size() > goals.wanted(live.gid()));
     return shards.changed(
         factor < ReplicaGoals.FAULT_TOLERANT
             ? List.of("a group with fewer than 3 replicas survives no failure")

@@ -97,11 +97,10 @@ final class ReplicaRules {
     return targets
         .best(group, from)
         .filter(better -> targets.overlap(group, from, address(better)) < overlap)
-        .flatMap(
-            better ->
-                fault(
-                    "node %d shares a host or zone with another replica of %s; use node %d",
-                    to, nameOf(group.gid()), better));
+        .flatMap(better ->
+            fault(
+                "node %d shares a host or zone with another replica of %s; use node %d",
+                to, nameOf(group.gid()), better));
   }
 
   CtrlResult drain(Drain drain) {

@@ -126,15 +126,14 @@ final class ShardRules {
     }
     return state
         .moveOf(shard)
-        .map(
-            live ->
-                String.format(
-                    Locale.ROOT,
-                    "shard %d is in move %d from group %d to group %d; wait for it or cancel it",
-                    shard,
-                    live.id(),
-                    live.from(),
-                    live.to()));
+        .map(live ->
+            String.format(
+                Locale.ROOT,
+                "shard %d is in move %d from group %d to group %d; wait for it or cancel it",
+                shard,
+                live.id(),
+                live.from(),
+                live.to()));
   }
 
   /** A forced recovery may complete a move that is copying, so that needs a high epoch too. */

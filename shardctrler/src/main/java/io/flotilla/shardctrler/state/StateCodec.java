@@ -23,9 +23,8 @@ final class StateCodec {
     encodeHistory(state.history(), blob);
     state.nodes().values().forEach(node -> blob.addNodes(NodeMessages.voter(node)));
     blob.addAllLeaving(state.leaving()).addAllPinned(state.pinned());
-    state.incarnations.forEach(
-        (gid, incarnation) ->
-            blob.addIncarnationsBuilder().setGid(gid).setIncarnation(incarnation));
+    state.incarnations.forEach((gid, incarnation) ->
+        blob.addIncarnationsBuilder().setGid(gid).setIncarnation(incarnation));
     blob.setNextMove(state.nextMove())
         .setEpochFloor(state.epochFloor)
         .setSites(state.sites().encode());
@@ -37,11 +36,8 @@ final class StateCodec {
     state
         .blocks
         .live()
-        .forEach(
-            block ->
-                blob.addBlocksBuilder()
-                    .setBlock(block.block())
-                    .setIssuedNanos(block.issuedNanos()));
+        .forEach(block ->
+            blob.addBlocksBuilder().setBlock(block.block()).setIssuedNanos(block.issuedNanos()));
     encodeReplacements(state.replacements(), blob);
     state.zones.forEach((node, zone) -> blob.addZonesBuilder().setNode(node).setZone(zone));
     blob.addAllWithoutData(state.withoutData);
@@ -53,10 +49,9 @@ final class StateCodec {
     }
     state
         .seats()
-        .ifPresent(
-            seats ->
-                blob.setController(CommandMessages.group(seats.members()))
-                    .setSeatsVersion(seats.version()));
+        .ifPresent(seats ->
+            blob.setController(CommandMessages.group(seats.members()))
+                .setSeatsVersion(seats.version()));
     return blob.build().toByteString();
   }
 

@@ -146,14 +146,13 @@ public final class LocalQuotas {
     reportedNanos += nanos;
     Map<Integer, List<ByteString>> prefixes = new TreeMap<>();
     NavigableSet<ByteString> all = new TreeSet<>(KeyOrder.UNSIGNED);
-    accounts.forEach(
-        (number, account) -> {
-          prefixes.put(number, UserQuotaRules.prefixesOf(account.user));
-          UseReport.Builder report = poll.getUseBuilder();
-          account.admitted.ifPresent(
-              count -> report.putRequests(number, (double) count * SECOND_NANOS / nanos));
-          account.admitted = OptionalLong.empty();
-        });
+    accounts.forEach((number, account) -> {
+      prefixes.put(number, UserQuotaRules.prefixesOf(account.user));
+      UseReport.Builder report = poll.getUseBuilder();
+      account.admitted.ifPresent(
+          count -> report.putRequests(number, (double) count * SECOND_NANOS / nanos));
+      account.admitted = OptionalLong.empty();
+    });
     prefixes.values().forEach(all::addAll);
     store
         .bytesBelow(all)
@@ -164,23 +163,21 @@ public final class LocalQuotas {
   private static UseReport.Group.Builder byUser(
       Map<Integer, List<ByteString>> prefixes, Map<ByteString, Long> bytes) {
     UseReport.Group.Builder group = UseReport.Group.newBuilder();
-    prefixes.forEach(
-        (user, own) -> {
-          if (bytes.keySet().containsAll(own)) {
-            group.putBytes(
-                user, own.stream().mapToLong(prefix -> bytes.getOrDefault(prefix, 0L)).sum());
-          }
-        });
+    prefixes.forEach((user, own) -> {
+      if (bytes.keySet().containsAll(own)) {
+        group.putBytes(
+            user, own.stream().mapToLong(prefix -> bytes.getOrDefault(prefix, 0L)).sum());
+      }
+    });
     return group;
   }
 
   void take(SyncUsersResponse response) {
     UserList uses = UserTable.decode(response.getUses()).list();
-    accounts.forEach(
-        (number, account) -> {
-          account.use = uses.getUsesOrDefault(number, account.use);
-          account.rate = response.getRatesOrDefault(number, account.rate);
-        });
+    accounts.forEach((number, account) -> {
+      account.use = uses.getUsesOrDefault(number, account.use);
+      account.rate = response.getRatesOrDefault(number, account.rate);
+    });
   }
 
   void export(Meter meter) {

@@ -153,12 +153,10 @@ public final class Login implements Access, BackupAccess {
       return checkLogin();
     }
     return check(Role.ADMIN, ByteString.EMPTY)
-        .map(
-            refusal ->
-                refusal.code() == Code.PERMISSION_DENIED
-                    ? new RpcFailure(
-                        refusal.code(), refusal.message() + ", or the backup permission")
-                    : refusal);
+        .map(refusal ->
+            refusal.code() == Code.PERMISSION_DENIED
+                ? new RpcFailure(refusal.code(), refusal.message() + ", or the backup permission")
+                : refusal);
   }
 
   /**

@@ -180,11 +180,10 @@ public final class PasswordChecks {
     }
 
     private void hash(Attempt attempt) {
-      hashing.execute(
-          () -> {
-            boolean isRight = matches.test(attempt.password, attempt.claim.stored());
-            loop.execute(() -> hashed(isRight));
-          });
+      hashing.execute(() -> {
+        boolean isRight = matches.test(attempt.password, attempt.claim.stored());
+        loop.execute(() -> hashed(isRight));
+      });
     }
 
     private void hashed(boolean isRight) {

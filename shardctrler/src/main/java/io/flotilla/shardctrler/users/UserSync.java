@@ -71,12 +71,11 @@ public final class UserSync {
     new LoopServer(loop, node.seams().server()).bind(InternalApi.Node.COMPARE_USERS, this::testify);
     node.seams()
         .fileLoop()
-        .execute(
-            () -> {
-              Optional<UserTable> found = read();
-              UserQuorum listed = readWitnesses();
-              loop.execute(() -> loaded(found, listed));
-            });
+        .execute(() -> {
+          Optional<UserTable> found = read();
+          UserQuorum listed = readWitnesses();
+          loop.execute(() -> loaded(found, listed));
+        });
   }
 
   /** The newest table on this node; empty while the file is being read. */
@@ -232,13 +231,12 @@ public final class UserSync {
       if (listed.isPresent()) {
         witnessFile.write(listed.get().list().toByteArray());
       }
-      loop.execute(
-          () -> {
-            isStoring = false;
-            stored = table.version();
-            listed.ifPresent(written -> storedWitnesses = written.fingerprint());
-            poll();
-          });
+      loop.execute(() -> {
+        isStoring = false;
+        stored = table.version();
+        listed.ifPresent(written -> storedWitnesses = written.fingerprint());
+        poll();
+      });
     } catch (DiskException retriedAfterNextPoll) {
       loop.execute(() -> isStoring = false);
     }

@@ -141,11 +141,9 @@ final class MoveWalkTest {
         case 8, 9, 10 -> move.ifPresent(this::transfer);
         case 11, 12, 13 -> write(shard);
         case 14, 15, 16, 17 ->
-            move.ifPresent(
-                live ->
-                    MoveSteps.due(
-                            live, importing.contains(live.id()), exporting.contains(live.id()))
-                        .forEach(step -> send(step, live)));
+            move.ifPresent(live ->
+                MoveSteps.due(live, importing.contains(live.id()), exporting.contains(live.id()))
+                    .forEach(step -> send(step, live)));
         case 18, 19, 20 -> {
           if (!sent.isEmpty()) {
             deliver(sent.get(recent(sent.size())));

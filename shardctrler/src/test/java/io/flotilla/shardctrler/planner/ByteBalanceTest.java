@@ -102,9 +102,8 @@ final class ByteBalanceTest {
     List<Long> sizes = cluster.groups.values().stream().map(group -> group.moreBytes).toList();
     int roundsWithMoves = 0;
     for (int round = 0; round < 100; round++) {
-      cluster.groups.forEach(
-          (gid, group) ->
-              group.moreBytes = (long) (sizes.get(gid - 1) * random.nextDouble(0.99, 1.01)));
+      cluster.groups.forEach((gid, group) ->
+          group.moreBytes = (long) (sizes.get(gid - 1) * random.nextDouble(0.99, 1.01)));
       roundsWithMoves += cluster.converge().isEmpty() ? 0 : 1;
     }
     assertThat(roundsWithMoves).isLessThanOrEqualTo(4);

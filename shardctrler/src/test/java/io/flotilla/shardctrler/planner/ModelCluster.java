@@ -147,48 +147,46 @@ final class ModelCluster {
   ClusterFacts facts() {
     TreeMap<Integer, NodeFacts> nodes = new TreeMap<>();
     // Files are larger than the live bytes that the planner knows.
-    machines.forEach(
-        (id, each) ->
-            nodes.put(
+    machines.forEach((id, each) ->
+        nodes.put(
+            id,
+            new NodeFacts(
                 id,
-                new NodeFacts(
-                    id,
-                    each.process,
-                    each.domain,
-                    true,
-                    each.isDrained,
-                    each.health,
-                    Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
-                    each.backoff,
-                    each.hasFailedCopy,
-                    each.slowPart,
-                    each.isUnfit)));
+                each.process,
+                each.domain,
+                true,
+                each.isDrained,
+                each.health,
+                Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
+                each.backoff,
+                each.hasFailedCopy,
+                each.slowPart,
+                each.isUnfit)));
     List<GroupFacts> all = new ArrayList<>();
-    groups.forEach(
-        (gid, group) -> {
-          List<Integer> live = live(group);
-          if (2 * live.size() <= group.nodes.size()) {
-            group.leader = 0;
-          } else if (!live.contains(group.leader)) {
-            group.leader = live.get(random.nextInt(live.size()));
-          }
-          all.add(
-              new GroupFacts(
-                  gid,
-                  List.copyOf(group.nodes),
-                  live,
-                  List.copyOf(group.lagging),
-                  List.copyOf(group.lagging),
-                  group.differing,
-                  group.leader,
-                  group.change,
-                  compression * (groupBytes + group.moreBytes),
-                  2 * groupBytes + group.moreBytes,
-                  group.operations,
-                  group.isManual,
-                  false,
-                  group.isLeaderManual));
-        });
+    groups.forEach((gid, group) -> {
+      List<Integer> live = live(group);
+      if (2 * live.size() <= group.nodes.size()) {
+        group.leader = 0;
+      } else if (!live.contains(group.leader)) {
+        group.leader = live.get(random.nextInt(live.size()));
+      }
+      all.add(
+          new GroupFacts(
+              gid,
+              List.copyOf(group.nodes),
+              live,
+              List.copyOf(group.lagging),
+              List.copyOf(group.lagging),
+              group.differing,
+              group.leader,
+              group.change,
+              compression * (groupBytes + group.moreBytes),
+              2 * groupBytes + group.moreBytes,
+              group.operations,
+              group.isManual,
+              false,
+              group.isLeaderManual));
+    });
     return new ClusterFacts(
         nodes,
         all,

@@ -21,12 +21,11 @@ final class ReplicaRemovalTest {
         .noneMatch(step -> step.cause() == PlacementStep.Cause.SHARED_DOMAIN);
 
     assertThat(cluster.groups.values())
-        .allSatisfy(
-            group ->
-                assertThat(group.nodes)
-                    .hasSize(3)
-                    .extracting(node -> zones.charAt(node - 1))
-                    .doesNotHaveDuplicates());
+        .allSatisfy(group ->
+            assertThat(group.nodes)
+                .hasSize(3)
+                .extracting(node -> zones.charAt(node - 1))
+                .doesNotHaveDuplicates());
   }
 
   @Test

@@ -52,11 +52,10 @@ final class MapWatchersTest {
     loop.execute(() -> await(1, 1_000));
     simulation.runFor(SECOND);
 
-    loop.execute(
-        () -> {
-          watchers.offer(map(2));
-          assertThat(answers).hasSizeLessThan(500);
-        });
+    loop.execute(() -> {
+      watchers.offer(map(2));
+      assertThat(answers).hasSizeLessThan(500);
+    });
     simulation.runFor(SECOND);
     assertThat(answers).hasSize(1_000).map(SimControllers::decode).containsOnly(map(2));
     loop.execute(() -> await(1, 1_000));

@@ -53,10 +53,9 @@ final class WatchRelayTest {
     void answer(long version) {
       List<RpcReply> now = List.copyOf(asked);
       asked.clear();
-      now.forEach(
-          reply ->
-              reply.answer(
-                  ControllerAnswer.newBuilder().setAnswer(map(version)).build().toByteString()));
+      now.forEach(reply ->
+          reply.answer(
+              ControllerAnswer.newBuilder().setAnswer(map(version)).build().toByteString()));
     }
   }
 
@@ -73,22 +72,21 @@ final class WatchRelayTest {
   private void poll(long after, int times) {
     ByteString request = WatchRequest.newBuilder().setAfterVersion(after).build().toByteString();
     for (int i = 0; i < times; i++) {
-      loop.execute(
-          () ->
-              relay.take(
-                  new Call(PublicApi.Controller.WATCH_AFTER.name(), request, 7 * SECOND, "test"),
-                  "",
-                  new RpcReply() {
-                    @Override
-                    public void answer(ByteString response) {
-                      answers.add(response);
-                    }
+      loop.execute(() ->
+          relay.take(
+              new Call(PublicApi.Controller.WATCH_AFTER.name(), request, 7 * SECOND, "test"),
+              "",
+              new RpcReply() {
+                @Override
+                public void answer(ByteString response) {
+                  answers.add(response);
+                }
 
-                    @Override
-                    public void fail(RpcFailure failure) {
-                      failures.add(failure.code());
-                    }
-                  }));
+                @Override
+                public void fail(RpcFailure failure) {
+                  failures.add(failure.code());
+                }
+              }));
     }
     simulation.runFor(SECOND / 10);
   }
@@ -98,10 +96,9 @@ final class WatchRelayTest {
         QueryRequest.newBuilder().setVersion(-1).setCached(isCached).build().toByteString();
     RpcReply reply = RpcReply.of(answers::add, failure -> failures.add(failure.code()));
     for (int i = 0; i < times; i++) {
-      loop.execute(
-          () ->
-              relay.query(
-                  new Call(PublicApi.Controller.QUERY.name(), request, SECOND, "test"), "", reply));
+      loop.execute(() ->
+          relay.query(
+              new Call(PublicApi.Controller.QUERY.name(), request, SECOND, "test"), "", reply));
     }
     simulation.runFor(SECOND / 10);
   }

@@ -316,10 +316,9 @@ final class ControllerClusterTest {
 
     for (int node = 1; node <= 4; node++) {
       assertThat(cluster.ask(node, InternalApi.Node.REGISTER, register(second), SECOND).failure())
-          .hasValueSatisfying(
-              failure ->
-                  assertThat(failure.message())
-                      .isEqualTo("there is a node 4 at node4:7100; ids are unique"));
+          .hasValueSatisfying(failure ->
+              assertThat(failure.message())
+                  .isEqualTo("there is a node 4 at node4:7100; ids are unique"));
     }
     assertThat(registered(cluster, 4)).contains(first);
 

@@ -148,11 +148,10 @@ public final class SimControllers {
         .filter(SimServer::isStarted)
         .flatMap(server -> server.controller().stream())
         .flatMap(role -> role.state().stream())
-        .allMatch(
-            state ->
-                state.moves().isEmpty()
-                    && state.map().shards().stream()
-                        .allMatch(shard -> shard.owner() == shard.target() && shard.owner() != 0));
+        .allMatch(state ->
+            state.moves().isEmpty()
+                && state.map().shards().stream()
+                    .allMatch(shard -> shard.owner() == shard.target() && shard.owner() != 0));
   }
 
   Optional<SimServer> leader() {

@@ -28,13 +28,12 @@ final class AbandonTest {
     }
     abandon(2);
     assertThat(controller.state().map().groups()).containsOnlyKeys(1, 3);
-    epochs.forEach(
-        (shard, epoch) -> {
-          ShardEntry entry = controller.entry(shard);
-          assertThat(entry.owner()).isZero();
-          assertThat(entry.target()).isIn(1, 3);
-          assertThat(entry.epoch()).isGreaterThan(epoch);
-        });
+    epochs.forEach((shard, epoch) -> {
+      ShardEntry entry = controller.entry(shard);
+      assertThat(entry.owner()).isZero();
+      assertThat(entry.target()).isIn(1, 3);
+      assertThat(entry.epoch()).isGreaterThan(epoch);
+    });
     controller.settle();
     assertThat(controller.owners()).containsOnly(1, 3);
   }

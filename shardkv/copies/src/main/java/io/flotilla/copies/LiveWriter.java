@@ -238,17 +238,16 @@ public final class LiveWriter {
   private CompletableFuture<Boolean> explain(ByteString key) {
     return client
         .exists(key)
-        .thenApply(
-            exists -> {
-              if (exists && isOnlyMissing) {
-                return false;
-              }
-              throw new FlotillaException(
-                  FlotillaException.Code.UNAVAILABLE,
-                  "the pages of the collection "
-                      + KeyText.quoted(key)
-                      + " are missing, or have waited too long for it");
-            });
+        .thenApply(exists -> {
+          if (exists && isOnlyMissing) {
+            return false;
+          }
+          throw new FlotillaException(
+              FlotillaException.Code.UNAVAILABLE,
+              "the pages of the collection "
+                  + KeyText.quoted(key)
+                  + " are missing, or have waited too long for it");
+        });
   }
 
   /** Renews the claims if that is due. Call it often while there is nothing to write. */
@@ -289,10 +288,9 @@ public final class LiveWriter {
     CompletableFuture<Long> count = CompletableFuture.completedFuture(0L);
     for (List<T> round : Iterables.partition(items, CALLS_AT_ONCE)) {
       count =
-          count.thenCompose(
-              before ->
-                  Futures.all(round.stream().map(call).toList())
-                      .thenApply(results -> before + Collections.frequency(results, true)));
+          count.thenCompose(before ->
+              Futures.all(round.stream().map(call).toList())
+                  .thenApply(results -> before + Collections.frequency(results, true)));
     }
     return count;
   }

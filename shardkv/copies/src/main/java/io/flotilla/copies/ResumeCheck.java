@@ -30,16 +30,15 @@ public final class ResumeCheck {
     // The start of a watch checks the history, and needs none of its changes.
     return client
         .watch(WatchSpec.prefix(prefix).from(token))
-        .handle(
-            (watch, failure) -> {
-              if (failure == null) {
-                watch.close();
-                return false;
-              }
-              if (Futures.causeOf(failure) instanceof FlotillaException known && isGap(known)) {
-                return true;
-              }
-              throw new CompletionException(Futures.causeOf(failure));
-            });
+        .handle((watch, failure) -> {
+          if (failure == null) {
+            watch.close();
+            return false;
+          }
+          if (Futures.causeOf(failure) instanceof FlotillaException known && isGap(known)) {
+            return true;
+          }
+          throw new CompletionException(Futures.causeOf(failure));
+        });
   }
 }

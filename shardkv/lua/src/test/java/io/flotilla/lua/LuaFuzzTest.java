@@ -48,11 +48,10 @@ class LuaFuzzTest {
         return table.concat(names, ' ')
         """;
     List<String> functions = List.of(Examples.run(listing).toString().split(" "));
-    assertSomeSucceed(
-        () ->
-            Stream.generate(() -> pick(ODD_VALUES))
-                .limit(random.nextInt(5))
-                .collect(Collectors.joining(",", pick(functions) + "(", ")")));
+    assertSomeSucceed(() ->
+        Stream.generate(() -> pick(ODD_VALUES))
+            .limit(random.nextInt(5))
+            .collect(Collectors.joining(",", pick(functions) + "(", ")")));
   }
 
   @Test
@@ -60,11 +59,10 @@ class LuaFuzzTest {
     String message =
         Examples.run("return cmsgpack.pack({a = {1, -200, 2 ^ 40}, [0.1] = ('x'):rep(40)}, 1.5)")
             .toString();
-    assertSomeSucceed(
-        () ->
-            random.nextBoolean()
-                ? "cmsgpack.unpack(" + damaged(message) + ")"
-                : "struct.unpack(" + damaged(">!4Hc2i3sdI9") + ", " + damaged(message) + ")");
+    assertSomeSucceed(() ->
+        random.nextBoolean()
+            ? "cmsgpack.unpack(" + damaged(message) + ")"
+            : "struct.unpack(" + damaged(">!4Hc2i3sdI9") + ", " + damaged(message) + ")");
   }
 
   /** Returns a literal of the text with some bytes changed. */

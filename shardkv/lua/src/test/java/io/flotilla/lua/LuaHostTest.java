@@ -57,13 +57,12 @@ class LuaHostTest {
       strings = {"pcall(host.call)", "xpcall(host.call, type)", "xpcall(error, host.call)"})
   void exceptionOfTheHostCannotBeCaught(String source) {
     RuntimeException abort = new IllegalStateException();
-    assertThatThrownBy(
-            () ->
-                runWith(
-                    args -> {
-                      throw abort;
-                    },
-                    source))
+    assertThatThrownBy(() ->
+            runWith(
+                args -> {
+                  throw abort;
+                },
+                source))
         .isSameAs(abort);
   }
 
@@ -73,12 +72,12 @@ class LuaHostTest {
         Script.compile(
             "s",
             """
-        local t, text = {[type] = 1, [cjson.null] = 2}, ''
-        local function add(x) text = text .. tostring(x) end
-        for i = 1, 20 do t[{}] = math.random() end
-        for k, v in pairs(t) do add(k) add(v) end
-        return text
-        """);
+            local t, text = {[type] = 1, [cjson.null] = 2}, ''
+            local function add(x) text = text .. tostring(x) end
+            for i = 1, 20 do t[{}] = math.random() end
+            for k, v in pairs(t) do add(k) add(v) end
+            return text
+            """);
     Stream<String> outcomes =
         Stream.generate(() -> Examples.SANDBOX.start(Examples.LIMITS, "no host"))
             .limit(200)

@@ -176,11 +176,10 @@ class LuaLimitsTest {
     local function f(n) for _ in type, s .. n do pad() if n > 0 then f(n - 1) end break end end f(20)
     """
         .lines()
-        .forEach(
-            source ->
-                assertExceeds(
-                    "local s = ('x'):rep(1e6) local function pad() local _ = s .. s end " + source,
-                    "allocated more than"));
+        .forEach(source ->
+            assertExceeds(
+                "local s = ('x'):rep(1e6) local function pad() local _ = s .. s end " + source,
+                "allocated more than"));
   }
 
   @Test
@@ -189,23 +188,21 @@ class LuaLimitsTest {
             Examples.run(
                 "local function f(n) return n > 0 and 1 + f(n - 1) or 0 end return f(100)"))
         .isEqualTo(100.0);
-    onSmallStack(
-        () -> {
-          RECURSIVE.lines().forEach(source -> assertExceeds(source, "stack overflow"));
-          NESTS.forEach(nest -> assertExceeds(nest.source(90), "stack overflow"));
-        });
+    onSmallStack(() -> {
+      RECURSIVE.lines().forEach(source -> assertExceeds(source, "stack overflow"));
+      NESTS.forEach(nest -> assertExceeds(nest.source(90), "stack overflow"));
+    });
   }
 
   @Test
   void deepSyntaxIsRefused() throws Exception {
-    onSmallStack(
-        () -> {
-          for (Nest nest : NESTS) {
-            assertThat(Script.compile("s", nest.source(90)).bytes()).isPositive();
-            assertThatThrownBy(() -> Script.compile("s", nest.source(20_000)))
-                .hasMessage("s:1: chunk has too many syntax levels");
-          }
-        });
+    onSmallStack(() -> {
+      for (Nest nest : NESTS) {
+        assertThat(Script.compile("s", nest.source(90)).bytes()).isPositive();
+        assertThatThrownBy(() -> Script.compile("s", nest.source(20_000)))
+            .hasMessage("s:1: chunk has too many syntax levels");
+      }
+    });
   }
 
   @Test

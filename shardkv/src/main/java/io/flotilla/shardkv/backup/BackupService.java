@@ -138,11 +138,9 @@ public final class BackupService {
       Optional<PinnedGroup> left = group.machine().salvage();
       node.seams()
           .loop()
-          .execute(
-              () ->
-                  left.ifPresentOrElse(
-                      pinned -> replayOldLog(group, pinned, reply),
-                      () -> salvageOpen(group, reply)));
+          .execute(() ->
+              left.ifPresentOrElse(
+                  pinned -> replayOldLog(group, pinned, reply), () -> salvageOpen(group, reply)));
     } catch (DiskException | StoreDamage failure) {
       reply.fail(RpcFailure.Code.UNAVAILABLE, String.valueOf(failure.getMessage()));
     }
@@ -271,23 +269,22 @@ public final class BackupService {
     long index = group.machine().applied().index();
     group
         .raft()
-        .checkpoint(
-            () -> {
-              PinnedGroup pinned = group.machine().pin();
-              if (pinned.position().index() >= index) {
-                then.accept(pinned);
-              } else {
-                pinned.close();
-                String why =
-                    "no checkpoint could be written"
-                        + group
-                            .machine()
-                            .checkpointFailure()
-                            .map(failure -> ": " + failure.getMessage())
-                            .orElse("");
-                reply.fail(RpcFailure.Code.UNAVAILABLE, why);
-              }
-            });
+        .checkpoint(() -> {
+          PinnedGroup pinned = group.machine().pin();
+          if (pinned.position().index() >= index) {
+            then.accept(pinned);
+          } else {
+            pinned.close();
+            String why =
+                "no checkpoint could be written"
+                    + group
+                        .machine()
+                        .checkpointFailure()
+                        .map(failure -> ": " + failure.getMessage())
+                        .orElse("");
+            reply.fail(RpcFailure.Code.UNAVAILABLE, why);
+          }
+        });
   }
 
   private BackupOpenResponse.Builder describe(PinnedGroup pinned, List<Integer> shards) {

@@ -185,10 +185,9 @@ final class LeaderRounds {
 
     private void pin(OpenGroup group, PinOrder order) {
       pins.pin(group, order)
-          .ifPresent(
-              reason ->
-                  response.addRefusedPins(
-                      RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
+          .ifPresent(reason ->
+              response.addRefusedPins(
+                  RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
     }
 
     private void heardQuorum(GroupLook first, ReadResult result) {

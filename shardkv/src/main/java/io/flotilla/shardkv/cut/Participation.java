@@ -156,10 +156,8 @@ final class Participation {
 
   private void prepared(Member member, PinOrder order, Optional<String> refusal) {
     member.preparingPins--;
-    refusal.ifPresent(
-        reason ->
-            response.addRefusedPins(
-                RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
+    refusal.ifPresent(reason ->
+        response.addRefusedPins(RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
     changed(member.group.raft().id().gid());
   }
 

@@ -87,16 +87,15 @@ public final class DigestService {
             .setWhole(run.isWhole())
             .setIndex(run.index());
     run.sums()
-        .forEach(
-            (shard, sum) ->
-                response.addShards(
-                    ShardDigest.newBuilder()
-                        .setShard(shard)
-                        .setRows(sum.rows())
-                        .setSessions(sum.sessions())
-                        .setCounters(sum.counters())
-                        .setRowCount(sum.rowCount())
-                        .setSessionCount(sum.sessionCount())));
+        .forEach((shard, sum) ->
+            response.addShards(
+                ShardDigest.newBuilder()
+                    .setShard(shard)
+                    .setRows(sum.rows())
+                    .setSessions(sum.sessions())
+                    .setCounters(sum.counters())
+                    .setRowCount(sum.rowCount())
+                    .setSessionCount(sum.sessionCount())));
     return response.build();
   }
 }

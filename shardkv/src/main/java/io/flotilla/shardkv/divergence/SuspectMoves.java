@@ -34,9 +34,8 @@ final class SuspectMoves {
 
   /** Forgets the moves that the controller has decided, and returns the others. */
   List<SuspectMove> undecided(Optional<ShardMap> map) {
-    map.ifPresent(
-        known ->
-            epochs.entrySet().removeIf(each -> !isAhead(each.getKey(), each.getValue(), known)));
+    map.ifPresent(known ->
+        epochs.entrySet().removeIf(each -> !isAhead(each.getKey(), each.getValue(), known)));
     return epochs.entrySet().stream().map(each -> move(each.getKey(), each.getValue())).toList();
   }
 

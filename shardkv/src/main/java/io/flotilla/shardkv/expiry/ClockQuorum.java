@@ -32,10 +32,8 @@ final class ClockQuorum {
   static boolean disagree(List<TimeBounds> readings, int voters) {
     List<TimeBounds> closest =
         readings.stream()
-            .map(
-                reading ->
-                    new TimeBounds(
-                        /* earliest= */ reading.latest(), /* latest= */ reading.earliest()))
+            .map(reading ->
+                new TimeBounds(/* earliest= */ reading.latest(), /* latest= */ reading.earliest()))
             .toList();
     return median(closest, voters).map(now -> now.earliest() < now.latest()).orElse(true);
   }

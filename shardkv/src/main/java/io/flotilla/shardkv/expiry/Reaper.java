@@ -89,9 +89,8 @@ public final class Reaper {
     machine.listeners().onOperation((operation, result) -> applied(operation));
     machine
         .listeners()
-        .onKey(
-            (shard, key, counter, previous, after, isExpired) ->
-                keyChanged(shard, key, after, isExpired));
+        .onKey((shard, key, counter, previous, after, isExpired) ->
+            keyChanged(shard, key, after, isExpired));
   }
 
   /** Looks for deadlines soon. Call it when the replica's role has changed. */

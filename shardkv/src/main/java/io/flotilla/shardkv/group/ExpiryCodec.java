@@ -88,17 +88,11 @@ final class ExpiryCodec {
     TimeBounds now = new TimeBounds(date.getEarliestMs(), date.getLatestMs());
     return outages(date.getOutagesList())
         .filter(any -> isTime(now.earliest()) && isTime(now.latest()))
-        .flatMap(
-            outages ->
-                KvCommandCodec.decode(bare)
-                    .map(
-                        command ->
-                            new KvCommand.Dated(
-                                now,
-                                outages,
-                                date.getIsDisputed(),
-                                date.getRequestCheck(),
-                                command)));
+        .flatMap(outages ->
+            KvCommandCodec.decode(bare)
+                .map(command ->
+                    new KvCommand.Dated(
+                        now, outages, date.getIsDisputed(), date.getRequestCheck(), command)));
   }
 
   static List<CommandDate.Outage> toProto(List<Outage> outages) {

@@ -156,17 +156,16 @@ public final class MoveMessages {
     }
     piece
         .last()
-        .ifPresent(
-            last ->
-                request.setLast(
-                    FinalCounts.newBuilder()
-                        .setRows(last.rows())
-                        .setBytes(last.bytes())
-                        .setSessionRows(last.sessions())
-                        .setCounter(last.counter())
-                        .setExpireBefore(last.expireBefore())
-                        .setTimeMs(last.time())
-                        .setLastLease(last.lastLease())));
+        .ifPresent(last ->
+            request.setLast(
+                FinalCounts.newBuilder()
+                    .setRows(last.rows())
+                    .setBytes(last.bytes())
+                    .setSessionRows(last.sessions())
+                    .setCounter(last.counter())
+                    .setExpireBefore(last.expireBefore())
+                    .setTimeMs(last.time())
+                    .setLastLease(last.lastLease())));
     // SAFETY eras-move-with-their-shard: a move would make every token one of another history
     piece.last().ifPresent(last -> request.getLastBuilder().setEras(last.eras().encode()));
     return request.setCrc32C(crc(request.getRowsList())).build();

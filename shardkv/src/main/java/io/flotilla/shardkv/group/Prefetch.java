@@ -185,10 +185,9 @@ final class Prefetch {
     rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
     need(step.shard(), step.range(), step.rowsMax() + 1);
     if (previous.overlaps(step.range())) {
-      searches.add(
-          files ->
-              new PreviousRows(previous, rows)
-                  .chooseIn(files, namespace, step.range(), step.rowsMax()));
+      searches.add(files ->
+          new PreviousRows(previous, rows)
+              .chooseIn(files, namespace, step.range(), step.rowsMax()));
     }
   }
 

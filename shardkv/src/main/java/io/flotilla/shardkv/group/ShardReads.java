@@ -158,16 +158,15 @@ public final class ShardReads {
   public SortedMap<ByteString, Row> rows(int shard) throws StoreDamage {
     TreeMap<ByteString, Row> found = new TreeMap<>(KeyOrder.UNSIGNED);
     Namespace namespace = states.get().namespace(shard);
-    return guard.ask(
-        () -> {
-          RowCursor cursor = store.scan(namespace, RowKind.DATA, ByteString.EMPTY);
-          while (cursor.next()) {
-            if (!cursor.row().isTombstone()) {
-              found.put(cursor.key(), cursor.row());
-            }
-          }
-          return found;
-        });
+    return guard.ask(() -> {
+      RowCursor cursor = store.scan(namespace, RowKind.DATA, ByteString.EMPTY);
+      while (cursor.next()) {
+        if (!cursor.row().isTombstone()) {
+          found.put(cursor.key(), cursor.row());
+        }
+      }
+      return found;
+    });
   }
 
   /** The namespaces that may have rows here. */

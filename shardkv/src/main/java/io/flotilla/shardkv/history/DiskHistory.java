@@ -197,24 +197,22 @@ public final class DiskHistory {
     Runnable finish =
         () -> {
           // A file that was deleted meanwhile has already left the catalog.
-          read.unreadable.forEach(
-              (extent, parts) -> {
-                if (catalog.narrow(extent, parts)) {
-                  seams.meter().count("flotilla_feed_history_damaged_total", 1);
-                  if (read.hasFailed) {
-                    seams.loop().schedule(RETRY_NANOS, () -> catalog.restore(extent));
-                  }
-                }
-              });
+          read.unreadable.forEach((extent, parts) -> {
+            if (catalog.narrow(extent, parts)) {
+              seams.meter().count("flotilla_feed_history_damaged_total", 1);
+              if (read.hasFailed) {
+                seams.loop().schedule(RETRY_NANOS, () -> catalog.restore(extent));
+              }
+            }
+          });
           then.accept(read.runs);
         };
     seams
         .readLoop()
-        .executeUnordered(
-            () -> {
-              read.run(seams.disk());
-              seams.loop().execute(finish);
-            });
+        .executeUnordered(() -> {
+          read.run(seams.disk());
+          seams.loop().execute(finish);
+        });
   }
 
   private void write() {
@@ -262,21 +260,19 @@ public final class DiskHistory {
     }
     seams
         .fileLoop()
-        .execute(
-            () -> {
-              work.run();
-              long bytes = files.bytes();
-              Optional<Long> oldest = files.oldestMillis();
-              seams
-                  .loop()
-                  .execute(
-                      () -> {
-                        storedBytes = bytes;
-                        oldestMillis = oldest;
-                        space.lent(bytes);
-                        then.run();
-                      });
-            });
+        .execute(() -> {
+          work.run();
+          long bytes = files.bytes();
+          Optional<Long> oldest = files.oldestMillis();
+          seams
+              .loop()
+              .execute(() -> {
+                storedBytes = bytes;
+                oldestMillis = oldest;
+                space.lent(bytes);
+                then.run();
+              });
+        });
   }
 
   private final class Updates implements HistoryFiles.Listener {

@@ -120,12 +120,11 @@ public final class MoveService {
     group
         .machine()
         .listeners()
-        .onShard(
-            (shard, before, after) -> {
-              // Synchronous: the response to RELEASE reports the pause and is sent in this step.
-              pauses.changed(gid, shard, before, after);
-              loop.execute(() -> changed(gid, shard, before, after));
-            });
+        .onShard((shard, before, after) -> {
+          // Synchronous: the response to RELEASE reports the pause and is sent in this step.
+          pauses.changed(gid, shard, before, after);
+          loop.execute(() -> changed(gid, shard, before, after));
+        });
   }
 
   /** Resumes a group's exports if this node has become its leader. */

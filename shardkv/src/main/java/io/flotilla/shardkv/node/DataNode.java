@@ -197,11 +197,10 @@ public final class DataNode {
     watch.onMap(this::mapChanged);
     memory.recall(this::recalled);
     sessions.start();
-    chains.start(
-        differing -> {
-          moves.abortExports(differing);
-          members.abortReplacement(differing);
-        });
+    chains.start(differing -> {
+      moves.abortExports(differing);
+      members.abortReplacement(differing);
+    });
     time.start(scope);
     watches.start(scope);
     nodeState.traffic().start(scope, seams.meter());

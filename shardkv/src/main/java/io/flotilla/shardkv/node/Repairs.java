@@ -100,16 +100,14 @@ final class Repairs {
   }
 
   private void examine(GroupId id, StoreDamage sign, boolean wasUnreadable, Runnable reopen) {
-    onFileLoop(
-        () -> {
-          DamageCheck found = DamageCheck.of(disk, GroupFile.storeOf(id), sign);
-          if (found.verdict() == Verdict.UNREADABLE && !wasUnreadable) {
-            scope.execute(
-                () -> scope.schedule(LASTING_NANOS, () -> examine(id, sign, true, reopen)));
-          } else {
-            scope.execute(() -> examined(id, found, reopen));
-          }
-        });
+    onFileLoop(() -> {
+      DamageCheck found = DamageCheck.of(disk, GroupFile.storeOf(id), sign);
+      if (found.verdict() == Verdict.UNREADABLE && !wasUnreadable) {
+        scope.execute(() -> scope.schedule(LASTING_NANOS, () -> examine(id, sign, true, reopen)));
+      } else {
+        scope.execute(() -> examined(id, found, reopen));
+      }
+    });
   }
 
   private void examined(GroupId id, DamageCheck found, Runnable reopen) {
@@ -145,16 +143,15 @@ final class Repairs {
     count("flotilla_shard_checkpoints_damaged_total");
     node.listener().damaged("group " + id + " is fetched from its peers: " + reason);
     LogPosition promised = node.host().promised(id);
-    onFileLoop(
-        () -> {
-          try {
-            sentence.carryOut(new CondemnedCheckpoint(disk, GroupFile.storeOf(id)), promised);
-            scope.execute(reopen);
-          } catch (DiskException failure) {
-            String why = "its checkpoint cannot be set aside: " + failure.getMessage();
-            scope.execute(() -> pause(id, why, reopen));
-          }
-        });
+    onFileLoop(() -> {
+      try {
+        sentence.carryOut(new CondemnedCheckpoint(disk, GroupFile.storeOf(id)), promised);
+        scope.execute(reopen);
+      } catch (DiskException failure) {
+        String why = "its checkpoint cannot be set aside: " + failure.getMessage();
+        scope.execute(() -> pause(id, why, reopen));
+      }
+    });
   }
 
   /** A node whose disk has failed changes no file. */

@@ -20,11 +20,10 @@ final class KeptDemotion {
     return reservations
         .look()
         .thenCompose(seen -> renew(reservations, seen))
-        .exceptionally(
-            thrown ->
-                Optional.of(
-                    "if this cluster was demoted, run 'ctl demote' again, because that could not be checked: "
-                        + Futures.causeOf(thrown).getMessage()));
+        .exceptionally(thrown ->
+            Optional.of(
+                "if this cluster was demoted, run 'ctl demote' again, because that could not be checked: "
+                    + Futures.causeOf(thrown).getMessage()));
   }
 
   private static CompletableFuture<Optional<String>> renew(

@@ -28,11 +28,8 @@ final class Preconditions {
     }
     List<RecoveryAssessment> chosen =
         groups.stream()
-            .filter(
-                group ->
-                    order.gids().isEmpty()
-                        ? !group.hasMajority()
-                        : order.gids().contains(group.gid()))
+            .filter(group ->
+                order.gids().isEmpty() ? !group.hasMajority() : order.gids().contains(group.gid()))
             .toList();
     for (RecoveryAssessment group : chosen) {
       if (!group.sources().isEmpty() && order.directory().isEmpty()) {

@@ -113,10 +113,9 @@ public final class Recovery {
     ShardMap now = calls.controller(admin -> admin.query(-1));
     boolean hasGained =
         IntStream.range(0, now.shardCount())
-            .anyMatch(
-                shard ->
-                    chosen.contains(now.shard(shard).owner())
-                        && !chosen.contains(map.shard(shard).owner()));
+            .anyMatch(shard ->
+                chosen.contains(now.shard(shard).owner())
+                    && !chosen.contains(map.shard(shard).owner()));
     if (hasGained) {
       map = now;
     }

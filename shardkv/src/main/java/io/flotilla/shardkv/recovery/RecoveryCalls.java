@@ -117,10 +117,8 @@ final class RecoveryCalls {
   /** Sends a piece to the leader of {@code group}; empty if no leader answers. */
   CompletableFuture<Optional<PieceResponse>> send(GroupMembers group, PieceRequest piece) {
     CompletableFuture<Optional<PieceResponse>> answer = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            groups.ask(
-                group, InternalApi.Group.PIECE, piece, RecoveryCalls::read, answer::complete));
+    loop.execute(() ->
+        groups.ask(group, InternalApi.Group.PIECE, piece, RecoveryCalls::read, answer::complete));
     return answer;
   }
 

@@ -112,11 +112,9 @@ public final class LeaseRows {
   void count(int shard, Lifetime lifetime, int more) throws StoreDamage {
     if (lifetime.lease() != 0) {
       get(shard, lifetime.lease())
-          .ifPresent(
-              old ->
-                  write(
-                      shard,
-                      new Held(old.id, old.lifetime, old.ttlMillis, old.keys + more, old.key)));
+          .ifPresent(old ->
+              write(
+                  shard, new Held(old.id, old.lifetime, old.ttlMillis, old.keys + more, old.key)));
     }
   }
 

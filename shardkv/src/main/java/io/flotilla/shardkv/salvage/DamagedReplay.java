@@ -336,13 +336,12 @@ public final class DamagedReplay {
         }
       }
     }
-    miscounted.forEach(
-        (shard, changesMax) -> {
-          Stream<Long> given =
-              changes.stream().filter(each -> each.shard == shard).map(Changed::version);
-          long next = states.get(shard).tally().counter() + 1;
-          doubts(shard).shift.widen(Stream.concat(given, Stream.of(next)).toList(), changesMax);
-        });
+    miscounted.forEach((shard, changesMax) -> {
+      Stream<Long> given =
+          changes.stream().filter(each -> each.shard == shard).map(Changed::version);
+      long next = states.get(shard).tally().counter() + 1;
+      doubts(shard).shift.widen(Stream.concat(given, Stream.of(next)).toList(), changesMax);
+    });
     changes.clear();
     miscounted.clear();
   }

@@ -107,20 +107,19 @@ final class FollowerReads {
     void whenCurrent(Runnable read) {
       waits
           .computeIfAbsent(group.raft().id().gid(), gid -> new IndexWaits(loop, group.raft()))
-          .await(
-              isCurrent -> {
-                // SAFETY followers-wait-for-the-index: only the leader knows what is committed
-                if (!isCurrent) {
-                  leaveToLeader();
-                  return;
-                }
-                // SAFETY followers-know-the-successor: the leader refuses the read
-                if (isRefused()) {
-                  leaveToLeader();
-                  return;
-                }
-                read.run();
-              });
+          .await(isCurrent -> {
+            // SAFETY followers-wait-for-the-index: only the leader knows what is committed
+            if (!isCurrent) {
+              leaveToLeader();
+              return;
+            }
+            // SAFETY followers-know-the-successor: the leader refuses the read
+            if (isRefused()) {
+              leaveToLeader();
+              return;
+            }
+            read.run();
+          });
     }
 
     void get() {

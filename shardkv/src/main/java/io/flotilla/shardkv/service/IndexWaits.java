@@ -49,18 +49,17 @@ final class IndexWaits {
     waits.add(wait);
     alarm.ringBy(wait.dueNanos);
     unanswered++;
-    raft.readAnywhere(
-        result -> {
-          unanswered--;
-          boolean isReady = result instanceof ReadResult.Ready;
-          if (isReady && !wait.isOver) {
-            isLate = false;
-          }
-          wait.end(isReady);
-          while (!waits.isEmpty() && waits.element().isOver) {
-            waits.remove();
-          }
-        });
+    raft.readAnywhere(result -> {
+      unanswered--;
+      boolean isReady = result instanceof ReadResult.Ready;
+      if (isReady && !wait.isOver) {
+        isLate = false;
+      }
+      wait.end(isReady);
+      while (!waits.isEmpty() && waits.element().isOver) {
+        waits.remove();
+      }
+    });
   }
 
   private void check() {

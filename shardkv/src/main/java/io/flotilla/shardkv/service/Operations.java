@@ -97,11 +97,10 @@ public final class Operations {
     group
         .machine()
         .listeners()
-        .onTransactions(
-            shard -> {
-              locks.changed(group, shard);
-              lockedReads.changed(shard);
-            });
+        .onTransactions(shard -> {
+          locks.changed(group, shard);
+          lockedReads.changed(shard);
+        });
     expiry.opened(group);
     followerReads.forget(group.gid());
     group.machine().listeners().onShard((shard, before, after) -> parked.changed(shard));

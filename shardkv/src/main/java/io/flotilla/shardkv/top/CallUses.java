@@ -80,10 +80,9 @@ final class CallUses {
     vote.getRowsList().forEach(row -> use(uses, row.getKey(), row.getSerializedSize()));
     ByteString blamed = vote.getFailed().getKey();
     return uses.values().stream()
-        .map(
-            use ->
-                use.setConflicts(blamed.isEmpty() || blamed.equals(use.getName()) ? conflicts : 0)
-                    .build())
+        .map(use ->
+            use.setConflicts(blamed.isEmpty() || blamed.equals(use.getName()) ? conflicts : 0)
+                .build())
         .toList();
   }
 

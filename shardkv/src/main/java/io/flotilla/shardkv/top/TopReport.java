@@ -61,11 +61,10 @@ public record TopReport(
   private static TopReport of(Map<Integer, Caller.Result<TopResponse>> answers) {
     List<TopResponse> responses = new ArrayList<>();
     List<String> troubles = new ArrayList<>();
-    answers.forEach(
-        (node, answer) -> {
-          answer.response().ifPresent(responses::add);
-          answer.failure().ifPresent(failure -> troubles.add(trouble(node, failure)));
-        });
+    answers.forEach((node, answer) -> {
+      answer.response().ifPresent(responses::add);
+      answer.failure().ifPresent(failure -> troubles.add(trouble(node, failure)));
+    });
     Heat.Builder total = Heat.newBuilder();
     responses.forEach(response -> Measure.add(total, response.getTotal(), 1));
     return new TopReport(
@@ -78,12 +77,9 @@ public record TopReport(
 
   private static List<Heat> sums(Stream<Heat> parts) {
     Map<ByteString, Heat> sums = new TreeMap<>(KeyOrder.UNSIGNED);
-    parts.forEach(
-        part ->
-            sums.merge(
-                part.getName(),
-                part,
-                (sum, more) -> Measure.add(sum.toBuilder(), more, 1).build()));
+    parts.forEach(part ->
+        sums.merge(
+            part.getName(), part, (sum, more) -> Measure.add(sum.toBuilder(), more, 1).build()));
     return List.copyOf(sums.values());
   }
 }

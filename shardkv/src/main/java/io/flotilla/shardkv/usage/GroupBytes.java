@@ -37,12 +37,11 @@ final class GroupBytes {
         .onKey((shard, key, counter, previous, after, isExpired) -> changed(shard, key, after));
     machine
         .listeners()
-        .onShard(
-            (shard, before, after) -> {
-              if (before.phase().serves() != after.phase().serves()) {
-                forget(shard);
-              }
-            });
+        .onShard((shard, before, after) -> {
+          if (before.phase().serves() != after.phase().serves()) {
+            forget(shard);
+          }
+        });
   }
 
   boolean isClosed() {

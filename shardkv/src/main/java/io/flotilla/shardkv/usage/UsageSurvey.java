@@ -93,12 +93,11 @@ public final class UsageSurvey {
         .forEach((node, failure) -> troubles.put(node, TopReport.trouble(node, failure)));
     answer
         .response()
-        .ifPresent(
-            response -> {
-              tally.add(response);
-              counted.addAll(response.getShardsList());
-              missing -= response.getShardsCount();
-            });
+        .ifPresent(response -> {
+          tally.add(response);
+          counted.addAll(response.getShardsList());
+          missing -= response.getShardsCount();
+        });
   }
 
   /** All replicas are asked at once, so that a silent follower delays nothing. */
@@ -118,11 +117,10 @@ public final class UsageSurvey {
                     .toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> first.complete(Optional.empty()));
     UsageRequest toAny = request.toBuilder().setAnyReplica(true).build();
-    return first.thenCompose(
-        response ->
-            response.isPresent()
-                ? CompletableFuture.completedFuture(new Answer(response, new TreeMap<>()))
-                : askInTurn(all, toAny, new TreeMap<>()));
+    return first.thenCompose(response ->
+        response.isPresent()
+            ? CompletableFuture.completedFuture(new Answer(response, new TreeMap<>()))
+            : askInTurn(all, toAny, new TreeMap<>()));
   }
 
   private static void offer(
@@ -140,13 +138,12 @@ public final class UsageSurvey {
     }
     Asked before = earlier.get(0);
     Asked asked = before.result.join().failure().isPresent() ? before : ask(before.node, request);
-    return asked.result.thenCompose(
-        result -> {
-          result.failure().ifPresent(failure -> failures.put(asked.node.node(), failure));
-          return result.response().filter(response -> response.getShardsCount() > 0).isPresent()
-              ? CompletableFuture.completedFuture(new Answer(result.response(), new TreeMap<>()))
-              : askInTurn(earlier.subList(1, earlier.size()), request, failures);
-        });
+    return asked.result.thenCompose(result -> {
+      result.failure().ifPresent(failure -> failures.put(asked.node.node(), failure));
+      return result.response().filter(response -> response.getShardsCount() > 0).isPresent()
+          ? CompletableFuture.completedFuture(new Answer(result.response(), new TreeMap<>()))
+          : askInTurn(earlier.subList(1, earlier.size()), request, failures);
+    });
   }
 
   private Asked ask(NodeAddress node, UsageRequest request) {

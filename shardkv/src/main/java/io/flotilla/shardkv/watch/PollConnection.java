@@ -139,11 +139,8 @@ final class PollConnection {
   /** Checks the right again, because it may have been revoked while the poll waited. */
   private PollResponse addressed(Poll poll, PollResponse response) {
     return denial(poll)
-        .or(
-            () ->
-                WatchService.fits(response, stream)
-                    ? Optional.empty()
-                    : Optional.of(CallerMemory.FULL))
+        .or(() ->
+            WatchService.fits(response, stream) ? Optional.empty() : Optional.of(CallerMemory.FULL))
         .map(failure -> PollLinks.failure(failure.code(), failure.message()))
         .orElse(response)
         .toBuilder()

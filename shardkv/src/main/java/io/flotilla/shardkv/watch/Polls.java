@@ -180,10 +180,8 @@ final class Polls {
   private void checkEras(Poll poll) {
     IntStream.range(0, poll.positions.length)
         .filter(poll.eras::isUnchecked)
-        .forEach(
-            i ->
-                eraAt(poll, i, poll.request.getPositions(i))
-                    .ifPresent(era -> poll.eras.check(i, era)));
+        .forEach(i ->
+            eraAt(poll, i, poll.request.getPositions(i)).ifPresent(era -> poll.eras.check(i, era)));
   }
 
   /** A key's versions say nothing about a position that may be of another history. */
@@ -228,14 +226,13 @@ final class Polls {
   private static void confirmAhead(Poll poll, OpenGroup group) {
     group
         .raft()
-        .readIndex(
-            result -> {
-              if (result instanceof ReadResult.Ready) {
-                // SAFETY undone-positions-end-at-once: an idle cache would keep undone rows
-                firstAhead(poll, group).ifPresent(poll.eras::refuse);
-              }
-              poll.wake();
-            });
+        .readIndex(result -> {
+          if (result instanceof ReadResult.Ready) {
+            // SAFETY undone-positions-end-at-once: an idle cache would keep undone rows
+            firstAhead(poll, group).ifPresent(poll.eras::refuse);
+          }
+          poll.wake();
+        });
   }
 
   private void readHeads(Poll poll, OpenGroup group) {

@@ -42,9 +42,8 @@ final class Topics {
     }
     prefixesByLength
         .headMap(key.size(), true)
-        .forEach(
-            (length, topics) ->
-                Optional.ofNullable(topics.get(key.substring(0, length))).ifPresent(matched));
+        .forEach((length, topics) ->
+            Optional.ofNullable(topics.get(key.substring(0, length))).ifPresent(matched));
   }
 
   List<Topic> all() {

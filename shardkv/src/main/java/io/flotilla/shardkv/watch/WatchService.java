@@ -96,11 +96,10 @@ public final class WatchService {
         Watches.POLL,
         stream -> {
           PollConnection connection = new PollConnection(loop, stream, this);
-          loop.execute(
-              () -> {
-                connections.add(connection);
-                connection.heartbeat();
-              });
+          loop.execute(() -> {
+            connections.add(connection);
+            connection.heartbeat();
+          });
           return connection.listener();
         });
   }

@@ -135,10 +135,9 @@ final class WatchedReplica implements KeyListener {
 
   /** Answers the polls whose positions would otherwise fall out of the other replicas' history. */
   void wakeOutdated() {
-    wakeIf(
-        poll ->
-            IntStream.range(0, poll.positions.length)
-                .anyMatch(i -> poll.positions[i] < open[poll.shard(i)].to()));
+    wakeIf(poll ->
+        IntStream.range(0, poll.positions.length)
+            .anyMatch(i -> poll.positions[i] < open[poll.shard(i)].to()));
   }
 
   void wakeAll() {

@@ -139,9 +139,8 @@ class ColdRowsTest {
     List<Entry> appends =
         entries(
             keys.stream()
-                .map(
-                    key ->
-                        new KvCommand.Mutate(SHARD, OpId.NONE, key, new Change.Append(bytes(""))))
+                .map(key ->
+                    new KvCommand.Mutate(SHARD, OpId.NONE, key, new Change.Append(bytes(""))))
                 .toArray(KvCommand[]::new));
     assertThat(machine.prefetch(appends, () -> heard.add("fetched"))).isTrue();
     readLoop.run();
@@ -252,9 +251,8 @@ class ColdRowsTest {
     return step(
         new ReservedStep.Write(
             Stream.of(keys)
-                .map(
-                    key ->
-                        new ReservedStep.Entry(bytes(key), Optional.of(bytes("value")), 0, false))
+                .map(key ->
+                    new ReservedStep.Entry(bytes(key), Optional.of(bytes("value")), 0, false))
                 .toList()));
   }
 

@@ -117,11 +117,10 @@ class LocalGroupsTest {
     node.access()
         .seams()
         .loop()
-        .execute(
-            () -> {
-              groups.orElseThrow().reconcile(mapOf(List.of()));
-              groups.orElseThrow().reconcile(mapOf(List.of(FIRST)));
-            });
+        .execute(() -> {
+          groups.orElseThrow().reconcile(mapOf(List.of()));
+          groups.orElseThrow().reconcile(mapOf(List.of(FIRST)));
+        });
     settle();
     assertThat(hosted()).containsExactly(FIRST);
   }
@@ -131,11 +130,10 @@ class LocalGroupsTest {
     node.access()
         .seams()
         .loop()
-        .execute(
-            () -> {
-              groups.orElseThrow().reconcile(mapOf(List.of(FIRST)));
-              groups.orElseThrow().reconcile(mapOf(List.of()));
-            });
+        .execute(() -> {
+          groups.orElseThrow().reconcile(mapOf(List.of(FIRST)));
+          groups.orElseThrow().reconcile(mapOf(List.of()));
+        });
     settle();
     assertThat(hosted()).isEmpty();
     assertThat(node.process().disk().files()).noneMatch(file -> file.startsWith("groups/"));
@@ -256,12 +254,11 @@ class LocalGroupsTest {
   private void write() {
     ByteString command = KvCommandCodec.encode(new KvCommand.ExpireBefore(1));
     for (int round = 0; round < 2; round++) {
-      node.onLoop(
-          () -> {
-            for (int i = 0; i < 50; i++) {
-              opened.get(1).raft().propose(command, result -> {});
-            }
-          });
+      node.onLoop(() -> {
+        for (int i = 0; i < 50; i++) {
+          opened.get(1).raft().propose(command, result -> {});
+        }
+      });
     }
     settle();
   }

@@ -44,11 +44,10 @@ class MapMemoryTest {
   @Test
   void aMapThatWasOvertakenIsNotWrittenOverItsSuccessor() {
     node.process().disk().fail(IoKind.WRITE, 1);
-    node.onLoop(
-        () -> {
-          memory.orElseThrow().remember(map(1));
-          memory.orElseThrow().remember(map(2));
-        });
+    node.onLoop(() -> {
+      memory.orElseThrow().remember(map(1));
+      memory.orElseThrow().remember(map(2));
+    });
     simulation.runFor(3 * BareNode.SECOND);
     assertThat(followed).containsExactly(2L);
     node.powerLossAndRestart();

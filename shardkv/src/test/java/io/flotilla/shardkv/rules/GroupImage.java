@@ -65,12 +65,11 @@ record GroupImage(
   /** The rows of the shard by kind and key, wherever they live. */
   TreeMap<ByteString, Row> rowsOf(RowKind kind) {
     TreeMap<ByteString, Row> found = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
-    rows.forEach(
-        (place, row) -> {
-          if (place.kind() == kind && place.namespace().equals(state.namespace(SHARD))) {
-            found.put(place.key(), row);
-          }
-        });
+    rows.forEach((place, row) -> {
+      if (place.kind() == kind && place.namespace().equals(state.namespace(SHARD))) {
+        found.put(place.key(), row);
+      }
+    });
     return found;
   }
 
@@ -80,8 +79,7 @@ record GroupImage(
   }
 
   GroupImage withSession(long session, SessionRow row) {
-    return after(
-        (states, mine) ->
-            new SessionRows(mine).put(state.namespace(SHARD), SessionRows.key(session), row));
+    return after((states, mine) ->
+        new SessionRows(mine).put(state.namespace(SHARD), SessionRows.key(session), row));
   }
 }

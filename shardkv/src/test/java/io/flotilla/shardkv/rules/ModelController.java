@@ -164,15 +164,14 @@ final class ModelController {
         .setEpoch(map.shard(GroupImage.SHARD).epoch());
     map.groups()
         .values()
-        .forEach(
-            group ->
-                latest
-                    .addOldestGroupsBuilder()
-                    .setGid(group.gid())
-                    .setIncarnation(group.incarnation())
-                    .addNodes(blob.getNodes(group.gid() - 1))
-                    .addAllReplicas(group.replicas())
-                    .addAllFounders(group.founders()));
+        .forEach(group ->
+            latest
+                .addOldestGroupsBuilder()
+                .setGid(group.gid())
+                .setIncarnation(group.incarnation())
+                .addNodes(blob.getNodes(group.gid() - 1))
+                .addAllReplicas(group.replicas())
+                .addAllFounders(group.founders()));
     return latest.build().toByteString();
   }
 

@@ -77,9 +77,8 @@ final class ModelDecisions {
     ModelController.View view = view(world);
     List<ActiveMove> live = new ArrayList<>();
     view.live()
-        .ifPresent(
-            move ->
-                live.add(new ActiveMove(move.shard(), move.from(), move.to(), Awaited.NOTHING)));
+        .ifPresent(move ->
+            live.add(new ActiveMove(move.shard(), move.from(), move.to(), Awaited.NOTHING)));
     List<Integer> shards =
         MovePlanner.plan(view.map(), live, view.leaving(), new TreeSet<>(), MoveLimits.DEFAULT);
     return shards.isEmpty() ? world : apply(world, new CtrlCommand.StartMoves(shards));

@@ -50,14 +50,13 @@ final class MutatedRules {
   private Applied real(GroupImage image, KvCommand command) {
     KvResult[] result = new KvResult[1];
     GroupImage after =
-        image.after(
-            (states, rows) -> {
-              try {
-                result[0] = new GroupRules(states, rows, sizes, KeyListener.NONE).apply(command);
-              } catch (StoreDamage e) {
-                throw new AssertionError(e);
-              }
-            });
+        image.after((states, rows) -> {
+          try {
+            result[0] = new GroupRules(states, rows, sizes, KeyListener.NONE).apply(command);
+          } catch (StoreDamage e) {
+            throw new AssertionError(e);
+          }
+        });
     boolean executed =
         command instanceof Mutate operation
             && result[0] instanceof KvResult.Answered
@@ -161,17 +160,16 @@ final class MutatedRules {
     Optional<FinalCounts> last =
         piece
             .last()
-            .map(
-                l ->
-                    new FinalCounts(
-                        counts.rows(),
-                        counts.bytes(),
-                        counts.sessions(),
-                        l.counter(),
-                        l.expireBefore(),
-                        0,
-                        0,
-                        Eras.NONE));
+            .map(l ->
+                new FinalCounts(
+                    counts.rows(),
+                    counts.bytes(),
+                    counts.sessions(),
+                    l.counter(),
+                    l.expireBefore(),
+                    0,
+                    0,
+                    Eras.NONE));
     return real(
         image,
         new KvCommand.Piece(
@@ -257,19 +255,18 @@ final class MutatedRules {
   }
 
   private static void cut(List<KvCommand.Piece> pieces, GroupImage image, ByteString from) {
-    image.after(
-        (states, rows) -> {
-          for (int bytes : new int[] {1, MoveSizes.DEFAULT.pieceBytes()}) {
-            try {
-              new PieceBuilder(states, rows, bytes)
-                  .next(GroupImage.SHARD, from)
-                  .filter(piece -> !piece.to().equals(piece.from()))
-                  .ifPresent(pieces::add);
-            } catch (StoreDamage e) {
-              throw new AssertionError(e);
-            }
-          }
-        });
+    image.after((states, rows) -> {
+      for (int bytes : new int[] {1, MoveSizes.DEFAULT.pieceBytes()}) {
+        try {
+          new PieceBuilder(states, rows, bytes)
+              .next(GroupImage.SHARD, from)
+              .filter(piece -> !piece.to().equals(piece.from()))
+              .ifPresent(pieces::add);
+        } catch (StoreDamage e) {
+          throw new AssertionError(e);
+        }
+      }
+    });
   }
 
   private KvCommand.Piece tampered(KvCommand.Piece piece) {
@@ -279,17 +276,16 @@ final class MutatedRules {
     Optional<FinalCounts> last =
         piece
             .last()
-            .map(
-                l ->
-                    new FinalCounts(
-                        l.rows(),
-                        l.bytes(),
-                        noSessions ? 0 : l.sessions(),
-                        mutant == Mutant.COUNTER_STAYS ? 0 : l.counter(),
-                        mutant == Mutant.WATERMARK_STAYS ? 0 : l.expireBefore(),
-                        0,
-                        0,
-                        Eras.NONE));
+            .map(l ->
+                new FinalCounts(
+                    l.rows(),
+                    l.bytes(),
+                    noSessions ? 0 : l.sessions(),
+                    mutant == Mutant.COUNTER_STAYS ? 0 : l.counter(),
+                    mutant == Mutant.WATERMARK_STAYS ? 0 : l.expireBefore(),
+                    0,
+                    0,
+                    Eras.NONE));
     return new KvCommand.Piece(piece.stamp(), piece.from(), piece.to(), rows, last);
   }
 
@@ -318,11 +314,10 @@ final class MutatedRules {
       case FENCE_LOST -> image.with(s -> s.fencedAt(0));
       case WATERMARK_LOST -> image.heard(0).with(s -> s.with(watermark(tally, 0)));
       case COUNTER_LOST ->
-          image.with(
-              s ->
-                  s.with(
-                      new Tally(
-                          0, tally.expireBefore(), tally.rows(), tally.bytes(), tally.sessions())));
+          image.with(s ->
+              s.with(
+                  new Tally(
+                      0, tally.expireBefore(), tally.rows(), tally.bytes(), tally.sessions())));
       case SESSION_ROWS_LOST -> image.without(RowKind.SESSION);
       case CURSOR_LOST ->
           phase == Phase.STAGING

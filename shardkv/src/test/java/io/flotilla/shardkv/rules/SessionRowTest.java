@@ -101,13 +101,12 @@ class SessionRowTest {
     SessionRow back = SessionRow.decode(row.encode()).orElseThrow();
 
     Map.of(1, 11, 4, -44, 5, 55)
-        .forEach(
-            (seq, check) -> {
-              assertThat(back.answer(seq)).contains(new Answer(Answer.Kind.WRITTEN, 101));
-              assertThat(back.isOfOtherRequest(seq, check + 1)).isTrue();
-              assertThat(back.isOfOtherRequest(seq, check)).isFalse();
-              assertThat(back.isOfOtherRequest(seq, 0)).isFalse();
-            });
+        .forEach((seq, check) -> {
+          assertThat(back.answer(seq)).contains(new Answer(Answer.Kind.WRITTEN, 101));
+          assertThat(back.isOfOtherRequest(seq, check + 1)).isTrue();
+          assertThat(back.isOfOtherRequest(seq, check)).isFalse();
+          assertThat(back.isOfOtherRequest(seq, 0)).isFalse();
+        });
     assertThat(back.isOfOtherRequest(2, 22)).isFalse();
   }
 

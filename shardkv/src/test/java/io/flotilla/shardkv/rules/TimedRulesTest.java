@@ -68,10 +68,9 @@ final class TimedRulesTest {
   void onlyTheFirstIncrementOfAWindowSetsItsTtl() {
     assertThat(
             LongStream.of(100, 109, 110, 119)
-                .map(
-                    now ->
-                        act("k", new Change.IncrementWith(at(now), RequestedLifetime.ofTtl(10), 1))
-                            .version()))
+                .map(now ->
+                    act("k", new Change.IncrementWith(at(now), RequestedLifetime.ofTtl(10), 1))
+                        .version()))
         .containsExactly(1L, 2L, 1L, 2L);
   }
 

@@ -67,11 +67,10 @@ final class TransactionGroups {
   private Applied run(int image, KvCommand command) {
     Open group = open(image);
     KvResult result =
-        undamaged(
-            () ->
-                group
-                    .rules()
-                    .apply(KvCommandCodec.decode(KvCommandCodec.encode(command)).orElseThrow()));
+        undamaged(() ->
+            group
+                .rules()
+                .apply(KvCommandCodec.decode(KvCommandCodec.encode(command)).orElseThrow()));
     int after =
         images.number(
             new Image(
@@ -128,12 +127,11 @@ final class TransactionGroups {
     return views.computeIfAbsent(
         image,
         number ->
-            undamaged(
-                () -> {
-                  Open group = open(number);
-                  group.rules().transactions().load();
-                  return group;
-                }));
+            undamaged(() -> {
+              Open group = open(number);
+              group.rules().transactions().load();
+              return group;
+            }));
   }
 
   private Open open(int number) {

@@ -227,17 +227,14 @@ final class TransactionModel {
     if (readsAtHome(script) && !world.votes().get(client).containsKey(script.home())) {
       rules
           .look(world.groups().get(group), TransactionInvariants.read(script.home()))
-          .ifPresent(
-              look ->
-                  step(
-                      world,
-                      next -> {
-                        next.hear(
-                            client,
-                            script.home(),
-                            new KvResult.Prepared(look.vote(), 0, List.of()));
-                        decideIfReady(next, client);
-                      }));
+          .ifPresent(look ->
+              step(
+                  world,
+                  next -> {
+                    next.hear(
+                        client, script.home(), new KvResult.Prepared(look.vote(), 0, List.of()));
+                    decideIfReady(next, client);
+                  }));
     }
   }
 

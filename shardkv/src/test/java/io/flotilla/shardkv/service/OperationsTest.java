@@ -249,10 +249,8 @@ class OperationsTest {
     execute(op(1, Long.MAX_VALUE, 1));
     assertThat(outcomes)
         .hasSize(19)
-        .allSatisfy(
-            outcome ->
-                assertThat(outcome.getRefusal().getCode())
-                    .isEqualTo(Refusal.Code.INVALID_ARGUMENT));
+        .allSatisfy(outcome ->
+            assertThat(outcome.getRefusal().getCode()).isEqualTo(Refusal.Code.INVALID_ARGUMENT));
     assertThat(group.proposals).isZero();
   }
 

@@ -57,11 +57,10 @@ final class RealLog implements Meter, AutoCloseable {
 
   /** Closes the log and recovers it, as after a restart. */
   WalRecovery.Result reopen() {
-    onLoop(
-        () -> {
-          wal.close();
-          return true;
-        });
+    onLoop(() -> {
+      wal.close();
+      return true;
+    });
     WalRecovery.Result found = recover();
     wal = found.wal();
     return found;
@@ -76,11 +75,10 @@ final class RealLog implements Meter, AutoCloseable {
 
   private WalRecovery.Result recover() {
     WalLocation home = new WalLocation(disk, "wal", STORE, List::of);
-    return onLoop(
-        () -> {
-          Wal.create(home, WalConfig.DEFAULT);
-          return Wal.open(home, WalConfig.DEFAULT, loop, this, Scratch.BROKEN::accept);
-        });
+    return onLoop(() -> {
+      Wal.create(home, WalConfig.DEFAULT);
+      return Wal.open(home, WalConfig.DEFAULT, loop, this, Scratch.BROKEN::accept);
+    });
   }
 
   private <T> T onLoop(Callable<T> work) {

@@ -88,16 +88,14 @@ final class Banks {
             pair.get(1),
             1 + random.nextInt(AMOUNT_MAX));
     return store
-        .atomically(
-            tx -> {
-              tx.append(copyFromUtf8(transfer.receipt()), copyFromUtf8(Ledger.STAMP));
-              return CompletableFuture.allOf(
-                  add(tx, transfer.from(), -transfer.amount()),
-                  add(tx, transfer.to(), transfer.amount()));
-            })
-        .whenComplete(
-            (done, failure) ->
-                ledger.add(transfer, failure == null ? OpStatus.OK : status(failure)));
+        .atomically(tx -> {
+          tx.append(copyFromUtf8(transfer.receipt()), copyFromUtf8(Ledger.STAMP));
+          return CompletableFuture.allOf(
+              add(tx, transfer.from(), -transfer.amount()),
+              add(tx, transfer.to(), transfer.amount()));
+        })
+        .whenComplete((done, failure) ->
+            ledger.add(transfer, failure == null ? OpStatus.OK : status(failure)));
   }
 
   /** Reads all accounts of {@code bank} at one moment, and checks their total. */

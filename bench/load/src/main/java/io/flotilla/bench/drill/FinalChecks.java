@@ -33,12 +33,11 @@ final class FinalChecks {
     do {
       Optional<ByteString> after = next;
       ScanPage page =
-          context.ask(
-              () ->
-                  client.scan(
-                      Range.prefix(ByteString.copyFromUtf8(prefix))
-                          .pageSize(PAGE_ROWS)
-                          .after(after.orElse(ByteString.EMPTY))));
+          context.ask(() ->
+              client.scan(
+                  Range.prefix(ByteString.copyFromUtf8(prefix))
+                      .pageSize(PAGE_ROWS)
+                      .after(after.orElse(ByteString.EMPTY))));
       for (ScanPage.Row row : page.rows()) {
         rows.put(row.key().toStringUtf8(), row.value().value().toStringUtf8());
       }

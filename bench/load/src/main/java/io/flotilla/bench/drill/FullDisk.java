@@ -69,11 +69,8 @@ final class FullDisk {
   }
 
   private void play() throws IOException {
-    context.ask(
-        () ->
-            context
-                .admin()
-                .setPlacement(SetPlacementRequest.newBuilder().setEnabled(true).build()));
+    context.ask(() ->
+        context.admin().setPlacement(SetPlacementRequest.newBuilder().setEnabled(true).build()));
     fill();
     int capacity = stored.size();
     getOut("deleting half of the data", this::deleteHalf);

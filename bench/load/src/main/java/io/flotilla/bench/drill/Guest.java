@@ -124,21 +124,20 @@ final class Guest implements AutoCloseable {
     DrillContext.sleep(SILENCE_MILLIS);
     ShardMap map = client.admin().query(-1).join();
     others()
-        .forEach(
-            (other, version) -> {
-              if (version.equals(first.get(other))) {
-                progress.accept(
-                    "the drill "
-                        + other.title()
-                        + " has stopped reporting, and has not cleaned up. If it has ended,"
-                        + " remove its leftovers with:"
-                        + other.removal(map));
-              } else if (other.gid() != 0 && loan.isPresent()) {
-                throw new UnfitCluster("the drill " + other.title() + " is moving its shards");
-              } else {
-                progress.accept("the drill " + other.title() + " runs on this cluster too");
-              }
-            });
+        .forEach((other, version) -> {
+          if (version.equals(first.get(other))) {
+            progress.accept(
+                "the drill "
+                    + other.title()
+                    + " has stopped reporting, and has not cleaned up. If it has ended,"
+                    + " remove its leftovers with:"
+                    + other.removal(map));
+          } else if (other.gid() != 0 && loan.isPresent()) {
+            throw new UnfitCluster("the drill " + other.title() + " is moving its shards");
+          } else {
+            progress.accept("the drill " + other.title() + " runs on this cluster too");
+          }
+        });
   }
 
   /** The records of other runs, with their versions. */
@@ -168,14 +167,13 @@ final class Guest implements AutoCloseable {
     } catch (CompletionException failure) {
       obstacle = Optional.of(Reasons.of(Futures.causeOf(failure)));
     }
-    return obstacle.map(
-        why ->
-            "the drill could not clean up ("
-                + why
-                + "). "
-                + (loan.isPresent()
-                    ? "The next drill lists its leftovers."
-                    : "Remove its keys with:" + record.removal(before)));
+    return obstacle.map(why ->
+        "the drill could not clean up ("
+            + why
+            + "). "
+            + (loan.isPresent()
+                ? "The next drill lists its leftovers."
+                : "Remove its keys with:" + record.removal(before)));
   }
 
   /** A range delete would appear in the cluster's journal of drastic operations. */

@@ -47,19 +47,17 @@ final class Ledger {
   /** The first differences between the ledger and the {@code stored} receipts and accounts. */
   List<String> problems(List<String> accounts, Map<String, String> stored) {
     List<String> problems = new ArrayList<>();
-    transfers.forEach(
-        (transfer, status) -> {
-          int times = times(transfer, stored);
-          if (lost.contains(transfer.receipt())) {
-            if (times > 0) {
-              problems.add(transfer + " is listed as lost, but has its receipt");
-            }
-          } else if (times < (status == OpStatus.OK ? 1 : 0)
-              || times > (status == OpStatus.FAIL ? 0 : 1)) {
-            problems.add(
-                transfer + " ended as " + status.word() + " and has " + times + " receipts");
-          }
-        });
+    transfers.forEach((transfer, status) -> {
+      int times = times(transfer, stored);
+      if (lost.contains(transfer.receipt())) {
+        if (times > 0) {
+          problems.add(transfer + " is listed as lost, but has its receipt");
+        }
+      } else if (times < (status == OpStatus.OK ? 1 : 0)
+          || times > (status == OpStatus.FAIL ? 0 : 1)) {
+        problems.add(transfer + " ended as " + status.word() + " and has " + times + " receipts");
+      }
+    });
     problems.addAll(unexplained(accounts, stored));
     return problems.stream().limit(PROBLEMS_MAX).toList();
   }
@@ -74,13 +72,12 @@ final class Ledger {
       balances.merge(transfer.to(), amount, Long::sum);
     }
     List<String> problems = new ArrayList<>();
-    balances.forEach(
-        (account, balance) -> {
-          String found = stored.getOrDefault(account, "nothing");
-          if (!found.equals(balance.toString())) {
-            problems.add(account + " holds " + found + ", but the receipts give " + balance);
-          }
-        });
+    balances.forEach((account, balance) -> {
+      String found = stored.getOrDefault(account, "nothing");
+      if (!found.equals(balance.toString())) {
+        problems.add(account + " holds " + found + ", but the receipts give " + balance);
+      }
+    });
     return problems.stream().limit(PROBLEMS_MAX).toList();
   }
 

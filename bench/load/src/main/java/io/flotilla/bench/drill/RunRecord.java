@@ -68,12 +68,11 @@ record RunRecord(String id, String title, int gid, SortedMap<Integer, Integer> h
   /** The commands that remove what it has left, each in a new line. */
   String removal(ShardMap map) {
     List<String> commands = new ArrayList<>();
-    homes.forEach(
-        (shard, home) -> {
-          if (shard < map.shardCount() && map.shard(shard).target() != home) {
-            commands.add("ctl move " + shard + " " + home + " --wait");
-          }
-        });
+    homes.forEach((shard, home) -> {
+      if (shard < map.shardCount() && map.shard(shard).target() != home) {
+        commands.add("ctl move " + shard + " " + home + " --wait");
+      }
+    });
     if (map.groups().containsKey(gid)) {
       commands.add("ctl leave " + gid + " --no-rebalance");
     }

@@ -121,13 +121,11 @@ final class Transfers {
     }
     // Balances also add up if all transactions have failed since the first fault.
     IntStream.range(0, Banks.COUNT)
-        .forEach(
-            bank ->
-                context.until(
-                    "bank " + bank + " serves",
-                    () ->
-                        !context.problems().isEmpty()
-                            || banks.serves(client, bank, context.random())));
+        .forEach(bank ->
+            context.until(
+                "bank " + bank + " serves",
+                () ->
+                    !context.problems().isEmpty() || banks.serves(client, bank, context.random())));
     fence(context, client, banks);
     checkAccounts(context, client, banks);
   }
@@ -148,12 +146,11 @@ final class Transfers {
 
   private static void forEachAccount(
       DrillContext context, Banks banks, Function<ByteString, CompletableFuture<?>> call) {
-    context.ask(
-        () ->
-            CompletableFuture.allOf(
-                banks.accounts().stream()
-                    .map(ByteString::copyFromUtf8)
-                    .map(call)
-                    .toArray(CompletableFuture<?>[]::new)));
+    context.ask(() ->
+        CompletableFuture.allOf(
+            banks.accounts().stream()
+                .map(ByteString::copyFromUtf8)
+                .map(call)
+                .toArray(CompletableFuture<?>[]::new)));
   }
 }

@@ -35,16 +35,14 @@ final class Balances {
     }
     return target
         .transact(Transaction.always().read(from, to))
-        .thenCompose(
-            read ->
-                target.transact(
-                    Transaction.when(unchanged(read, from), unchanged(read, to))
-                        .then(add(read, from, -1), add(read, to, 1))))
-        .thenCompose(
-            result ->
-                result.succeeded()
-                    ? CompletableFuture.completedFuture(null)
-                    : transfer(target, from, to, conflicts + 1));
+        .thenCompose(read ->
+            target.transact(
+                Transaction.when(unchanged(read, from), unchanged(read, to))
+                    .then(add(read, from, -1), add(read, to, 1))))
+        .thenCompose(result ->
+            result.succeeded()
+                ? CompletableFuture.completedFuture(null)
+                : transfer(target, from, to, conflicts + 1));
   }
 
   private static Compare unchanged(TransactionResult read, ByteString key) {

@@ -37,12 +37,11 @@ final class Caller {
     open = Optional.of(operation);
     return target
         .get(key)
-        .whenComplete(
-            (seen, failure) ->
-                record(
-                    failure == null
-                        ? now -> operation.read(seen.map(ByteString::toStringUtf8), now)
-                        : ended(operation, failure)));
+        .whenComplete((seen, failure) ->
+            record(
+                failure == null
+                    ? now -> operation.read(seen.map(ByteString::toStringUtf8), now)
+                    : ended(operation, failure)));
   }
 
   CompletableFuture<?> write(ByteString key) {
@@ -55,9 +54,8 @@ final class Caller {
     open = Optional.of(operation);
     return target
         .put(key, value)
-        .whenComplete(
-            (done, failure) ->
-                record(failure == null ? operation::done : ended(operation, failure)));
+        .whenComplete((done, failure) ->
+            record(failure == null ? operation::done : ended(operation, failure)));
   }
 
   /** Scans are not recorded, because the history format has none. */

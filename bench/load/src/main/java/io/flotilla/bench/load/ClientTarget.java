@@ -45,15 +45,14 @@ record ClientTarget(FlotillaClient client) implements Target {
 
   @Override
   public CompletableFuture<Void> transfer(ByteString from, ByteString to) {
-    return client.atomically(
-        tx ->
-            tx.get(from)
-                .thenAcceptBoth(
-                    tx.get(to),
-                    (source, destination) -> {
-                      tx.put(from, Balances.plus(source, -1));
-                      tx.put(to, Balances.plus(destination, 1));
-                    }));
+    return client.atomically(tx ->
+        tx.get(from)
+            .thenAcceptBoth(
+                tx.get(to),
+                (source, destination) -> {
+                  tx.put(from, Balances.plus(source, -1));
+                  tx.put(to, Balances.plus(destination, 1));
+                }));
   }
 
   @Override

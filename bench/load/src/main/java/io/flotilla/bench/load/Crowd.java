@@ -66,11 +66,10 @@ public final class Crowd implements AutoCloseable {
   @Override
   public void close() {
     clients.forEach(FlotillaClient::close);
-    loop.execute(
-        () -> {
-          connections.forEach(GrpcRpc::close);
-          loop.close();
-        });
+    loop.execute(() -> {
+      connections.forEach(GrpcRpc::close);
+      loop.close();
+    });
   }
 
   private static void broken(Throwable failure) {

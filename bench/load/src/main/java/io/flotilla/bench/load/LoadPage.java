@@ -169,13 +169,12 @@ public final class LoadPage {
     List<Dot> measured =
         search.map(RateSearch::trials).orElse(findings.trials()).stream()
             .map(Trial::report)
-            .map(
-                each ->
-                    new Dot(
-                        each.opsPerSecond(),
-                        each.p50Micros(),
-                        each.p99Micros(),
-                        hasLabels ? Integer.toString(each.concurrency()) : ""))
+            .map(each ->
+                new Dot(
+                    each.opsPerSecond(),
+                    each.p50Micros(),
+                    each.p99Micros(),
+                    hasLabels ? Integer.toString(each.concurrency()) : ""))
             .toList();
     List<Dot> saved =
         Streams.zip(
@@ -212,12 +211,9 @@ public final class LoadPage {
 
   private static List<Figure.Point> points(List<Dot> dots, ToLongFunction<Dot> latencyMicros) {
     return dots.stream()
-        .map(
-            dot ->
-                new Figure.Point(
-                    dot.opsPerSecond(),
-                    latencyMicros.applyAsLong(dot) / MICROS_A_MILLI,
-                    dot.label()))
+        .map(dot ->
+            new Figure.Point(
+                dot.opsPerSecond(), latencyMicros.applyAsLong(dot) / MICROS_A_MILLI, dot.label()))
         .toList();
   }
 

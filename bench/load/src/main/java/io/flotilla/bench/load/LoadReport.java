@@ -82,9 +82,8 @@ public record LoadReport(
         .map(LoadReport::failures)
         .filter(failures -> failures.count() > 0)
         .findFirst()
-        .map(
-            first ->
-                count + " operations failed, warm-up included; the first: " + first.firstReason());
+        .map(first ->
+            count + " operations failed, warm-up included; the first: " + first.firstReason());
   }
 
   /** Acknowledged operations per second. */

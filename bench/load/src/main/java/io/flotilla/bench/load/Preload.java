@@ -89,22 +89,21 @@ final class Preload {
     ByteString value = values.value(client, attempt);
     long callNanos = clock.getAsLong();
     CompletionStage<Void> answer = target.put(key, value);
-    answer.whenComplete(
-        (ok, failure) -> {
-          if (failure == null) {
-            acknowledged(key, value);
-            pending.decrementAndGet();
-            settled.complete(true);
-            return;
-          }
-          unacknowledged(client, key, value, callNanos, failure);
-          if (attempt == ATTEMPTS) {
-            pending.decrementAndGet();
-            loaded.completeExceptionally(failure);
-          } else {
-            put(number, attempt + 1, settled);
-          }
-        });
+    answer.whenComplete((ok, failure) -> {
+      if (failure == null) {
+        acknowledged(key, value);
+        pending.decrementAndGet();
+        settled.complete(true);
+        return;
+      }
+      unacknowledged(client, key, value, callNanos, failure);
+      if (attempt == ATTEMPTS) {
+        pending.decrementAndGet();
+        loaded.completeExceptionally(failure);
+      } else {
+        put(number, attempt + 1, settled);
+      }
+    });
   }
 
   private void acknowledged(ByteString key, ByteString value) {

@@ -146,11 +146,10 @@ final class Slots {
     }
 
     private <T> void goOnAfter(CompletionStage<T> answer, long intended) {
-      answer.whenComplete(
-          (ok, failure) -> {
-            settle(intended, ok, failure);
-            run(nextStart());
-          });
+      answer.whenComplete((ok, failure) -> {
+        settle(intended, ok, failure);
+        run(nextStart());
+      });
     }
 
     private <T> void settleBy(CompletionStage<T> answer, long intended) {

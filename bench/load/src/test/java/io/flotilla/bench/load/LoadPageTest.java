@@ -60,36 +60,34 @@ class LoadPageTest {
       throws IOException {
     List<LoadReport> reports =
         IntStream.of(outstanding)
-            .mapToObj(
-                n ->
-                    new LoadReport(
-                        "put",
-                        n,
-                        10,
-                        900L * n,
-                        90L * n,
-                        2_000L * n,
-                        5_000L * n,
-                        9_000L * n,
-                        0,
-                        0,
-                        0,
-                        new ProcessorTime(10, 80),
-                        LoadReport.Failures.NONE,
-                        0,
-                        List.of()))
+            .mapToObj(n ->
+                new LoadReport(
+                    "put",
+                    n,
+                    10,
+                    900L * n,
+                    90L * n,
+                    2_000L * n,
+                    5_000L * n,
+                    9_000L * n,
+                    0,
+                    0,
+                    0,
+                    new ProcessorTime(10, 80),
+                    LoadReport.Failures.NONE,
+                    0,
+                    List.of()))
             .toList();
     List<Trial> trials =
         reports.stream()
-            .map(
-                each ->
-                    new Trial(
-                        LoadConfig.of(Workload.PUT, Math.max(1, each.concurrency()), 10),
-                        each,
-                        List.of(),
-                        new ClientUse(0, 0),
-                        WarmUp.FIXED,
-                        misses))
+            .map(each ->
+                new Trial(
+                    LoadConfig.of(Workload.PUT, Math.max(1, each.concurrency()), 10),
+                    each,
+                    List.of(),
+                    new ClientUse(0, 0),
+                    WarmUp.FIXED,
+                    misses))
             .toList();
     Findings findings =
         new Findings(trials, Optional.empty(), Optional.empty(), changes, List.of());

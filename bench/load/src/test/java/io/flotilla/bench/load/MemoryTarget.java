@@ -74,43 +74,40 @@ final class MemoryTarget implements Target {
   @Override
   public CompletableFuture<Void> put(ByteString key, ByteString value) {
     wasPutLast = true;
-    return call(
-        () -> {
-          rows.put(key, value);
-          return null;
-        });
+    return call(() -> {
+      rows.put(key, value);
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Integer> scan(ByteString prefix, int limit) {
-    return call(
-        () -> {
-          int found = 0;
-          for (ByteString key : rows.tailMap(prefix).keySet()) {
-            if (found == limit || !key.startsWith(prefix)) {
-              break;
-            }
-            found++;
-          }
-          return found;
-        });
+    return call(() -> {
+      int found = 0;
+      for (ByteString key : rows.tailMap(prefix).keySet()) {
+        if (found == limit || !key.startsWith(prefix)) {
+          break;
+        }
+        found++;
+      }
+      return found;
+    });
   }
 
   /** Ignores compares: calls that are answered at once cannot conflict. */
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return call(
-        () -> {
-          List<KeyValue> read =
-              transaction.request().getReadsList().stream()
-                  .map(key -> KeyValue.newBuilder().setKey(key).setValue(rows.get(key)).build())
-                  .toList();
-          transaction
-              .request()
-              .getThenList()
-              .forEach(write -> rows.put(write.getKey(), write.getPut()));
-          return new TransactionResult(true, read);
-        });
+    return call(() -> {
+      List<KeyValue> read =
+          transaction.request().getReadsList().stream()
+              .map(key -> KeyValue.newBuilder().setKey(key).setValue(rows.get(key)).build())
+              .toList();
+      transaction
+          .request()
+          .getThenList()
+          .forEach(write -> rows.put(write.getKey(), write.getPut()));
+      return new TransactionResult(true, read);
+    });
   }
 
   /** Even and odd keys are in different groups. */

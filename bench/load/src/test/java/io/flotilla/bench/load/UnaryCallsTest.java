@@ -119,12 +119,11 @@ class UnaryCallsTest {
           String to = end.isEmpty() ? from + '\0' : end.get(0).toStringUtf8();
           Field.Builder found = Field.newBuilder();
           rows.subMap(from, to)
-              .forEach(
-                  (key, value) -> {
-                    Field column = Field.newBuilder().addLengthDelimited(value).build();
-                    found.addLengthDelimited(
-                        UnknownFieldSet.newBuilder().addField(5, column).build().toByteString());
-                  });
+              .forEach((key, value) -> {
+                Field column = Field.newBuilder().addLengthDelimited(value).build();
+                found.addLengthDelimited(
+                    UnknownFieldSet.newBuilder().addField(5, column).build().toByteString());
+              });
           return UnknownFieldSet.newBuilder().addField(2, found.build()).build();
         }
         default -> throw new AssertionError(method);

@@ -79,12 +79,11 @@ final class CountingRelay implements Closeable {
   private static void accept(ServerSocket port, Handler handler) throws IOException {
     while (!port.isClosed()) {
       Socket caller = port.accept();
-      inBackground(
-          () -> {
-            try (caller) {
-              handler.serve(caller);
-            }
-          });
+      inBackground(() -> {
+        try (caller) {
+          handler.serve(caller);
+        }
+      });
     }
   }
 

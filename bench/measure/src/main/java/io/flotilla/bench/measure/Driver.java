@@ -215,11 +215,10 @@ final class Driver {
   /** Runs an event in a new thread. */
   static Future<?> start(String name, Event event) {
     FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              event.run();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          event.run();
+          return true;
+        });
     new Thread(task, name).start();
     return task;
   }

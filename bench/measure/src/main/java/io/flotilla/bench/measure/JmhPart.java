@@ -84,9 +84,8 @@ final class JmhPart {
 
   static List<Row> chosen(Options options) {
     return ROWS.stream()
-        .filter(
-            row ->
-                options.benchmarks.map(names -> names.matcher(row.benchmark()).find()).orElse(true))
+        .filter(row ->
+            options.benchmarks.map(names -> names.matcher(row.benchmark()).find()).orElse(true))
         .toList();
   }
 

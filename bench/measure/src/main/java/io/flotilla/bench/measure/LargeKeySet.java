@@ -77,12 +77,9 @@ final class LargeKeySet {
 
   private CompletableFuture<Void> check(Target client, int number) {
     return retried(() -> client.get(key(number)), RETRIES)
-        .thenAccept(
-            found ->
-                Verify.verify(
-                    found.equals(Optional.of(value(number))),
-                    "key %s is missing or wrong",
-                    number));
+        .thenAccept(found ->
+            Verify.verify(
+                found.equals(Optional.of(value(number))), "key %s is missing or wrong", number));
   }
 
   private CompletableFuture<Void> put(Target client, int from, int count) {

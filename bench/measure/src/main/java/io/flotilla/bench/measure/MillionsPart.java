@@ -219,12 +219,11 @@ final class MillionsPart {
     scopes
         .keySet()
         .forEach(store -> loads.put(store, Driver.start("fill", () -> keySet.into(store))));
-    loads.forEach(
-        (store, load) -> {
-          if (!testbed.driver.attempt("The load of " + store.name(), load::get)) {
-            Objects.requireNonNull(scopes.remove(store)).clear();
-          }
-        });
+    loads.forEach((store, load) -> {
+      if (!testbed.driver.attempt("The load of " + store.name(), load::get)) {
+        Objects.requireNonNull(scopes.remove(store)).clear();
+      }
+    });
   }
 
   private void prepareReads() {
@@ -373,20 +372,18 @@ final class MillionsPart {
   }
 
   private void measureFootprints() {
-    scopes.forEach(
-        (store, scope) ->
-            testbed.driver.attempt(
-                "Measuring the memory of " + store.name(),
-                () -> {
-                  Footprint its = Footprint.of(scope, store);
-                  double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
-                  Table table = store.name().equals(previousName) ? heldByPrevious : held;
-                  table.row(
-                      store.name(), its.heap(), its.process(), its.files(), its.cached(), read);
-                  if (read > UNCACHED_SHARE * its.files()) {
-                    uncached.add(store.name());
-                  }
-                }));
+    scopes.forEach((store, scope) ->
+        testbed.driver.attempt(
+            "Measuring the memory of " + store.name(),
+            () -> {
+              Footprint its = Footprint.of(scope, store);
+              double read = readBytes.getOrDefault(store, 0L) / 1e6 / store.pids().size();
+              Table table = store.name().equals(previousName) ? heldByPrevious : held;
+              table.row(store.name(), its.heap(), its.process(), its.files(), its.cached(), read);
+              if (read > UNCACHED_SHARE * its.files()) {
+                uncached.add(store.name());
+              }
+            }));
   }
 
   private void write(Section section, String memory, Ratio batchedPuts, Ratio batchedGets) {

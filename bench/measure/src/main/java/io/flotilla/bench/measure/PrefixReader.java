@@ -18,11 +18,10 @@ record PrefixReader(Target client, Supplier<ByteString> prefix, int limit, int r
   public CompletableFuture<Optional<ByteString>> get(ByteString ignored) {
     return client
         .scan(prefix.get(), limit)
-        .thenApply(
-            rows -> {
-              Verify.verify(rows >= rowsMin, "a scan gave %s of %s rows", rows, rowsMin);
-              return Optional.empty();
-            });
+        .thenApply(rows -> {
+          Verify.verify(rows >= rowsMin, "a scan gave %s of %s rows", rows, rowsMin);
+          return Optional.empty();
+        });
   }
 
   @Override

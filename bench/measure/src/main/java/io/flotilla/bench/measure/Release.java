@@ -18,10 +18,9 @@ record Release(Path command) {
         .filter(Files::isExecutable)
         .map(Release::new)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    home + " has neither bin/flotilla nor deploy/bin/flotilla"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                home + " has neither bin/flotilla nor deploy/bin/flotilla"));
   }
 
   /** The command with these arguments. */

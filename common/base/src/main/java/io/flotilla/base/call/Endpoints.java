@@ -132,11 +132,10 @@ public final class Endpoints {
   public String cause() {
     return objection()
         .map(RpcFailure::message)
-        .or(
-            () ->
-                failure
-                    .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
-                    .map(RpcFailure::message))
+        .or(() ->
+            failure
+                .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
+                .map(RpcFailure::message))
         .orElse("no response from " + String.join(", ", configured));
   }
 

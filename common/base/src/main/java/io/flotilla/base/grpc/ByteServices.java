@@ -32,16 +32,14 @@ final class ByteServices {
   List<ServerServiceDefinition> build(
       Map<String, RpcHandler> handlers, Map<String, StreamHandler> streamHandlers) {
     TreeMap<String, List<BoundMethod>> services = new TreeMap<>();
-    handlers.forEach(
-        (name, handler) ->
-            add(services, name, MethodType.UNARY, new UnaryMethod(name, handler, limits, large)));
-    streamHandlers.forEach(
-        (name, handler) ->
-            add(
-                services,
-                name,
-                MethodType.BIDI_STREAMING,
-                ServerStream.method(handler, limits, asksOnce(name))));
+    handlers.forEach((name, handler) ->
+        add(services, name, MethodType.UNARY, new UnaryMethod(name, handler, limits, large)));
+    streamHandlers.forEach((name, handler) ->
+        add(
+            services,
+            name,
+            MethodType.BIDI_STREAMING,
+            ServerStream.method(handler, limits, asksOnce(name))));
     List<ServerServiceDefinition> definitions = new ArrayList<>();
     services.forEach((name, methods) -> definitions.add(definition(name, methods)));
     return definitions;
@@ -61,11 +59,10 @@ final class ByteServices {
   private ServerServiceDefinition definition(String name, List<BoundMethod> methods) {
     ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(name);
     declared(name)
-        .ifPresent(
-            service -> {
-              FileDescriptor file = service.getFile();
-              descriptor.setSchemaDescriptor((ProtoFileDescriptorSupplier) () -> file);
-            });
+        .ifPresent(service -> {
+          FileDescriptor file = service.getFile();
+          descriptor.setSchemaDescriptor((ProtoFileDescriptorSupplier) () -> file);
+        });
     methods.forEach(method -> descriptor.addMethod(method.descriptor()));
     ServerServiceDefinition.Builder definition =
         ServerServiceDefinition.builder(descriptor.build());

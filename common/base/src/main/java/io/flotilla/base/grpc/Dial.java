@@ -92,12 +92,11 @@ final class Dial {
     socket = Optional.of(connected.channel());
     owner.opened(connected.channel());
     var unused =
-        connected.addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                handshakes.giveUp(connected.channel(), done.cause());
-              }
-            });
+        connected.addListener(done -> {
+          if (!done.isSuccess()) {
+            handshakes.giveUp(connected.channel(), done.cause());
+          }
+        });
   }
 
   private void fail(Throwable cause) {

@@ -211,23 +211,21 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   /** Stops accepting, waits briefly for calls in flight, then cancels them. */
   @Override
   public void close() {
-    server.ifPresent(
-        running -> {
-          serving(false);
-          running.shutdown();
-          awaitEnd(running);
-          running.shutdownNow();
-          awaitEnd(running);
-        });
+    server.ifPresent(running -> {
+      serving(false);
+      running.shutdown();
+      awaitEnd(running);
+      running.shutdownNow();
+      awaitEnd(running);
+    });
   }
 
   /** Drops all calls and connections immediately, as a process exit would. */
   public void kill() {
-    server.ifPresent(
-        running -> {
-          running.shutdownNow();
-          awaitEnd(running);
-        });
+    server.ifPresent(running -> {
+      running.shutdownNow();
+      awaitEnd(running);
+    });
   }
 
   private synchronized void reportHealthOf(List<ServerServiceDefinition> bound) {

@@ -173,11 +173,10 @@ final class NameLookup extends NameResolver.Factory {
       ResolutionResult result =
           ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
       args.getSynchronizationContext()
-          .execute(
-              () -> {
-                isResolving = false;
-                listener.ifPresent(channel -> channel.onResult2(result));
-              });
+          .execute(() -> {
+            isResolving = false;
+            listener.ifPresent(channel -> channel.onResult2(result));
+          });
     }
   }
 }

@@ -117,12 +117,11 @@ public final class InboundConnection {
   /** Reports and closes. It bypasses the handlers, because gRPC would wait for open calls. */
   void reject(Reason reason, String detail) {
     report(reason, detail);
-    onLoop(
-        () -> {
-          if (channel.isOpen()) {
-            var unused = channel.pipeline().firstContext().close();
-          }
-        });
+    onLoop(() -> {
+      if (channel.isOpen()) {
+        var unused = channel.pipeline().firstContext().close();
+      }
+    });
   }
 
   void awaitLogin() {

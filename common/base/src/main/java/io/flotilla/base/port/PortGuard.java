@@ -59,11 +59,9 @@ public final class PortGuard {
     if (enter(connection)) {
       connection.awaitLogin();
       takeSurplus()
-          .ifPresent(
-              oldest ->
-                  oldest.reject(
-                      Rejection.Reason.CONNECTIONS,
-                      "the port has too many connections before login"));
+          .ifPresent(oldest ->
+              oldest.reject(
+                  Rejection.Reason.CONNECTIONS, "the port has too many connections before login"));
     } else {
       connection.reject(Rejection.Reason.CONNECTIONS, "above limits.login-connections");
     }

@@ -76,11 +76,10 @@ public class ProtocolDetector extends ChannelInboundHandlerAdapter {
     var unused =
         secured
             .handshakeFuture()
-            .addListener(
-                handshake -> {
-                  if (handshake.isSuccess()) {
-                    onReady.run();
-                  }
-                });
+            .addListener(handshake -> {
+              if (handshake.isSuccess()) {
+                onReady.run();
+              }
+            });
   }
 }

@@ -13,11 +13,10 @@ public record LoopListener(
     implements RpcStream.Listener {
   @Override
   public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          frames.accept(frame);
-          taken.run();
-        });
+    loop.execute(() -> {
+      frames.accept(frame);
+      taken.run();
+    });
   }
 
   @Override

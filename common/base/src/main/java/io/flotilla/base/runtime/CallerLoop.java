@@ -69,10 +69,9 @@ public final class CallerLoop implements EventLoop {
     Timeout handover = schedule(HANDOVER_NANOS, once);
     WAITING
         .get()
-        .add(
-            () -> {
-              handover.cancel();
-              once.run();
-            });
+        .add(() -> {
+          handover.cancel();
+          once.run();
+        });
   }
 }

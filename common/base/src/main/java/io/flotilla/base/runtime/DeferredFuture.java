@@ -21,30 +21,27 @@ public class DeferredFuture<T> extends LoopFuture<T> {
 
   @Override
   public boolean complete(T value) {
-    return decide(
-        () -> {
-          super.complete(value);
-          stagesHaveRun();
-        });
+    return decide(() -> {
+      super.complete(value);
+      stagesHaveRun();
+    });
   }
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
     Objects.requireNonNull(failure);
-    return decide(
-        () -> {
-          super.completeExceptionally(failure);
-          stagesHaveRun();
-        });
+    return decide(() -> {
+      super.completeExceptionally(failure);
+      stagesHaveRun();
+    });
   }
 
   @Override
   public boolean cancel(boolean mayInterrupt) {
-    return decide(
-            () -> {
-              super.cancel(mayInterrupt);
-              stagesHaveRun();
-            })
+    return decide(() -> {
+      super.cancel(mayInterrupt);
+      stagesHaveRun();
+    })
         || isCancelled();
   }
 

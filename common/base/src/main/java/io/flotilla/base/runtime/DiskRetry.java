@@ -23,16 +23,15 @@ public record DiskRetry(Scope scope, EventLoop fileLoop, Runnable onFailure) {
   }
 
   public <T> void read(Read<T> read, Consumer<T> then) {
-    fileLoop.execute(
-        () -> {
-          try {
-            T result = read.get();
-            scope.execute(() -> then.accept(result));
-          } catch (DiskException failure) {
-            onFailure.run();
-            scope.schedule(PAUSE_NANOS, () -> read(read, then));
-          }
-        });
+    fileLoop.execute(() -> {
+      try {
+        T result = read.get();
+        scope.execute(() -> then.accept(result));
+      } catch (DiskException failure) {
+        onFailure.run();
+        scope.schedule(PAUSE_NANOS, () -> read(read, then));
+      }
+    });
   }
 
   public void change(Change change, Runnable then) {

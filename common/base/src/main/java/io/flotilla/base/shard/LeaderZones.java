@@ -48,11 +48,10 @@ public record LeaderZones(List<String> names) {
   public List<String> absentFrom(Collection<String> zonesOfNodes) {
     return names.stream()
         .filter(name -> !zonesOfNodes.contains(name))
-        .map(
-            name ->
-                "no node is in the leader zone '"
-                    + name
-                    + "', so it is skipped; correct the leader zones or node.zone")
+        .map(name ->
+            "no node is in the leader zone '"
+                + name
+                + "', so it is skipped; correct the leader zones or node.zone")
         .toList();
   }
 }

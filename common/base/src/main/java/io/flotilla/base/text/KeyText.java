@@ -35,18 +35,15 @@ public final class KeyText {
     bytes
         .toString(charset)
         .codePoints()
-        .forEach(
-            point -> {
-              if (point == '\\') {
-                text.append("\\\\");
-              } else if (unwanted.test(point)
-                  || point == BYTE_ORDER_MARK
-                  || (!isText && point > '~')) {
-                ESCAPES.formatHex(text, Character.toString(point).getBytes(charset));
-              } else {
-                text.appendCodePoint(point);
-              }
-            });
+        .forEach(point -> {
+          if (point == '\\') {
+            text.append("\\\\");
+          } else if (unwanted.test(point) || point == BYTE_ORDER_MARK || (!isText && point > '~')) {
+            ESCAPES.formatHex(text, Character.toString(point).getBytes(charset));
+          } else {
+            text.appendCodePoint(point);
+          }
+        });
     return text.toString();
   }
 }

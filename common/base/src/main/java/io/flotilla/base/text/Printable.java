@@ -15,10 +15,9 @@ public final class Printable {
   public static String of(String text) {
     StringBuilder shown = new StringBuilder();
     text.chars()
-        .forEach(
-            each ->
-                shown.append(
-                    steers(each) ? String.format(Locale.ROOT, "<U+%04X>", each) : (char) each));
+        .forEach(each ->
+            shown.append(
+                steers(each) ? String.format(Locale.ROOT, "<U+%04X>", each) : (char) each));
     return shown.toString();
   }
 

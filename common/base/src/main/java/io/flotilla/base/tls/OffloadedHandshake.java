@@ -83,14 +83,13 @@ final class OffloadedHandshake extends ChannelInboundHandlerAdapter {
       SSLEngine engine =
           ReferenceCountUtil.retain(context.pipeline().get(SslHandler.class).engine());
       HandshakeStep step = new HandshakeStep(engine, unread);
-      TlsContexts.THREADS.execute(
-          () -> {
-            if (context.channel().isActive()) {
-              step.run();
-            }
-            ReferenceCountUtil.release(engine);
-            context.executor().execute(() -> finish(context, step));
-          });
+      TlsContexts.THREADS.execute(() -> {
+        if (context.channel().isActive()) {
+          step.run();
+        }
+        ReferenceCountUtil.release(engine);
+        context.executor().execute(() -> finish(context, step));
+      });
     }
   }
 

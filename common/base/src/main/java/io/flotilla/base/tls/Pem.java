@@ -93,10 +93,9 @@ public final class Pem {
         blocks.stream()
             .filter(each -> each.label().endsWith("PRIVATE KEY"))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new TlsFileException(
-                        file, "is not a key in PKCS #8, PKCS #1 or SEC1: " + contentOf(blocks)));
+            .orElseThrow(() ->
+                new TlsFileException(
+                    file, "is not a key in PKCS #8, PKCS #1 or SEC1: " + contentOf(blocks)));
     if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED\n")) {
       throw new TlsFileException(
           file, "is an encrypted key; 'openssl pkey -in FILE -out NEW' removes the passphrase");

@@ -254,9 +254,8 @@ final class TlsContexts {
     clientTrust.updateTrustCredentials(authorities);
     serverTrust.updateTrustCredentials(authorities);
     next.key()
-        .ifPresent(
-            key ->
-                keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), key));
+        .ifPresent(key ->
+            keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), key));
     renew(next);
     expiry = next.own().map(files -> Expiry.of(next));
     current = next;

@@ -74,15 +74,14 @@ final class ConnectionsTest {
     rpc.close();
     rpc = rpc(2);
     CompletableFuture<Socket> second =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                slow.accept();
-                return slow.accept();
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            slow.accept();
+            return slow.accept();
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
     while (!second.isDone()) {
       assertThat(ask()).isEqualTo(Code.UNSENT.name());
     }
@@ -208,15 +207,14 @@ final class ConnectionsTest {
 
   private static void carry(Socket from, Socket to) {
     Thread carrier =
-        new Thread(
-            () -> {
-              try (InputStream in = from.getInputStream();
-                  OutputStream out = to.getOutputStream()) {
-                in.transferTo(out);
-              } catch (IOException closed) {
-                // The test is over.
-              }
-            });
+        new Thread(() -> {
+          try (InputStream in = from.getInputStream();
+              OutputStream out = to.getOutputStream()) {
+            in.transferTo(out);
+          } catch (IOException closed) {
+            // The test is over.
+          }
+        });
     carrier.setDaemon(true);
     carrier.start();
   }

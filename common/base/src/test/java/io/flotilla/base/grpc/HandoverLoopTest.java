@@ -30,20 +30,18 @@ final class HandoverLoopTest {
     List<String> order = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> stop = new CompletableFuture<>();
     CompletableFuture<Boolean> end = new CompletableFuture<>();
-    first.thenAccept(
-        name -> {
-          while (!stop.isDone()) {
-            Thread.onSpinWait();
-          }
-          order.add(name);
-        });
+    first.thenAccept(name -> {
+      while (!stop.isDone()) {
+        Thread.onSpinWait();
+      }
+      order.add(name);
+    });
     second.thenAccept(order::add);
-    loop.execute(
-        () -> {
-          first.complete("first");
-          second.complete("second");
-          order.add("task");
-        });
+    loop.execute(() -> {
+      first.complete("first");
+      second.complete("second");
+      order.add("task");
+    });
     loop.execute(() -> end.complete(order.add("next task")));
     stop.completeOnTimeout(null, 800, TimeUnit.MILLISECONDS);
     end.get();
@@ -56,13 +54,11 @@ final class HandoverLoopTest {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     Error error = new OutOfMemoryError();
     try (NetworkLoop failing = NetworkLoop.forApplication("failing", reported::complete)) {
-      failing.execute(
-          () ->
-              failing.runContinuation(
-                  () -> {
-                    thread.complete(Thread.currentThread());
-                    throw error;
-                  }));
+      failing.execute(() ->
+          failing.runContinuation(() -> {
+            thread.complete(Thread.currentThread());
+            throw error;
+          }));
 
       assertThat(reported.get()).isSameAs(error);
     }
@@ -73,11 +69,10 @@ final class HandoverLoopTest {
   void aDecidedResultCannotBeCancelled() throws Exception {
     CompletableFuture<List<Object>> seen =
         first.thenApply(any -> List.of(second.cancel(false), second.getNow("incomplete")));
-    loop.execute(
-        () -> {
-          first.complete("first");
-          second.complete("second");
-        });
+    loop.execute(() -> {
+      first.complete("first");
+      second.complete("second");
+    });
     assertThat(seen.get()).containsExactly(false, "second");
   }
 
@@ -87,11 +82,10 @@ final class HandoverLoopTest {
     List<CompletableFuture<Thread>> stages = new ArrayList<>();
     for (int stage = 0; stage < 3; stage++) {
       stages.add(
-          first.thenApply(
-              any -> {
-                all.arriveAndAwaitAdvance();
-                return Thread.currentThread();
-              }));
+          first.thenApply(any -> {
+            all.arriveAndAwaitAdvance();
+            return Thread.currentThread();
+          }));
     }
     loop.execute(() -> first.complete("first"));
     loop.schedule(1_000_000, () -> second.complete("timer"));

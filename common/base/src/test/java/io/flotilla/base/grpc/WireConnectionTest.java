@@ -160,14 +160,13 @@ final class WireConnectionTest {
 
   private static void copy(Socket from, Socket to) {
     Thread copier =
-        new Thread(
-            () -> {
-              try {
-                from.getInputStream().transferTo(to.getOutputStream());
-              } catch (IOException closed) {
-                // The test is over.
-              }
-            });
+        new Thread(() -> {
+          try {
+            from.getInputStream().transferTo(to.getOutputStream());
+          } catch (IOException closed) {
+            // The test is over.
+          }
+        });
     copier.setDaemon(true);
     copier.start();
   }

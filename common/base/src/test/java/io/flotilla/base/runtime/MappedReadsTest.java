@@ -35,14 +35,13 @@ final class MappedReadsTest {
   }
 
   private static int read(ByteBuffer mapped, boolean inBulk) {
-    return MappedReads.call(
-        () -> {
-          if (!inBulk) {
-            return mapped.getInt(BYTES / 2);
-          }
-          byte[] bytes = new byte[100];
-          mapped.get(BYTES / 2, bytes);
-          return (int) bytes[0];
-        });
+    return MappedReads.call(() -> {
+      if (!inBulk) {
+        return mapped.getInt(BYTES / 2);
+      }
+      byte[] bytes = new byte[100];
+      mapped.get(BYTES / 2, bytes);
+      return (int) bytes[0];
+    });
   }
 }

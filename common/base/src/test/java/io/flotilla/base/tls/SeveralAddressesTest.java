@@ -146,9 +146,8 @@ final class SeveralAddressesTest {
           GrpcRpc grpc =
               new GrpcRpc(RpcLimits.DEFAULT, loop, Tls.forClient(Path.of(arguments[0])))) {
         Rpc rpc = grpc.withFrames(METHOD);
-        loop.execute(
-            () ->
-                rpc.open(arguments[1], METHOD, DiscardingListener.LISTENER).send(ByteString.EMPTY));
+        loop.execute(() ->
+            rpc.open(arguments[1], METHOD, DiscardingListener.LISTENER).send(ByteString.EMPTY));
         System.in.readAllBytes();
       }
     }

@@ -136,19 +136,17 @@ public final class ReplicaClient {
   /** Rows of a shard after {@code after}, which is empty for the first page. */
   public CompletableFuture<BackupPage> page(GroupBackup backup, int shard, ByteString after) {
     return changes(backup, shard, after, 0)
-        .thenApply(
-            page ->
-                new BackupPage(
-                    page.rows().stream()
-                        .map(
-                            row ->
-                                new BackupPage.Row(
-                                    row.key(),
-                                    row.value().orElseThrow(),
-                                    row.expiresAtMillis(),
-                                    row.isCollection()))
-                        .toList(),
-                    page.hasMore()));
+        .thenApply(page ->
+            new BackupPage(
+                page.rows().stream()
+                    .map(row ->
+                        new BackupPage.Row(
+                            row.key(),
+                            row.value().orElseThrow(),
+                            row.expiresAtMillis(),
+                            row.isCollection()))
+                    .toList(),
+                page.hasMore()));
   }
 
   /** The keys of a {@link #page}, with values only for rows above {@code sinceVersion}. */
@@ -266,33 +264,31 @@ public final class ReplicaClient {
     return group.nodes().stream()
         .filter(node -> !response.hasNotLeader() && node.node() == response.getNode())
         .findFirst()
-        .map(
-            keeper ->
-                new GroupBackup(
-                    response.getBackup(),
-                    keeper,
-                    response.getTerm(),
-                    response.getIndex(),
-                    rows,
-                    response.getUnresolvedWrites()));
+        .map(keeper ->
+            new GroupBackup(
+                response.getBackup(),
+                keeper,
+                response.getTerm(),
+                response.getIndex(),
+                rows,
+                response.getUnresolvedWrites()));
   }
 
   private static List<ReplicaState> readReplicas(Iterable<ReplicaStatus> replicas) {
     return Streams.stream(replicas)
-        .map(
-            replica ->
-                new ReplicaState(
-                    replica.getGid(),
-                    replica.getIncarnation(),
-                    replica.getLeader(),
-                    replica.getTerm(),
-                    replica.getLastTerm(),
-                    replica.getLastIndex(),
-                    replica.getAppliedIndex(),
-                    replica.getReplica(),
-                    replica.getVotersList(),
-                    replica.getOutgoingList(),
-                    replica.getDamaged()))
+        .map(replica ->
+            new ReplicaState(
+                replica.getGid(),
+                replica.getIncarnation(),
+                replica.getLeader(),
+                replica.getTerm(),
+                replica.getLastTerm(),
+                replica.getLastIndex(),
+                replica.getAppliedIndex(),
+                replica.getReplica(),
+                replica.getVotersList(),
+                replica.getOutgoingList(),
+                replica.getDamaged()))
         .toList();
   }
 
@@ -303,14 +299,13 @@ public final class ReplicaClient {
     return Optional.of(
         new ChangePage(
             response.getRowsList().stream()
-                .map(
-                    row ->
-                        new ChangePage.Row(
-                            row.getKey(),
-                            row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
-                            row.getFingerprint(),
-                            row.getExpiresAtMs(),
-                            row.getCollection()))
+                .map(row ->
+                    new ChangePage.Row(
+                        row.getKey(),
+                        row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
+                        row.getFingerprint(),
+                        row.getExpiresAtMs(),
+                        row.getCollection()))
                 .toList(),
             response.getMore(),
             response.getVersion()));

@@ -83,11 +83,10 @@ public final class AfterCommit {
   /** A caller would take an exception for a failed transaction, and might repeat that. */
   private static void runAlone(Runnable action) {
     try {
-      CurrentRun.apart(
-          () -> {
-            action.run();
-            return true;
-          });
+      CurrentRun.apart(() -> {
+        action.run();
+        return true;
+      });
     } catch (Throwable thrown) {
       System.getLogger(TransactionScope.class.getName())
           .log(

@@ -65,9 +65,8 @@ public final class KeyPriorities {
           .distinct()
           .limit(TransactionLimits.TOTAL_KEYS_MAX)
           .sorted(ORDER)
-          .map(
-              key ->
-                  PriorityKey.newBuilder().setKey(key).setIsPrefix(prefixes.contains(key)).build())
+          .map(key ->
+              PriorityKey.newBuilder().setKey(key).setIsPrefix(prefixes.contains(key)).build())
           .toList();
     }
   }
@@ -142,11 +141,10 @@ public final class KeyPriorities {
   /** Takes all keys or none. */
   private CompletableFuture<Boolean> takeAtOnce(Collection<List<PriorityKey>> byGroup, int millis) {
     return Futures.all(byGroup.stream().map(keys -> ask(keys, millis, true)).toList())
-        .thenCompose(
-            answers ->
-                answers.stream().allMatch(GetResponse::getHasPriority)
-                    ? CompletableFuture.completedFuture(true)
-                    : release().thenApply(any -> false));
+        .thenCompose(answers ->
+            answers.stream().allMatch(GetResponse::getHasPriority)
+                ? CompletableFuture.completedFuture(true)
+                : release().thenApply(any -> false));
   }
 
   private CompletableFuture<Boolean> inTurn(
@@ -154,11 +152,10 @@ public final class KeyPriorities {
     CompletableFuture<Boolean> taken = CompletableFuture.completedFuture(false);
     for (List<PriorityKey> keys : requests) {
       taken =
-          taken.thenCompose(
-              any ->
-                  isOver.getAsBoolean()
-                      ? CompletableFuture.completedFuture(false)
-                      : ask(keys, millis, false).thenApply(answer -> false));
+          taken.thenCompose(any ->
+              isOver.getAsBoolean()
+                  ? CompletableFuture.completedFuture(false)
+                  : ask(keys, millis, false).thenApply(answer -> false));
     }
     return taken;
   }
@@ -200,12 +197,11 @@ public final class KeyPriorities {
 
   /** Lets the priorities last for another second. It takes one small request for each group. */
   void extend() {
-    extensible.forEach(
-        (group, key) -> {
-          var unused =
-              send(List.of(key), TransactionLimits.PRIORITY_EXTENSION, true)
-                  .thenAccept(answer -> noteOffer(key, answer));
-        });
+    extensible.forEach((group, key) -> {
+      var unused =
+          send(List.of(key), TransactionLimits.PRIORITY_EXTENSION, true)
+              .thenAccept(answer -> noteOffer(key, answer));
+    });
   }
 
   private void noteOffer(PriorityKey key, GetResponse answer) {
@@ -258,11 +254,10 @@ public final class KeyPriorities {
     }
     keys.forEach(key -> held.add(key.getKey()));
     return send(keys, millis, isAtOnce)
-        .thenApply(
-            answer -> {
-              noteOffer(keys.get(0), answer);
-              return answer;
-            });
+        .thenApply(answer -> {
+          noteOffer(keys.get(0), answer);
+          return answer;
+        });
   }
 
   private CompletableFuture<GetResponse> send(

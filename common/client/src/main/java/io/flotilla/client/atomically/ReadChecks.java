@@ -179,20 +179,18 @@ final class ReadChecks {
   private CompletableFuture<Optional<Conflict>> askAtOnce(List<Compare> compares) {
     return reads
         .compare(priorities.pass(Transaction.when(compares)))
-        .thenApply(
-            result ->
-                result.succeeded()
-                    ? Optional.empty()
-                    : Optional.of(new Conflict(result.failed().map(FailedCondition::getKey))));
+        .thenApply(result ->
+            result.succeeded()
+                ? Optional.empty()
+                : Optional.of(new Conflict(result.failed().map(FailedCondition::getKey))));
   }
 
   /** A version never returns. So if each key still has its own, all had them when this began. */
   private CompletableFuture<Optional<Conflict>> askEach(List<Compare> compares) {
     return Futures.all(compares.stream().map(reads::isCurrent).toList())
-        .thenApply(
-            areCurrent ->
-                Optional.of(areCurrent.indexOf(false))
-                    .filter(index -> index >= 0)
-                    .map(index -> new Conflict(Optional.of(compares.get(index).getKey()))));
+        .thenApply(areCurrent ->
+            Optional.of(areCurrent.indexOf(false))
+                .filter(index -> index >= 0)
+                .map(index -> new Conflict(Optional.of(compares.get(index).getKey()))));
   }
 }

@@ -59,10 +59,9 @@ final class RunScan {
     try {
       new Range(request).check();
       RangeRequests.problemOf(RangeRequests.prefixOf(request), RangeState.getDefaultInstance())
-          .ifPresent(
-              problem -> {
-                throw Requests.invalid(problem);
-              });
+          .ifPresent(problem -> {
+            throw Requests.invalid(problem);
+          });
       // A function that asks for each page itself could follow its new keys for ever.
       if (writtenInPrefix > TransactionLimits.NODE_KEYS_MAX) {
         throw Requests.invalid(

@@ -184,19 +184,17 @@ final class StoredReads {
   /** The versions as read. The function cannot have used a read that has no result. */
   List<Compare> compares() {
     List<Compare> compares = new ArrayList<>();
-    gets.forEach(
-        (key, stored) -> {
-          if (stored.isDone() && !stored.isCompletedExceptionally()) {
-            // SAFETY reads-become-compares: the writes may depend on any of them
-            compares.add(compareOf(key, stored));
-          }
-        });
-    deadlines.forEach(
-        (key, stored) -> {
-          if (stored.isDone() && !stored.isCompletedExceptionally()) {
-            compares.add(Transaction.version(key, stored.join().getVersion()));
-          }
-        });
+    gets.forEach((key, stored) -> {
+      if (stored.isDone() && !stored.isCompletedExceptionally()) {
+        // SAFETY reads-become-compares: the writes may depend on any of them
+        compares.add(compareOf(key, stored));
+      }
+    });
+    deadlines.forEach((key, stored) -> {
+      if (stored.isDone() && !stored.isCompletedExceptionally()) {
+        compares.add(Transaction.version(key, stored.join().getVersion()));
+      }
+    });
     List<ScannedPage> scanned = new ArrayList<>();
     for (Page page : pages) {
       if (page.stored().isDone() && !page.stored().isCompletedExceptionally()) {

@@ -168,18 +168,16 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   /** Sets {@code key} if its bytes are those of {@code expected}; empty expects an absent key. */
   public PutResult compareAndSet(K key, Optional<V> expected, V value) {
-    return waits.write(
-        () ->
-            store.compareAndSetVersioned(
-                layout.key(key), expected.map(layout::value), layout.value(value)));
+    return waits.write(() ->
+        store.compareAndSetVersioned(
+            layout.key(key), expected.map(layout::value), layout.value(value)));
   }
 
   /** The same with a lifetime, such as {@link PutOptions#keepLifetime}. It says whether it did. */
   public boolean compareAndSet(K key, Optional<V> expected, V value, PutOptions options) {
-    return waits.write(
-        () ->
-            store.compareAndSet(
-                layout.key(key), expected.map(layout::value), layout.value(value), options));
+    return waits.write(() ->
+        store.compareAndSet(
+            layout.key(key), expected.map(layout::value), layout.value(value), options));
   }
 
   /** Appends the bytes of {@code value}. An absent key counts as empty. */
@@ -245,11 +243,10 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   /** Removes every key below the prefix of this store, and returns their number. */
   public long deleteEverything() {
-    return waits.write(
-        () ->
-            layout.prefix().isEmpty()
-                ? store.deleteEverything()
-                : store.deleteRange(Range.prefix(layout.prefix())));
+    return waits.write(() ->
+        layout.prefix().isEmpty()
+            ? store.deleteEverything()
+            : store.deleteRange(Range.prefix(layout.prefix())));
   }
 
   /**
@@ -380,16 +377,15 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   public List<DecodedChange<K, V>> decode(FeedEvent.Changes batch) {
     return batch.changes().stream()
         .filter(change -> change.key().startsWith(layout.prefix()))
-        .map(
-            each ->
-                new DecodedChange<>(
-                    layout,
-                    each.key(),
-                    each.storedBytes(),
-                    each.version(),
-                    each.isExpired(),
-                    each.isCollection(),
-                    each.previous()))
+        .map(each ->
+            new DecodedChange<>(
+                layout,
+                each.key(),
+                each.storedBytes(),
+                each.version(),
+                each.isExpired(),
+                each.isCollection(),
+                each.previous()))
         .toList();
   }
 

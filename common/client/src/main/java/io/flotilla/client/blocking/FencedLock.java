@@ -153,10 +153,9 @@ public final class FencedLock implements Lock {
 
   private Hold ownHold() {
     return findHold()
-        .orElseThrow(
-            () ->
-                new IllegalMonitorStateException(
-                    "this thread has not taken the " + this + ", or has lost it"));
+        .orElseThrow(() ->
+            new IllegalMonitorStateException(
+                "this thread has not taken the " + this + ", or has lost it"));
   }
 
   private void requireKept(boolean isTaken) {

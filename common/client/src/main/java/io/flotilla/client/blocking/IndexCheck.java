@@ -60,18 +60,17 @@ final class IndexCheck<K, V> {
       }
     }
     Map<ByteString, GetResponse> entries = view.responses(List.copyOf(wanted.values()));
-    wanted.forEach(
-        (row, key) -> {
-          GetResponse entry = entries.getOrDefault(key, GetResponse.getDefaultInstance());
-          Optional<VersionedValue> own =
-              VersionedValue.of(entry).filter(value -> layout.rowOf(value).equals(row.getKey()));
-          if (own.isEmpty()) {
-            differences.add(index + " has no entry for " + KeyText.quoted(row.getKey()));
-          } else if (end(entry.getExpiresAtMs()) < end(row.getExpiresAtMs())
-              || (row.getExpiresAtMs() != 0 && !TableLayout.mayOutliveRow(own.get()))) {
-            differences.add(index + " has another lifetime for " + KeyText.quoted(row.getKey()));
-          }
-        });
+    wanted.forEach((row, key) -> {
+      GetResponse entry = entries.getOrDefault(key, GetResponse.getDefaultInstance());
+      Optional<VersionedValue> own =
+          VersionedValue.of(entry).filter(value -> layout.rowOf(value).equals(row.getKey()));
+      if (own.isEmpty()) {
+        differences.add(index + " has no entry for " + KeyText.quoted(row.getKey()));
+      } else if (end(entry.getExpiresAtMs()) < end(row.getExpiresAtMs())
+          || (row.getExpiresAtMs() != 0 && !TableLayout.mayOutliveRow(own.get()))) {
+        differences.add(index + " has another lifetime for " + KeyText.quoted(row.getKey()));
+      }
+    });
   }
 
   private void checkEntries(Index<V> index, List<KeyValue> entries) {
@@ -83,16 +82,15 @@ final class IndexCheck<K, V> {
       }
     }
     Map<ByteString, VersionedValue> rows = view.getAll(List.copyOf(named.values()));
-    named.forEach(
-        (entry, row) -> {
-          try {
-            if (!layout.fits(index, entry, row, Optional.ofNullable(rows.get(row)))) {
-              differences.add(index + " has a stale entry for " + KeyText.quoted(row));
-            }
-          } catch (FlotillaException unreadable) {
-            differences.add(index + " has an entry for the unreadable " + KeyText.quoted(row));
-          }
-        });
+    named.forEach((entry, row) -> {
+      try {
+        if (!layout.fits(index, entry, row, Optional.ofNullable(rows.get(row)))) {
+          differences.add(index + " has a stale entry for " + KeyText.quoted(row));
+        }
+      } catch (FlotillaException unreadable) {
+        differences.add(index + " has an entry for the unreadable " + KeyText.quoted(row));
+      }
+    });
   }
 
   private void forEachPage(ByteString prefix, Consumer<List<KeyValue>> check) {

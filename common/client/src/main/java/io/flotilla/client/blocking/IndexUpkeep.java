@@ -67,14 +67,13 @@ final class IndexUpkeep<K, V> {
 
   boolean drop(String name) {
     boolean wasStored =
-        inRun(
-            tx -> {
-              boolean isStored = stored(tx, name).isPresent();
-              if (isStored) {
-                tx.define(old -> old.without(name));
-              }
-              return isStored;
-            });
+        inRun(tx -> {
+          boolean isStored = stored(tx, name).isPresent();
+          if (isStored) {
+            tx.define(old -> old.without(name));
+          }
+          return isStored;
+        });
     boolean isDropped = true;
     for (var entries = steps(layout.entries(name)); isDropped && entries.hasNext(); ) {
       List<ByteString> keys = entries.next();
@@ -101,26 +100,24 @@ final class IndexUpkeep<K, V> {
     List<Expiry> lifetimes = tx.lifetimes(keys);
     List<FlotillaException> problems = new ArrayList<>();
     Map<ByteString, Write> puts = new LinkedHashMap<>();
-    rows.forEach(
-        (row, value) -> {
-          try {
-            layout
-                .entry(index, row, layout.rows.valueOf(row, value.valueOf(row)))
-                .map(entry -> layout.put(index, entry, row, lifetimes.get(keys.indexOf(row))))
-                .ifPresent(put -> puts.put(row, put));
-          } catch (FlotillaException invalid) {
-            problems.add(invalid);
-          }
-        });
+    rows.forEach((row, value) -> {
+      try {
+        layout
+            .entry(index, row, layout.rows.valueOf(row, value.valueOf(row)))
+            .map(entry -> layout.put(index, entry, row, lifetimes.get(keys.indexOf(row))))
+            .ifPresent(put -> puts.put(row, put));
+      } catch (FlotillaException invalid) {
+        problems.add(invalid);
+      }
+    });
     if (index.isUnique) {
       tx.prefetch(List.copyOf(puts.values()));
     }
-    puts.forEach(
-        (row, put) -> {
-          Optional<FlotillaException> duplicate =
-              index.isUnique ? tx.duplicate(index, put.getKey(), row) : Optional.empty();
-          duplicate.ifPresentOrElse(problems::add, () -> tx.scope.write(put));
-        });
+    puts.forEach((row, put) -> {
+      Optional<FlotillaException> duplicate =
+          index.isUnique ? tx.duplicate(index, put.getKey(), row) : Optional.empty();
+      duplicate.ifPresentOrElse(problems::add, () -> tx.scope.write(put));
+    });
     return problems;
   }
 
@@ -130,13 +127,12 @@ final class IndexUpkeep<K, V> {
     Map<ByteString, VersionedValue> rows =
         source.getAll(entries.values().stream().map(layout::rowOf).toList());
     List<ByteString> stale = new ArrayList<>();
-    entries.forEach(
-        (entry, value) -> {
-          ByteString row = layout.rowOf(value);
-          if (!layout.fits(index, entry, row, Optional.ofNullable(rows.get(row)))) {
-            stale.add(entry);
-          }
-        });
+    entries.forEach((entry, value) -> {
+      ByteString row = layout.rowOf(value);
+      if (!layout.fits(index, entry, row, Optional.ofNullable(rows.get(row)))) {
+        stale.add(entry);
+      }
+    });
     return stale;
   }
 
@@ -154,21 +150,20 @@ final class IndexUpkeep<K, V> {
   }
 
   private <T> T inStep(Stored begun, Function<TableTx<K, V>, T> step) {
-    return inRun(
-        tx -> {
-          Optional<Long> generation = stored(tx, begun.name()).map(Stored::generation);
-          // SAFETY builds-keep-their-generation: writers have skipped the index since it was
-          // dropped
-          if (!generation.equals(Optional.of(begun.generation()))) {
-            throw new FlotillaException(
-                Code.NO_INDEX,
-                Index.describe(begun.name(), begun.isUnique())
-                    + " of "
-                    + layout
-                    + " was dropped during its build, or another build of it has failed");
-          }
-          return step.apply(tx);
-        });
+    return inRun(tx -> {
+      Optional<Long> generation = stored(tx, begun.name()).map(Stored::generation);
+      // SAFETY builds-keep-their-generation: writers have skipped the index since it was
+      // dropped
+      if (!generation.equals(Optional.of(begun.generation()))) {
+        throw new FlotillaException(
+            Code.NO_INDEX,
+            Index.describe(begun.name(), begun.isUnique())
+                + " of "
+                + layout
+                + " was dropped during its build, or another build of it has failed");
+      }
+      return step.apply(tx);
+    });
   }
 
   private Optional<Stored> stored(TableTx<K, V> tx, String name) {

@@ -39,11 +39,10 @@ public sealed interface Keyspace<K, V> permits BlockingStore, Tx {
 
   /** Like {@link #atomically}, for a function without a result. */
   default void runAtomically(Consumer<Tx<K, V>> function) {
-    atomically(
-        tx -> {
-          function.accept(tx);
-          return true;
-        });
+    atomically(tx -> {
+      function.accept(tx);
+      return true;
+    });
   }
 
   /**

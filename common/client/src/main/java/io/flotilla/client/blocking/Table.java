@@ -213,16 +213,15 @@ public final class Table<K, V> extends TableReader<K, V> {
   private PutResult writeInRuns(ByteString row, Decision decision) {
     Supplier<PutResult> result =
         rows.withConsistentReads(false)
-            .atomically(
-                tx -> {
-                  TableTx<K, V> run = tx.on(this);
-                  PutResult before = run.write(row, decision);
-                  if (!before.stored()) {
-                    return () -> before;
-                  }
-                  Written written = run.scope.written(row);
-                  return () -> stored(Optional.of(written));
-                });
+            .atomically(tx -> {
+              TableTx<K, V> run = tx.on(this);
+              PutResult before = run.write(row, decision);
+              if (!before.stored()) {
+                return () -> before;
+              }
+              Written written = run.scope.written(row);
+              return () -> stored(Optional.of(written));
+            });
     return result.get();
   }
 

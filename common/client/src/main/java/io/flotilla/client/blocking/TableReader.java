@@ -106,10 +106,9 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
    */
   TableDefinition storedOrFirst() {
     return definition()
-        .orElseGet(
-            () ->
-                TableDefinition.first(
-                    layout.prefix, layout.indexes, !source.hasAny(layout.rows.prefix())));
+        .orElseGet(() ->
+            TableDefinition.first(
+                layout.prefix, layout.indexes, !source.hasAny(layout.rows.prefix())));
   }
 
   TableDefinition remember(VersionedValue copy) {

@@ -92,10 +92,9 @@ public final class TableTx<K, V> extends TableReader<K, V> {
     prefetch(Stream.concat(move.delete().stream(), move.put().stream()).toList());
     move.put()
         .flatMap(put -> duplicate(move.index(), put.getKey(), row))
-        .ifPresent(
-            failure -> {
-              throw failure;
-            });
+        .ifPresent(failure -> {
+          throw failure;
+        });
     Optional<Write> own =
         move.delete().filter(old -> holder(old.getKey()).equals(Optional.of(row)));
     return new Move<>(move.index(), own, move.put());

@@ -54,11 +54,10 @@ final class Failover {
    * nothing, if this client is not configured to follow a successor.
    */
   boolean follows(PendingCall call, Lineage lineage) {
-    onSuccessor.ifPresent(
-        listener -> {
-          listener.accept(lineage);
-          startAnew(call);
-        });
+    onSuccessor.ifPresent(listener -> {
+      listener.accept(lineage);
+      startAnew(call);
+    });
     return onSuccessor.isPresent();
   }
 

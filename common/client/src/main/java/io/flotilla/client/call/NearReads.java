@@ -66,11 +66,10 @@ final class NearReads {
     this.zone = zone;
     this.router = router;
     this.probes = probes;
-    zone.onAnswer(
-        nanos -> {
-          farNanos = nanos;
-          onZone.run();
-        });
+    zone.onAnswer(nanos -> {
+      farNanos = nanos;
+      onZone.run();
+    });
   }
 
   /** Whether the call should wait, because the nodes of the zone will be known soon. */
@@ -157,10 +156,9 @@ final class NearReads {
   private void probe(PendingCall call, Map<Integer, Long> nodes, long nowNanos) {
     router
         .firstOf(call.shard(), node -> nowNanos - nodes.getOrDefault(node, nowNanos) >= PROBE_NANOS)
-        .ifPresent(
-            route -> {
-              nodes.put(route.node().node(), nowNanos);
-              probes.accept(call.probe(route.node().node(), IGNORED));
-            });
+        .ifPresent(route -> {
+          nodes.put(route.node().node(), nowNanos);
+          probes.accept(call.probe(route.node().node(), IGNORED));
+        });
   }
 }

@@ -87,14 +87,13 @@ final class NodeStreams {
     reachability.keepOnly(serving);
     links
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean isUnused = !serving.contains(entry.getKey()) && entry.getValue().isIdle();
-              if (isUnused) {
-                entry.getValue().close();
-              }
-              return isUnused;
-            });
+        .removeIf(entry -> {
+          boolean isUnused = !serving.contains(entry.getKey()) && entry.getValue().isIdle();
+          if (isUnused) {
+            entry.getValue().close();
+          }
+          return isUnused;
+        });
   }
 
   void close() {

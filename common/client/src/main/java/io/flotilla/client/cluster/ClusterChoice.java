@@ -239,11 +239,10 @@ record ClusterChoice(
   /** A silent endpoint stays in use if it is likely to be of the home cluster. */
   List<String> usableEndpoints() {
     return seen.clusterAt().entrySet().stream()
-        .filter(
-            each ->
-                each.getValue().equals(Observations.UNKNOWN)
-                    ? pin.isBound() || seen.nodes().contains(each.getKey())
-                    : each.getValue().equals(home.cluster))
+        .filter(each ->
+            each.getValue().equals(Observations.UNKNOWN)
+                ? pin.isBound() || seen.nodes().contains(each.getKey())
+                : each.getValue().equals(home.cluster))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -135,15 +135,14 @@ final class ClusterDiscovery {
   /** Asks the endpoints whose cluster is unknown, or has fallen silent and may be replaced. */
   void identify() {
     List<String> due = new ArrayList<>();
-    clusterAt.forEach(
-        (address, cluster) -> {
-          boolean isInDoubt =
-              cluster.equals(UNKNOWN)
-                  || reader(cluster).filter(its -> its.site().isSilent()).isPresent();
-          if (isInDoubt && asking.add(address)) {
-            due.add(address);
-          }
-        });
+    clusterAt.forEach((address, cluster) -> {
+      boolean isInDoubt =
+          cluster.equals(UNKNOWN)
+              || reader(cluster).filter(its -> its.site().isSilent()).isPresent();
+      if (isInDoubt && asking.add(address)) {
+        due.add(address);
+      }
+    });
     if (due.size() > 1) {
       // A new client stays with the first node that answers, which must not be the same for all.
       Collections.rotate(due, seams.random().nextInt(due.size()));
@@ -174,14 +173,10 @@ final class ClusterDiscovery {
   String rejection(List<String> own) {
     return rejections.entrySet().stream()
         .filter(each -> !own.contains(each.getKey()))
-        .map(
-            each ->
-                each.getValue().isOfTls()
-                    ? "; the client cannot follow because of TLS: " + each.getValue().message()
-                    : "; "
-                        + each.getKey()
-                        + " rejects the credentials: "
-                        + each.getValue().message())
+        .map(each ->
+            each.getValue().isOfTls()
+                ? "; the client cannot follow because of TLS: " + each.getValue().message()
+                : "; " + each.getKey() + " rejects the credentials: " + each.getValue().message())
         .map(Printable::of)
         .findFirst()
         .orElse("");

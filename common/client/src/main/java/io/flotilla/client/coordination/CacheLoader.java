@@ -68,11 +68,10 @@ final class CacheLoader {
   /** Any thread. */
   CompletableFuture<PrefixCache> start() {
     tasks.track(cache.ended, this::end);
-    tasks.loop.execute(
-        () -> {
-          tasks.loop.keep(cache.ended, this::resume);
-          begin();
-        });
+    tasks.loop.execute(() -> {
+      tasks.loop.keep(cache.ended, this::resume);
+      begin();
+    });
     return loaded;
   }
 
@@ -159,9 +158,8 @@ final class CacheLoader {
     whileOpen(
         Futures.all(
             later.stream()
-                .map(
-                    page ->
-                        store.watch(WatchSpec.prefix(prefix).from(page)).thenAccept(Watch::close))
+                .map(page ->
+                    store.watch(WatchSpec.prefix(prefix).from(page)).thenAccept(Watch::close))
                 .toList()),
         checked -> {
           if (hasPassed) {

@@ -71,11 +71,10 @@ final class Contender {
   CompletableFuture<Optional<HeldLock>> start() {
     tasks.track(result, result::completeExceptionally);
     tasks.then(result, lock -> {}, failure -> current.ifPresent(place -> place.lease.leave()));
-    tasks.loop.execute(
-        () -> {
-          patience.ifPresent(this::keepTime);
-          enter();
-        });
+    tasks.loop.execute(() -> {
+      patience.ifPresent(this::keepTime);
+      enter();
+    });
     return result;
   }
 

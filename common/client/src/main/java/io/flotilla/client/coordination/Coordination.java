@@ -92,12 +92,11 @@ public final class Coordination {
     try {
       return new LockQueue(election)
           .read(store)
-          .thenApply(
-              rows ->
-                  rows.stream()
-                      .findFirst()
-                      .filter(LockQueue::hasLease)
-                      .map(row -> new Leader(row.getValue().toStringUtf8(), row.getVersion())));
+          .thenApply(rows ->
+              rows.stream()
+                  .findFirst()
+                  .filter(LockQueue::hasLease)
+                  .map(row -> new Leader(row.getValue().toStringUtf8(), row.getVersion())));
     } catch (FlotillaException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }

@@ -80,14 +80,13 @@ record LockQueue(String name) {
     Compare isLast = Transaction.empty(all().from(entry.getKey()));
     return store
         .transact(Transaction.when(isLast).then(entry).otherwise(entry))
-        .thenApply(
-            joined -> {
-              // SAFETY front-has-all-ahead: a contender with a later lease may have written first
-              if (!joined.succeeded()) {
-                return all();
-              }
-              return all().to(entry.getKey());
-            });
+        .thenApply(joined -> {
+          // SAFETY front-has-all-ahead: a contender with a later lease may have written first
+          if (!joined.succeeded()) {
+            return all();
+          }
+          return all().to(entry.getKey());
+        });
   }
 
   /** Adds a contender only to an empty queue. The result is its front if it was added. */
@@ -154,16 +153,14 @@ record LockQueue(String name) {
       KeyValueStore store, Range range, List<KeyValue> rows) {
     return store
         .scanWithoutToken(range.request())
-        .thenCompose(
-            page -> {
-              rows.addAll(page.getRowsList());
-              if (page.getMore()) {
-                return read(store, range.after(rows.get(rows.size() - 1).getKey()), rows);
-              }
+        .thenCompose(page -> {
+          rows.addAll(page.getRowsList());
+          if (page.getMore()) {
+            return read(store, range.after(rows.get(rows.size() - 1).getKey()), rows);
+          }
 
-              rows.sort(
-                  Comparator.comparing(LockQueue::hasLease).thenComparing(KeyValue::getVersion));
-              return CompletableFuture.completedFuture(rows);
-            });
+          rows.sort(Comparator.comparing(LockQueue::hasLease).thenComparing(KeyValue::getVersion));
+          return CompletableFuture.completedFuture(rows);
+        });
   }
 }

@@ -106,15 +106,14 @@ public final class Tasks {
 
   /** Runs an application's listener, which must not be able to stop the loop. */
   public void tell(Runnable listener) {
-    loop.runContinuation(
-        () -> {
-          try {
-            listener.run();
-          } catch (Throwable failure) {
-            System.getLogger(Tasks.class.getName())
-                .log(Level.WARNING, "a listener has failed", failure);
-          }
-        });
+    loop.runContinuation(() -> {
+      try {
+        listener.run();
+      } catch (Throwable failure) {
+        System.getLogger(Tasks.class.getName())
+            .log(Level.WARNING, "a listener has failed", failure);
+      }
+    });
   }
 
   /** Whether a later attempt can succeed without anybody's help. */

@@ -264,10 +264,9 @@ public final class ClientCore implements GuidedClient {
       failCalls();
       var unusedRevokes =
           RevokesOnClose.send(seams.loop(), calls, coordination.leases()).thenRun(this::disconnect);
-      views.close(
-          () -> {
-            var unused = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));
-          });
+      views.close(() -> {
+        var unused = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));
+      });
     }
   }
 

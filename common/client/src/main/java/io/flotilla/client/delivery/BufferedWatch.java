@@ -81,14 +81,13 @@ public final class BufferedWatch implements Watch, WatchSink, LastingLoop.Surviv
   @Override
   public CompletableFuture<?> hurry(WatchToken goal) {
     CompletableFuture<Void> reached = loop.newLastingFuture();
-    loop.execute(
-        () -> {
-          goals.add(new Goal(goal, reached));
-          if (hasWatcherStarted) {
-            watcher.hurry(goal);
-            completeGoals(watcher.token());
-          }
-        });
+    loop.execute(() -> {
+      goals.add(new Goal(goal, reached));
+      if (hasWatcherStarted) {
+        watcher.hurry(goal);
+        completeGoals(watcher.token());
+      }
+    });
     return reached;
   }
 

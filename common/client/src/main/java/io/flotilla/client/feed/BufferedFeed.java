@@ -144,12 +144,11 @@ public final class BufferedFeed implements Feed, FeedSink {
   private static long bytesOf(FeedEvent event) {
     return event instanceof FeedEvent.Changes batch
         ? batch.changes().stream()
-            .mapToLong(
-                change ->
-                    CHANGE_BYTES
-                        + change.key().size()
-                        + change.storedBytes().map(ByteString::size).orElse(0)
-                        + Previous.bytesOf(change.previous()))
+            .mapToLong(change ->
+                CHANGE_BYTES
+                    + change.key().size()
+                    + change.storedBytes().map(ByteString::size).orElse(0)
+                    + Previous.bytesOf(change.previous()))
             .sum()
         : NOTICE_BYTES;
   }

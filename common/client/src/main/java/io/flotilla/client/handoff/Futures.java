@@ -48,12 +48,11 @@ public final class Futures {
     // The JDK runs this stage after the next one. If a stage of the mapped future blocks in there,
     // the loop's new thread comes here and runs the mapped future's other stages.
     var unusedResume =
-        source.whenComplete(
-            (value, failure) -> {
-              if (mapped.isDone()) {
-                mapped.complete(null);
-              }
-            });
+        source.whenComplete((value, failure) -> {
+          if (mapped.isDone()) {
+            mapped.complete(null);
+          }
+        });
     Runnable release = GuardedLoop.guardFollower(source, mapped);
     whenDone(
         source,
@@ -94,15 +93,14 @@ public final class Futures {
   public static <T> void whenDone(
       EventLoop loop, CompletableFuture<T> source, BiConsumer<? super T, Throwable> step) {
     var unused =
-        source.whenComplete(
-            (value, failure) -> {
-              try {
-                step.accept(value, failure);
-              } catch (Error error) {
-                // SAFETY stages-report-errors: nothing else would end the call of this step
-                loop.reportError(error);
-              }
-            });
+        source.whenComplete((value, failure) -> {
+          try {
+            step.accept(value, failure);
+          } catch (Error error) {
+            // SAFETY stages-report-errors: nothing else would end the call of this step
+            loop.reportError(error);
+          }
+        });
   }
 
   /** The same for the loop of {@code source}, if it has one. */
@@ -192,11 +190,10 @@ public final class Futures {
 
   public static void onCancel(CompletableFuture<?> future, Runnable action) {
     var unused =
-        future.whenComplete(
-            (value, failure) -> {
-              if (future.isCancelled()) {
-                action.run();
-              }
-            });
+        future.whenComplete((value, failure) -> {
+          if (future.isCancelled()) {
+            action.run();
+          }
+        });
   }
 }

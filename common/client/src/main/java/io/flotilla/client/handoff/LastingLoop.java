@@ -55,12 +55,11 @@ public final class LastingLoop implements EventLoop {
 
   /** Goes on with {@code next}, where {@code first} and the survivors run before any other task. */
   public void moveTo(EventLoop next, Runnable first) {
-    next.execute(
-        () -> {
-          current = next;
-          first.run();
-          survivors.values().stream().toList().forEach(Survivor::resume);
-        });
+    next.execute(() -> {
+      current = next;
+      first.run();
+      survivors.values().stream().toList().forEach(Survivor::resume);
+    });
     current = next;
   }
 

@@ -47,12 +47,11 @@ public final class ResourceFuture<T> extends LoopFuture<T> {
     try {
       ResourceFuture<T> future = new ResourceFuture<>(loop);
       var unused =
-          future.whenComplete(
-              (value, failure) -> {
-                if (!call.isDone()) {
-                  call.cancel(false);
-                }
-              });
+          future.whenComplete((value, failure) -> {
+            if (!call.isDone()) {
+              call.cancel(false);
+            }
+          });
       Futures.forward(call, future, result, executor, release);
       return future;
     } catch (Error error) {

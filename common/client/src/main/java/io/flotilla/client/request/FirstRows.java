@@ -38,16 +38,12 @@ public final class FirstRows {
       ScanRequest request, int wanted, Source source, List<ScanPage.Row> rows) {
     return source
         .apply(request.toBuilder().setLimit(wanted - rows.size()).clearLimitBytes().build())
-        .thenCompose(
-            page -> {
-              rows.addAll(page.rows());
-              return page.next().isEmpty() || rows.size() >= wanted
-                  ? CompletableFuture.completedFuture(new ScanPage(rows, Optional.empty()))
-                  : gather(
-                      request.toBuilder().setAfter(page.next().get()).build(),
-                      wanted,
-                      source,
-                      rows);
-            });
+        .thenCompose(page -> {
+          rows.addAll(page.rows());
+          return page.next().isEmpty() || rows.size() >= wanted
+              ? CompletableFuture.completedFuture(new ScanPage(rows, Optional.empty()))
+              : gather(
+                  request.toBuilder().setAfter(page.next().get()).build(), wanted, source, rows);
+        });
   }
 }

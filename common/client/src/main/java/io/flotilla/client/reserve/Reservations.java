@@ -71,13 +71,11 @@ public final class Reservations {
 
   private CompletableFuture<ReservationSnapshot> look(int count) {
     return Futures.all(IntStream.range(1, count).mapToObj(shard -> read(shard, count, 0)).toList())
-        .thenCompose(
-            others ->
-                first()
-                    .thenApply(
-                        first ->
-                            new ReservationSnapshot(
-                                Stream.concat(Stream.of(first), others.stream()).toList())));
+        .thenCompose(others ->
+            first()
+                .thenApply(first ->
+                    new ReservationSnapshot(
+                        Stream.concat(Stream.of(first), others.stream()).toList())));
   }
 
   /**
@@ -117,12 +115,11 @@ public final class Reservations {
     CompletableFuture<ReservedWriter> next = seams.loop().newFuture();
     seams
         .loop()
-        .execute(
-            () -> {
-              long generation = (seen.writer() >>> DRAWN_BITS) + 1;
-              long id = (generation << DRAWN_BITS) + seams.random().nextInt(Integer.MAX_VALUE);
-              next.complete(new ReservedWriter(this, seen, id | mark, Optional.empty(), false));
-            });
+        .execute(() -> {
+          long generation = (seen.writer() >>> DRAWN_BITS) + 1;
+          long id = (generation << DRAWN_BITS) + seams.random().nextInt(Integer.MAX_VALUE);
+          next.complete(new ReservedWriter(this, seen, id | mark, Optional.empty(), false));
+        });
     return next;
   }
 

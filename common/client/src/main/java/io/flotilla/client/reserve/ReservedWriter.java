@@ -166,9 +166,8 @@ public final class ReservedWriter {
 
   private CompletableFuture<Void> endLeases(int shard) {
     return ask(shard, ReservedStepRequest.newBuilder().setEndLeases(true))
-        .thenCompose(
-            answer ->
-                answer.getMore() ? endLeases(shard) : CompletableFuture.completedFuture(null));
+        .thenCompose(answer ->
+            answer.getMore() ? endLeases(shard) : CompletableFuture.completedFuture(null));
   }
 
   /** Writes and removes keys. The rows of one key are applied in their order. */
@@ -236,11 +235,10 @@ public final class ReservedWriter {
   public CompletableFuture<Optional<ByteString>> note(int number) {
     return reservations
         .read((number - 1) % count, count, number)
-        .thenApply(
-            found -> {
-              requireHeld(found.getWriter() == id);
-              return found.hasNote() ? Optional.of(found.getNote()) : Optional.empty();
-            });
+        .thenApply(found -> {
+          requireHeld(found.getWriter() == id);
+          return found.hasNote() ? Optional.of(found.getNote()) : Optional.empty();
+        });
   }
 
   /** Removes the notes, if none has a number above {@code highest}. */
@@ -258,23 +256,21 @@ public final class ReservedWriter {
   private CompletableFuture<Void> take(int shard, ReservedStepRequest.Builder step) {
     return ask(shard, step)
         .thenAccept(answer -> {})
-        .exceptionallyCompose(
-            thrown ->
-                Futures.causeOf(thrown) instanceof FlotillaException failure
-                        && failure.code() == FlotillaException.Code.NO_SPACE
-                        && (step.hasWrite() || step.hasPutNote())
-                    ? whenFull.apply(failure).thenCompose(due -> take(shard, step))
-                    : CompletableFuture.failedFuture(thrown));
+        .exceptionallyCompose(thrown ->
+            Futures.causeOf(thrown) instanceof FlotillaException failure
+                    && failure.code() == FlotillaException.Code.NO_SPACE
+                    && (step.hasWrite() || step.hasPutNote())
+                ? whenFull.apply(failure).thenCompose(due -> take(shard, step))
+                : CompletableFuture.failedFuture(thrown));
   }
 
   private CompletableFuture<ReservedStepResponse> ask(int shard, ReservedStepRequest.Builder step) {
     return reservations
         .send(shard, count, Operation.newBuilder().setReservedStep(step.setWriter(id)))
-        .thenApply(
-            outcome -> {
-              requireHeld(outcome.getReservedStep().getDone());
-              return outcome.getReservedStep();
-            });
+        .thenApply(outcome -> {
+          requireHeld(outcome.getReservedStep().getDone());
+          return outcome.getReservedStep();
+        });
   }
 
   private static void requireHeld(boolean isHeld) {

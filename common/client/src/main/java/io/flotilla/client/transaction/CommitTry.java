@@ -325,15 +325,14 @@ final class CommitTry {
             run.context
                 .seams()
                 .loop()
-                .execute(
-                    () -> {
-                      if (!Boolean.TRUE.equals(holds)) {
-                        decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
-                      }
-                      if (run.isAt(this)) {
-                        decide();
-                      }
-                    }));
+                .execute(() -> {
+                  if (!Boolean.TRUE.equals(holds)) {
+                    decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+                  }
+                  if (run.isAt(this)) {
+                    decide();
+                  }
+                }));
   }
 
   private void decide() {

@@ -122,11 +122,8 @@ public final class TransactionParts {
     TreeMap<Integer, List<Integer>> groups = new TreeMap<>();
     byShard
         .keySet()
-        .forEach(
-            shard ->
-                groups
-                    .computeIfAbsent(owner.applyAsInt(shard), gid -> new ArrayList<>())
-                    .add(shard));
+        .forEach(shard ->
+            groups.computeIfAbsent(owner.applyAsInt(shard), gid -> new ArrayList<>()).add(shard));
     return List.copyOf(groups.values());
   }
 

@@ -392,10 +392,9 @@ public final class TransactionRun implements PendingWork.Work {
                 found.getReportsList().stream()
                     .map(report -> LateVersion.add(context.watchers(), report, nanos))
                     .toList())
-            .thenAccept(
-                all ->
-                    result.complete(
-                        TransactionResult.of(found.clearReports().addAllReports(all).build())));
+            .thenAccept(all ->
+                result.complete(
+                    TransactionResult.of(found.clearReports().addAllReports(all).build())));
   }
 
   void fail(FlotillaException failure) {

@@ -106,11 +106,10 @@ public final class Views {
         TreeMap<Integer, PinCalls.Keeper> keepers = new TreeMap<>();
         token
             .getPartsList()
-            .forEach(
-                part ->
-                    keepers.put(
-                        part.getNode(),
-                        new PinCalls.Keeper(part.getNode(), new Endpoints(configured))));
+            .forEach(part ->
+                keepers.put(
+                    part.getNode(),
+                    new PinCalls.Keeper(part.getNode(), new Endpoints(configured))));
         return new PinnedView(this, cluster, token, keepers, Optional.empty());
       }
     } catch (InvalidProtocolBufferException malformed) {
@@ -128,11 +127,10 @@ public final class Views {
         open.stream().map(view -> view.dropped).toArray(CompletableFuture<?>[]::new);
     var unused =
         CompletableFuture.allOf(drops)
-            .thenRun(
-                () -> {
-                  calls.close();
-                  then.run();
-                });
+            .thenRun(() -> {
+              calls.close();
+              then.run();
+            });
   }
 
   /** Fails all calls at once, without telling the nodes. */

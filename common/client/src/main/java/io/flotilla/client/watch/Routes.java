@@ -113,11 +113,10 @@ final class Routes {
       return;
     }
     members(gid)
-        .ifPresent(
-            group -> {
-              leaders.failed(group, asked.node());
-              leaders.led(group, response.getLeader());
-            });
+        .ifPresent(group -> {
+          leaders.failed(group, asked.node());
+          leaders.led(group, response.getLeader());
+        });
     if (response.getLeader() == 0) {
       maps.refresh();
     }

@@ -76,10 +76,9 @@ final class WatchStart {
           spec.version().isPresent()
               ? Optional.of(new long[] {spec.version().getAsLong()})
               : spec.token()
-                  .map(
-                      token ->
-                          token.positions(
-                              client.routes().maps().cluster(), shards.get(0), shards.size()));
+                  .map(token ->
+                      token.positions(
+                          client.routes().maps().cluster(), shards.get(0), shards.size()));
     } catch (FlotillaException foreign) {
       watcher.fail(foreign);
       return;
@@ -96,10 +95,8 @@ final class WatchStart {
     client
         .routes()
         .byOwner(unknown)
-        .forEach(
-            (gid, owned) ->
-                watcher.askLeader(
-                    poll(gid, owned), response -> answered(owned, response, attempts)));
+        .forEach((gid, owned) ->
+            watcher.askLeader(poll(gid, owned), response -> answered(owned, response, attempts)));
   }
 
   /** It names the given positions, so that the leader can refuse those of another history. */

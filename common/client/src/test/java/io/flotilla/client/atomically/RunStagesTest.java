@@ -23,14 +23,13 @@ final class RunStagesTest {
       CompletableFuture<Void> ready = new CompletableFuture<>();
       AtomicBoolean isAdding = new AtomicBoolean();
       Thread delivery =
-          new Thread(
-              () -> {
-                ready.complete(null);
-                while (!isAdding.get()) {
-                  Thread.onSpinWait();
-                }
-                read.complete("value");
-              });
+          new Thread(() -> {
+            ready.complete(null);
+            while (!isAdding.get()) {
+              Thread.onSpinWait();
+            }
+            read.complete("value");
+          });
       delivery.start();
       ready.join();
 

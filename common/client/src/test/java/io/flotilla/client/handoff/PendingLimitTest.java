@@ -63,15 +63,14 @@ final class PendingLimitTest {
   /** Returns when the thread waits or has ended. */
   private Thread waiter(PendingLimit pending, String name, int window) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                pending.acquire(0, window);
-                ends.add(name);
-              } catch (InterruptedException interrupt) {
-                ends.add(name + " was interrupted");
-              }
-            });
+        new Thread(() -> {
+          try {
+            pending.acquire(0, window);
+            ends.add(name);
+          } catch (InterruptedException interrupt) {
+            ends.add(name + " was interrupted");
+          }
+        });
     thread.start();
     while (thread.isAlive() && LockSupport.getBlocker(thread) == null) {
       Thread.yield();

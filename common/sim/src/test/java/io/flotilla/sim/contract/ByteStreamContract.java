@@ -100,14 +100,13 @@ public abstract class ByteStreamContract {
   private void closeAfterBytes(End closer, End other) {
     ByteString expected = other.bytes.concat(random(200_000));
 
-    run(
-        () -> {
-          closer.stream.write(random(200_000));
-          closer.stream.close();
-          closer.stream.close();
-          closer.stream.write(HELLO);
-          assertThat(closer.closes).hasValue(0);
-        });
+    run(() -> {
+      closer.stream.write(random(200_000));
+      closer.stream.close();
+      closer.stream.close();
+      closer.stream.write(HELLO);
+      assertThat(closer.closes).hasValue(0);
+    });
 
     await(() -> closer.closes.get() > 0 && other.closes.get() > 0);
     assertThat(other.bytes).isEqualTo(expected);

@@ -43,11 +43,10 @@ public abstract class EventLoopContract {
   void runsATaskSubmittedByATaskAfterItEnded() {
     List<String> ran = synchronizedList();
     loop()
-        .execute(
-            () -> {
-              loop().execute(() -> ran.add("second"));
-              ran.add("first");
-            });
+        .execute(() -> {
+          loop().execute(() -> ran.add("second"));
+          ran.add("first");
+        });
     await(() -> ran.size() == 2);
     assertThat(ran).containsExactly("first", "second");
   }
@@ -56,13 +55,12 @@ public abstract class EventLoopContract {
   void keepsTheOrderOfTasksSentFromAnotherLoop() {
     List<Integer> ran = synchronizedList();
     otherLoop()
-        .execute(
-            () -> {
-              for (int i = 0; i < 100; i++) {
-                int number = i;
-                loop().execute(() -> ran.add(number));
-              }
-            });
+        .execute(() -> {
+          for (int i = 0; i < 100; i++) {
+            int number = i;
+            loop().execute(() -> ran.add(number));
+          }
+        });
     await(() -> ran.size() == 100);
     assertThat(ran).isSorted();
   }
@@ -82,11 +80,10 @@ public abstract class EventLoopContract {
   void neverRunsATimerEarly() {
     AtomicLong elapsed = new AtomicLong(-1);
     loop()
-        .execute(
-            () -> {
-              long start = loop().nanoTime();
-              loop().schedule(5 * MILLI, () -> elapsed.set(loop().nanoTime() - start));
-            });
+        .execute(() -> {
+          long start = loop().nanoTime();
+          loop().schedule(5 * MILLI, () -> elapsed.set(loop().nanoTime() - start));
+        });
     await(() -> elapsed.get() >= 0);
     assertThat(elapsed.get()).isGreaterThanOrEqualTo(5 * MILLI);
   }
@@ -95,12 +92,11 @@ public abstract class EventLoopContract {
   void runsTimersByTheirTimeNotByTheirOrderOfScheduling() {
     List<Integer> ran = synchronizedList();
     loop()
-        .execute(
-            () -> {
-              loop().schedule(30 * MILLI, () -> ran.add(3));
-              loop().schedule(10 * MILLI, () -> ran.add(1));
-              loop().schedule(20 * MILLI, () -> ran.add(2));
-            });
+        .execute(() -> {
+          loop().schedule(30 * MILLI, () -> ran.add(3));
+          loop().schedule(10 * MILLI, () -> ran.add(1));
+          loop().schedule(20 * MILLI, () -> ran.add(2));
+        });
     await(() -> ran.size() == 3);
     assertThat(ran).containsExactly(1, 2, 3);
   }
@@ -117,13 +113,12 @@ public abstract class EventLoopContract {
     AtomicInteger ran = new AtomicInteger();
     AtomicBoolean later = new AtomicBoolean();
     loop()
-        .execute(
-            () -> {
-              Timeout cancelled = loop().schedule(5 * MILLI, ran::incrementAndGet);
-              loop().schedule(10 * MILLI, () -> later.set(true));
-              cancelled.cancel();
-              cancelled.cancel();
-            });
+        .execute(() -> {
+          Timeout cancelled = loop().schedule(5 * MILLI, ran::incrementAndGet);
+          loop().schedule(10 * MILLI, () -> later.set(true));
+          cancelled.cancel();
+          cancelled.cancel();
+        });
     await(later::get);
     assertThat(ran).hasValue(0);
   }
@@ -133,11 +128,10 @@ public abstract class EventLoopContract {
     // An earlier timer keeps the cancelled one from the head of the queue.
     loop().schedule(TimeUnit.HOURS.toNanos(1), () -> {});
     WeakReference<Runnable> task = cancelledTask();
-    await(
-        () -> {
-          System.gc();
-          return task.refersTo(null);
-        });
+    await(() -> {
+      System.gc();
+      return task.refersTo(null);
+    });
   }
 
   private WeakReference<Runnable> cancelledTask() {

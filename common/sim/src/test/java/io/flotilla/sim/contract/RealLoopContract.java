@@ -36,12 +36,11 @@ public abstract class RealLoopContract extends EventLoopContract {
     AssertionError broken = new AssertionError("broken invariant");
     AtomicInteger ran = new AtomicInteger();
     loop()
-        .execute(
-            () -> {
-              loop().execute(ran::incrementAndGet);
-              loop().schedule(0, ran::incrementAndGet);
-              throw broken;
-            });
+        .execute(() -> {
+          loop().execute(ran::incrementAndGet);
+          loop().schedule(0, ran::incrementAndGet);
+          throw broken;
+        });
     await(() -> !fatal.isEmpty());
     loop().execute(ran::incrementAndGet);
     close(loop());
@@ -59,20 +58,18 @@ public abstract class RealLoopContract extends EventLoopContract {
     for (int t = 0; t < threads; t++) {
       int sender = t;
       Thread thread =
-          new Thread(
-              () -> {
-                for (int i = 0; i < tasks; i++) {
-                  int number = i;
-                  loop()
-                      .execute(
-                          () -> {
-                            if (next[sender]++ != number) {
-                              wrong.incrementAndGet();
-                            }
-                          });
-                }
-                loop().execute(done::countDown);
-              });
+          new Thread(() -> {
+            for (int i = 0; i < tasks; i++) {
+              int number = i;
+              loop()
+                  .execute(() -> {
+                    if (next[sender]++ != number) {
+                      wrong.incrementAndGet();
+                    }
+                  });
+            }
+            loop().execute(done::countDown);
+          });
       thread.start();
     }
     assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
@@ -110,12 +107,11 @@ public abstract class RealLoopContract extends EventLoopContract {
   void closingFromTheLoopItselfEndsIt() {
     AtomicInteger ran = new AtomicInteger();
     loop()
-        .execute(
-            () -> {
-              close(loop());
-              loop().execute(ran::incrementAndGet);
-              ran.incrementAndGet();
-            });
+        .execute(() -> {
+          close(loop());
+          loop().execute(ran::incrementAndGet);
+          ran.incrementAndGet();
+        });
     await(() -> ran.get() == 1);
     close(loop());
     assertThat(ran).hasValue(1);

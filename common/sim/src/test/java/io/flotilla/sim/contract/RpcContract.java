@@ -40,14 +40,13 @@ public abstract class RpcContract {
   void responseReachesItsCaller() {
     List<Call> calls = new CopyOnWriteArrayList<>();
     String address =
-        serve(
-            server ->
-                server.bind(
-                    METHOD,
-                    (call, reply) -> {
-                      calls.add(call);
-                      reply.answer(call.request().concat(ByteString.copyFromUtf8("!")));
-                    }));
+        serve(server ->
+            server.bind(
+                METHOD,
+                (call, reply) -> {
+                  calls.add(call);
+                  reply.answer(call.request().concat(ByteString.copyFromUtf8("!")));
+                }));
     Outcome outcome = ask(address, METHOD, "hello", LONG);
     await(outcome::isDone);
     assertThat(outcome.answers).containsExactly(ByteString.copyFromUtf8("hello!"));
@@ -89,14 +88,13 @@ public abstract class RpcContract {
   @Test
   void everyAnsweredFailureKeepsItsCodeAndMessage() {
     String address =
-        serve(
-            server ->
-                server.bind(
-                    METHOD,
-                    (call, reply) -> {
-                      Code code = Code.valueOf(call.request().toStringUtf8());
-                      reply.fail(new RpcFailure(code, "because of " + code));
-                    }));
+        serve(server ->
+            server.bind(
+                METHOD,
+                (call, reply) -> {
+                  Code code = Code.valueOf(call.request().toStringUtf8());
+                  reply.fail(new RpcFailure(code, "because of " + code));
+                }));
     for (Code code : Code.values()) {
       Outcome outcome = ask(address, METHOD, code.name(), LONG);
       await(outcome::isDone);

@@ -60,14 +60,13 @@ public abstract class RpcStreamContract {
   void serverMaySendFirst() {
     Recorder client = new Recorder();
     String address =
-        serve(
-            s ->
-                s.bindStream(
-                    METHOD,
-                    stream -> {
-                      stream.send(frame(7));
-                      return new Recorder();
-                    }));
+        serve(s ->
+            s.bindStream(
+                METHOD,
+                stream -> {
+                  stream.send(frame(7));
+                  return new Recorder();
+                }));
     rpc().open(address, METHOD, client);
     await(() -> client.frames.size() == 1);
     assertThat(client.frames).containsExactly(frame(7));
@@ -145,15 +144,14 @@ public abstract class RpcStreamContract {
     RpcFailure reason = new RpcFailure(Code.UNAVAILABLE, "not now");
     Recorder client = new Recorder();
     String address =
-        serve(
-            s ->
-                s.bindStream(
-                    METHOD,
-                    stream -> {
-                      stream.send(frame(1));
-                      stream.fail(reason);
-                      return new Recorder();
-                    }));
+        serve(s ->
+            s.bindStream(
+                METHOD,
+                stream -> {
+                  stream.send(frame(1));
+                  stream.fail(reason);
+                  return new Recorder();
+                }));
     rpc().open(address, METHOD, client);
     await(() -> !client.closes.isEmpty());
     assertThat(client.frames).containsExactly(frame(1));

@@ -82,12 +82,11 @@ public abstract class WireContract {
     End b = end();
     a.wire().send(b.address(), frame(1));
     Recorder recorder = new Recorder();
-    await(
-        () -> {
-          a.wire().send(b.address(), frame(1));
-          b.wire().listen(recorder);
-          return !recorder.frames.isEmpty();
-        });
+    await(() -> {
+      a.wire().send(b.address(), frame(1));
+      b.wire().listen(recorder);
+      return !recorder.frames.isEmpty();
+    });
     assertThat(recorder.frames).containsOnly(frame(1));
   }
 
@@ -110,18 +109,16 @@ public abstract class WireContract {
     a.wire().send(b.address(), frame(1));
     await(() -> atB.frames.size() == 1);
     stop(b);
-    await(
-        () -> {
-          a.wire().send(b.address(), frame(2));
-          return atA.downs.contains(b.address());
-        });
+    await(() -> {
+      a.wire().send(b.address(), frame(2));
+      return atA.downs.contains(b.address());
+    });
     End again = restart(b);
     Recorder earAgain = listen(again);
-    await(
-        () -> {
-          a.wire().send(again.address(), frame(3));
-          return !earAgain.frames.isEmpty();
-        });
+    await(() -> {
+      a.wire().send(again.address(), frame(3));
+      return !earAgain.frames.isEmpty();
+    });
     assertThat(atB.frames).doesNotContain(frame(3));
   }
 

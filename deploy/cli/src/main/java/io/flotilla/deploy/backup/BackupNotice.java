@@ -34,11 +34,10 @@ final class BackupNotice {
   private static void send(
       List<String> endpoints, Tls tls, Duration timeout, BackupTakenRequest.Builder report) {
     tls.expiry()
-        .ifPresent(
-            own ->
-                report
-                    .setCertificateFromMs(own.from().toEpochMilli())
-                    .setCertificateUntilMs(own.until().toEpochMilli()));
+        .ifPresent(own ->
+            report
+                .setCertificateFromMs(own.from().toEpochMilli())
+                .setCertificateUntilMs(own.until().toEpochMilli()));
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       MonitorClient monitor = new MonitorClient(rpc, timeout);
       for (String endpoint : endpoints) {

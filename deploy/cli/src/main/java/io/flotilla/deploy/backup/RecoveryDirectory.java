@@ -99,10 +99,9 @@ public final class RecoveryDirectory implements SaveDirectory {
         .forEach(shards::add);
     plan.getShardsList().stream()
         .filter(shard -> shard.getComplete() && !shard.getUnreadable().getKeys())
-        .filter(
-            shard ->
-                shard.getUnreadable().getDoubtfulKeys() == 0
-                    && shard.getUnreadable().getDoubtfulRangesCount() == 0)
+        .filter(shard ->
+            shard.getUnreadable().getDoubtfulKeys() == 0
+                && shard.getUnreadable().getDoubtfulRangesCount() == 0)
         .map(SavedShard::getShard)
         .forEach(shards::remove);
     return shards;

@@ -114,12 +114,11 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     backups.stream()
         .filter(backup -> backup.manifest().pieces() > 0)
         .findFirst()
-        .ifPresent(
-            backup ->
-                warn(
-                    backup
-                        + ": was taken beside an archive, which is absent; only the backups can be"
-                        + " restored"));
+        .ifPresent(backup ->
+            warn(
+                backup
+                    + ": was taken beside an archive, which is absent; only the backups can be"
+                    + " restored"));
     if (backups.size() > 1) {
       shell()
           .say(

@@ -207,11 +207,10 @@ public final class CertsCommand extends FlotillaCommand {
 
     private static String host(String typed) {
       return CertificateDirectory.host(typed)
-          .orElseThrow(
-              () ->
-                  CommandFailure.usage(
-                      "'%s' is not an IP address or a name of letters, digits, dashes and dots",
-                      typed));
+          .orElseThrow(() ->
+              CommandFailure.usage(
+                  "'%s' is not an IP address or a name of letters, digits, dashes and dots",
+                  typed));
     }
   }
 

@@ -88,14 +88,13 @@ public final class CommandGroups implements IHelpSectionRenderer {
     }
     StringBuilder text = new StringBuilder();
     of(parent)
-        .forEach(
-            (heading, commands) -> {
-              text.append("\n" + heading + ":\n");
-              for (CommandSpec each : commands) {
-                String gap = " ".repeat(width - each.name().length());
-                text.append("  " + each.name() + gap + "  " + summary(each) + "\n");
-              }
-            });
+        .forEach((heading, commands) -> {
+          text.append("\n" + heading + ":\n");
+          for (CommandSpec each : commands) {
+            String gap = " ".repeat(width - each.name().length());
+            text.append("  " + each.name() + gap + "  " + summary(each) + "\n");
+          }
+        });
     return text + "\n'" + parent.qualifiedName() + " COMMAND --help' explains a command.\n";
   }
 }

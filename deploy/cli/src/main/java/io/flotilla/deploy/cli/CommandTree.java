@@ -193,11 +193,10 @@ public final class CommandTree implements Commands {
     root.setParameterExceptionHandler((failure, unused) -> usage(failure, debug, arguments));
     // A failure is reported after the last flush, which repeats a failure of the output.
     AtomicReference<Exception> thrown = new AtomicReference<>();
-    root.setExecutionExceptionHandler(
-        (failure, line, result) -> {
-          thrown.set(failure);
-          return Exit.UNKNOWN;
-        });
+    root.setExecutionExceptionHandler((failure, line, result) -> {
+      thrown.set(failure);
+      return Exit.UNKNOWN;
+    });
     try {
       int exit = root.execute(arguments);
       shell.out().print(help);
@@ -250,12 +249,11 @@ public final class CommandTree implements Commands {
     CommandLine root = new CommandLine(new Root(shell));
     String called = arguments.length == 0 ? "" : arguments[0];
     boolean needsAll = !commands.containsKey(called) || called.equals(COMPLETION);
-    commands.forEach(
-        (name, command) -> {
-          if (needsAll || name.equals(called)) {
-            root.addSubcommand(name, command.apply(shell));
-          }
-        });
+    commands.forEach((name, command) -> {
+      if (needsAll || name.equals(called)) {
+        root.addSubcommand(name, command.apply(shell));
+      }
+    });
     CommandGroups.showIn(root);
     root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
     root.registerConverter(Path.class, TypedPath::convert);
@@ -287,11 +285,10 @@ public final class CommandTree implements Commands {
     String hint =
         likeAnOption(failure, arguments)
             .map(each -> "'" + each + "' was taken for an option: write -- before it, or ")
-            .or(
-                () ->
-                    unknown
-                        .flatMap(word -> Suggestions.of(word, failure.getCommandLine()))
-                        .map(each -> "try '" + each + "', or "))
+            .or(() ->
+                unknown
+                    .flatMap(word -> Suggestions.of(word, failure.getCommandLine()))
+                    .map(each -> "try '" + each + "', or "))
             .orElse("");
     shell.error(
         oneLine(LOGIN_IN_URL.matcher(what).replaceAll("://...@"))

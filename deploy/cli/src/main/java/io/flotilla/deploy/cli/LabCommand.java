@@ -57,10 +57,9 @@ final class LabCommand extends FlotillaCommand {
     }
     LabScenario scenario =
         Lab.find(name.get())
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "there is no situation \"%s\"; there are: %s", name.get(), names()));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "there is no situation \"%s\"; there are: %s", name.get(), names()));
     if (policy.isPresent() && !scenario.name().equals("split-brain")) {
       throw CommandFailure.usage("--policy belongs to split-brain");
     }

@@ -80,13 +80,12 @@ final class LogCommand extends FlotillaCommand {
       WalDump.read(disk, WAL, store, listing);
       Optional<WalRecovery.TornTail> torn = WalDump.judge(disk, WAL, store);
       listing.end();
-      torn.ifPresent(
-          end ->
-              shell()
-                  .say(
-                      "%s ends with a torn write at offset %d, batch %d: it was never"
-                          + " acknowledged, and the next start drops it",
-                      end.file(), end.offset(), end.batch()));
+      torn.ifPresent(end ->
+          shell()
+              .say(
+                  "%s ends with a torn write at offset %d, batch %d: it was never"
+                      + " acknowledged, and the next start drops it",
+                  end.file(), end.offset(), end.batch()));
       return Exit.DONE;
     } catch (WalDamage damage) {
       listing.end();

@@ -230,11 +230,10 @@ final class SimCommand extends FlotillaCommand {
 
   private static Scenario scenarioOf(String name) {
     return Scenarios.find(name)
-        .orElseThrow(
-            () ->
-                CommandFailure.usage(
-                    "no such scenario: %s; there are %s",
-                    name, String.join(", ", new ScenarioNames())));
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "no such scenario: %s; there are %s",
+                name, String.join(", ", new ScenarioNames())));
   }
 
   /** For help and completion. */

@@ -31,7 +31,8 @@ final class TrainingCalls {
           HSET h# f v; HGETALL h#; SADD t# m; SISMEMBER t# m; RPUSH l# v; LPOP l#
           ZINCRBY z# 1 m; ZRANGE z# 0 9; XADD x# MAXLEN 100 * f v; XRANGE x# - + COUNT 10
           MULTI; INCR n#; HINCRBY h# n 1; EXEC; EVAL return(redis.call('INCR',KEYS[1])) 1 n#
-          PUBLISH c# v"""
+          PUBLISH c# v\
+          """
               .split("; |\n", -1));
 
   private TrainingCalls() {}

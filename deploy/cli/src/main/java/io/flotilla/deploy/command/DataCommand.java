@@ -26,14 +26,13 @@ public abstract class DataCommand extends ClientCommand {
         FlotillaClient.connect(
             configIn(zone).with(stays ? OnSuccessor.READ_COPY : OnSuccessor.FOLLOW));
     client.onWarning(this::warnOfClient);
-    client.onClusterChange(
-        (from, to, isSuccessor) ->
-            shell()
-                .say(
-                    "flotilla: went from the cluster %s to %s %s",
-                    Printable.of(from),
-                    isSuccessor ? "its successor" : "the primary",
-                    Printable.of(to)));
+    client.onClusterChange((from, to, isSuccessor) ->
+        shell()
+            .say(
+                "flotilla: went from the cluster %s to %s %s",
+                Printable.of(from),
+                isSuccessor ? "its successor" : "the primary",
+                Printable.of(to)));
     return client;
   }
 }

@@ -144,11 +144,10 @@ public abstract class EndpointsCommand extends TlsCommand {
       MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
       List<String> own =
           listedEndpoints().stream()
-              .filter(
-                  endpoint ->
-                      Await.end(monitor.report(endpoint))
-                          .filter(report -> report.getCluster().equals(pinned))
-                          .isPresent())
+              .filter(endpoint ->
+                  Await.end(monitor.report(endpoint))
+                      .filter(report -> report.getCluster().equals(pinned))
+                      .isPresent())
               .toList();
       if (!own.isEmpty()) {
         return own;

@@ -58,10 +58,9 @@ final class LoginOptions {
     }
     if (byToken) {
       return tokenFile
-          .map(
-              file ->
-                  SecretInput.login(
-                      shell, "--token-file", file, token -> Secrets.bearer(token.toStringUtf8())))
+          .map(file ->
+              SecretInput.login(
+                  shell, "--token-file", file, token -> Secrets.bearer(token.toStringUtf8())))
           .orElseGet(
               () -> Authorization.fixed(Secrets.bearer(variable(shell, TOKEN).orElseThrow())));
     }
@@ -78,10 +77,8 @@ final class LoginOptions {
     ByteString password =
         variable(shell, PASSWORD)
             .map(SecretInput::decoded)
-            .orElseGet(
-                () ->
-                    SecretInput.ask(
-                        shell, "Password of " + name, "--password-file or " + PASSWORD));
+            .orElseGet(() ->
+                SecretInput.ask(shell, "Password of " + name, "--password-file or " + PASSWORD));
     return Authorization.fixed(Secrets.basic(name, password));
   }
 

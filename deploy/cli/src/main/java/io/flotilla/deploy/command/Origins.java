@@ -100,14 +100,13 @@ public final class Origins {
       var answers =
           nodes.stream()
               .filter(NodeStatus::getReachable)
-              .map(
-                  node ->
-                      Caller.direct(rpc)
-                          .ask(
-                              node.getNode().getClient(),
-                              InternalApi.Monitor.HEALTH,
-                              HealthRequest.getDefaultInstance(),
-                              ASK_MAX.toNanos()))
+              .map(node ->
+                  Caller.direct(rpc)
+                      .ask(
+                          node.getNode().getClient(),
+                          InternalApi.Monitor.HEALTH,
+                          HealthRequest.getDefaultInstance(),
+                          ASK_MAX.toNanos()))
               .toList();
       return answers.stream()
           .map(answer -> answer.join().response().map(NodeHealth::getRelease).orElse("unknown"))

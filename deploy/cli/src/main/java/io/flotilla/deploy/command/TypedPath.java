@@ -20,10 +20,9 @@ public final class TypedPath {
   /** The path, or the end of the command. */
   public static Path of(String text) {
     problem(text)
-        .ifPresent(
-            problem -> {
-              throw CommandFailure.usage("%s", problem);
-            });
+        .ifPresent(problem -> {
+          throw CommandFailure.usage("%s", problem);
+        });
     try {
       Path path = Path.of(text);
       // The JVM resolves relative paths against the decoded name, which is another directory.

@@ -37,14 +37,13 @@ public final class Arguments {
   public static ByteString bytes(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
     text.codePoints()
-        .forEach(
-            point -> {
-              if (point >= STAND_INS && point <= STAND_INS + 0xff) {
-                bytes.write(point);
-              } else {
-                bytes.writeBytes(Character.toString(point).getBytes(StandardCharsets.UTF_8));
-              }
-            });
+        .forEach(point -> {
+          if (point >= STAND_INS && point <= STAND_INS + 0xff) {
+            bytes.write(point);
+          } else {
+            bytes.writeBytes(Character.toString(point).getBytes(StandardCharsets.UTF_8));
+          }
+        });
     return ByteString.copyFrom(bytes.toByteArray());
   }
 

@@ -86,23 +86,22 @@ public final class GetCommand extends DataCommand {
 
   private static ByteString json(ByteString key, GetResponse row) {
     byte[] line =
-        JsonText.bytes(
-            json -> {
-              json.writeStartObject();
-              JsonLine.field(json, "key", key);
-              if (row.getCollection()) {
-                json.writeBooleanField(JsonLine.COLLECTION, true);
-              } else {
-                JsonLine.field(json, "value", row.getValue());
-              }
-              json.writeNumberField("version", row.getVersion());
-              if (row.getTtlMs() > 0) {
-                json.writeNumberField("ttl_ms", row.getTtlMs());
-              } else {
-                json.writeNullField("ttl_ms");
-              }
-              json.writeEndObject();
-            });
+        JsonText.bytes(json -> {
+          json.writeStartObject();
+          JsonLine.field(json, "key", key);
+          if (row.getCollection()) {
+            json.writeBooleanField(JsonLine.COLLECTION, true);
+          } else {
+            JsonLine.field(json, "value", row.getValue());
+          }
+          json.writeNumberField("version", row.getVersion());
+          if (row.getTtlMs() > 0) {
+            json.writeNumberField("ttl_ms", row.getTtlMs());
+          } else {
+            json.writeNullField("ttl_ms");
+          }
+          json.writeEndObject();
+        });
     return ByteString.copyFrom(line).concat(ByteString.copyFromUtf8("\n"));
   }
 }

@@ -67,12 +67,11 @@ final class RowPrinter {
     if (isJson) {
       separate();
       out.writeBytes(
-          JsonText.bytes(
-              json -> {
-                json.writeStartObject();
-                JsonLine.field(json, "key", key);
-                json.writeEndObject();
-              }));
+          JsonText.bytes(json -> {
+            json.writeStartObject();
+            JsonLine.field(json, "key", key);
+            json.writeEndObject();
+          }));
     } else {
       String line = ByteEscapes.escaped(key);
       if (CHANGED_BY_XARGS.matcher(line).find()) {

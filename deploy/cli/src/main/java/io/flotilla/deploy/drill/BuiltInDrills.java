@@ -42,11 +42,9 @@ record BuiltInDrills(DrillLauncher launcher) {
             .map(old::resolve)
             .filter(Files::isExecutable)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "--from %s has no bin/flotilla; name an unpacked release or a checkout",
-                        old));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "--from %s has no bin/flotilla; name an unpacked release or a checkout", old));
     DrillRun.Settings settings = settings(launcher.reports().open().resolve(DrillScript.UPGRADE));
     DrillGround ground =
         DrillGround.at(

@@ -70,10 +70,8 @@ public final class SitesCommand extends ListingCommand {
     protected void change(AdminClient admin) {
       var named =
           await(admin.status()).getSitesList().stream()
-              .filter(
-                  note ->
-                      !cluster.isEmpty()
-                          && ClusterName.mismatch(cluster, note.getCluster()).isEmpty())
+              .filter(note ->
+                  !cluster.isEmpty() && ClusterName.mismatch(cluster, note.getCluster()).isEmpty())
               .toList();
       if (named.size() != 1) {
         throw CommandFailure.of(

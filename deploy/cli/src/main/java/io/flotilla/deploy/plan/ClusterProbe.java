@@ -193,12 +193,10 @@ final class ClusterProbe implements AutoCloseable {
     Map<Integer, HelloResponse> stores = Caller.Result.responses(Await.end(hellos));
     Map<Integer, ProcessRun> runs = new TreeMap<>();
     Caller.Result.responses(Await.end(lives))
-        .forEach(
-            (node, state) ->
-                Optional.ofNullable(stores.get(node))
-                    .ifPresent(
-                        hello ->
-                            runs.put(node, new ProcessRun(hello.getStore(), state.getLife()))));
+        .forEach((node, state) ->
+            Optional.ofNullable(stores.get(node))
+                .ifPresent(
+                    hello -> runs.put(node, new ProcessRun(hello.getStore(), state.getLife()))));
     lastRuns.putAll(runs);
     return runs;
   }
@@ -222,39 +220,35 @@ final class ClusterProbe implements AutoCloseable {
   }
 
   void awaitReady(int node) {
-    waitWhile(
-        () ->
-            report(node, MonitorClient.TIMEOUT)
-                .map(NodeHealth::getNotReady)
-                .map(reason -> reason.isEmpty() ? "" : "node " + node + " is not ready: " + reason)
-                .orElseGet(() -> silenceOf(node)));
+    waitWhile(() ->
+        report(node, MonitorClient.TIMEOUT)
+            .map(NodeHealth::getNotReady)
+            .map(reason -> reason.isEmpty() ? "" : "node " + node + " is not ready: " + reason)
+            .orElseGet(() -> silenceOf(node)));
   }
 
   /** A supervisor may start a killed node so fast that only its new process shows the kill. */
   void awaitSilence(int node, Optional<ProcessRun> run) {
-    waitWhile(
-        () ->
-            responds(node) && lastRun(node).equals(run) ? "node " + node + " still responds" : "");
+    waitWhile(() ->
+        responds(node) && lastRun(node).equals(run) ? "node " + node + " still responds" : "");
   }
 
   void awaitOtherRun(int node, Optional<ProcessRun> run) {
-    waitWhile(
-        () -> {
-          if (!responds(node)) {
-            return silenceOf(node);
-          }
-          return lastRun(node).equals(run) ? "node " + node + " has not restarted" : "";
-        });
+    waitWhile(() -> {
+      if (!responds(node)) {
+        return silenceOf(node);
+      }
+      return lastRun(node).equals(run) ? "node " + node + " has not restarted" : "";
+    });
   }
 
   /** Repeats a question until the controller answers it. */
   boolean decide(BooleanSupplier question) {
     AtomicBoolean answer = new AtomicBoolean();
-    waitWhile(
-        () -> {
-          answer.set(question.getAsBoolean());
-          return "";
-        });
+    waitWhile(() -> {
+      answer.set(question.getAsBoolean());
+      return "";
+    });
     return answer.get();
   }
 
@@ -290,9 +284,8 @@ final class ClusterProbe implements AutoCloseable {
     addresses.putAll(reports.addresses());
     reports
         .byNode()
-        .forEach(
-            (node, report) ->
-                processes.put(node, report.getProcess() == 0 ? node : report.getProcess()));
+        .forEach((node, report) ->
+            processes.put(node, report.getProcess() == 0 ? node : report.getProcess()));
     if (reports.byNode().values().stream()
         .anyMatch(report -> report.getTopology().getControllerIndex() > 0)) {
       members.clear();

@@ -315,9 +315,8 @@ final class ClusterWatch {
     }
     List<Integer> crashed =
         restarted.stream()
-            .filter(
-                node ->
-                    crashes.getOrDefault(node, 0) > before.getOrDefault(node, Integer.MAX_VALUE))
+            .filter(node ->
+                crashes.getOrDefault(node, 0) > before.getOrDefault(node, Integer.MAX_VALUE))
             .toList();
     require(named(crashed), " has crashed and restarted, while no command was running");
     named(restarted).forEach(node -> note(node + " has restarted, as seen " + when));
@@ -339,18 +338,16 @@ final class ClusterWatch {
   private List<Integer> restarts(Survey now) {
     List<Integer> restarted = new ArrayList<>();
     now.runs()
-        .forEach(
-            (node, run) -> {
-              ProcessRun earlier = runs.put(node, run);
-              if (earlier != null && earlier.store() != run.store()) {
-                // Replacing a disk may be the plan's purpose.
-                warn(
-                    "node " + node + " has lost its data, and has started with an empty directory");
-              }
-              if (!ended.remove(node) && earlier != null && !earlier.equals(run)) {
-                restarted.add(node);
-              }
-            });
+        .forEach((node, run) -> {
+          ProcessRun earlier = runs.put(node, run);
+          if (earlier != null && earlier.store() != run.store()) {
+            // Replacing a disk may be the plan's purpose.
+            warn("node " + node + " has lost its data, and has started with an empty directory");
+          }
+          if (!ended.remove(node) && earlier != null && !earlier.equals(run)) {
+            restarted.add(node);
+          }
+        });
     return restarted;
   }
 

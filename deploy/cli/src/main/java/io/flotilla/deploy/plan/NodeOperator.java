@@ -135,20 +135,18 @@ final class NodeOperator {
 
   void heal() throws IOException {
     List<Link> cut = cutLinks(cluster.survey(faults));
-    brake.act(
-        () -> {
-          machines.heal(faults.cutOff());
-          faults.healed();
-        });
-    cluster.waitWhile(
-        () -> {
-          Survey now = cluster.survey(faults);
-          return cut.stream()
-              .filter(link -> now.isDown(link) && now.responds(link.to()))
-              .map(link -> "node " + link.from() + " does not reach node " + link.to())
-              .findFirst()
-              .orElse("");
-        });
+    brake.act(() -> {
+      machines.heal(faults.cutOff());
+      faults.healed();
+    });
+    cluster.waitWhile(() -> {
+      Survey now = cluster.survey(faults);
+      return cut.stream()
+          .filter(link -> now.isDown(link) && now.responds(link.to()))
+          .map(link -> "node " + link.from() + " does not reach node " + link.to())
+          .findFirst()
+          .orElse("");
+    });
   }
 
   /** A user's command may change any setting on purpose, and so may a clean-up. */
@@ -180,11 +178,10 @@ final class NodeOperator {
       return;
     }
     Map<Integer, Optional<ProcessRun>> before = Maps.toMap(nodes, cluster::lastRun);
-    brake.act(
-        () -> {
-          command(verb, nodes);
-          before.forEach(cluster::awaitSilence);
-        });
+    brake.act(() -> {
+      command(verb, nodes);
+      before.forEach(cluster::awaitSilence);
+    });
   }
 
   /** The preparation is part of the action, so that no node is left with settings in waiting. */
@@ -194,11 +191,10 @@ final class NodeOperator {
       reserved = Optional.of(node);
     }
     Optional<ProcessRun> before = cluster.lastRun(node);
-    brake.act(
-        () -> {
-          preparation.run();
-          command(Verb.RESTART, List.of(node));
-        });
+    brake.act(() -> {
+      preparation.run();
+      command(Verb.RESTART, List.of(node));
+    });
     machines.await(node);
     cluster.awaitOtherRun(node, before);
     reserved = Optional.empty();
@@ -236,21 +232,20 @@ final class NodeOperator {
     Duration spread = REPORT_SPREAD.plusNanos(System.nanoTime() - begun);
     // The drill's own servers talk only through its relay, which has cut them off by now.
     for (int node : machines.isOwn() ? List.<Integer>of() : nodes) {
-      cluster.waitWhile(
-          () -> {
-            Survey now = cluster.survey(faults);
-            List<Link> proofs =
-                linksOf(node, now)
-                    .filter(link -> !before.isDown(link) && !faults.isStopped(link.to()))
-                    .toList();
-            if (proofs.isEmpty() && now.responds(node)) {
-              warn.accept("could not be checked for node " + node + ": it had no link to cut");
-              return "";
-            }
-            return faults.isStopped(node) || proofs.stream().anyMatch(now::isDown)
-                ? ""
-                : "no link of node " + node + " is down";
-          });
+      cluster.waitWhile(() -> {
+        Survey now = cluster.survey(faults);
+        List<Link> proofs =
+            linksOf(node, now)
+                .filter(link -> !before.isDown(link) && !faults.isStopped(link.to()))
+                .toList();
+        if (proofs.isEmpty() && now.responds(node)) {
+          warn.accept("could not be checked for node " + node + ": it had no link to cut");
+          return "";
+        }
+        return faults.isStopped(node) || proofs.stream().anyMatch(now::isDown)
+            ? ""
+            : "no link of node " + node + " is down";
+      });
     }
     if (!machines.isOwn()) {
       warnOfUncutLinks(spread, warn);

@@ -148,30 +148,27 @@ public final class PlanDrill {
   private void warnOfMissingUndo(Consumer<String> warnings) {
     List<Integer> drained =
         plan.allSteps().stream()
-            .flatMap(
-                step ->
-                    step.action() instanceof Action.Drain drain
-                        ? drain.nodes().stream()
-                        : Stream.empty())
+            .flatMap(step ->
+                step.action() instanceof Action.Drain drain
+                    ? drain.nodes().stream()
+                    : Stream.empty())
             .toList();
     plan.allSteps().stream()
-        .flatMap(
-            step ->
-                budget.abort()
-                        && step.action() instanceof Action.Control control
-                        && !(control.verb() == Verb.STOP && drained.containsAll(control.nodes()))
-                    ? undoOf(control.verb()).stream()
-                    : Stream.empty())
+        .flatMap(step ->
+            budget.abort()
+                    && step.action() instanceof Action.Control control
+                    && !(control.verb() == Verb.STOP && drained.containsAll(control.nodes()))
+                ? undoOf(control.verb()).stream()
+                : Stream.empty())
         .distinct()
         .filter(word -> !plan.commands().containsKey(word))
-        .forEach(
-            word ->
-                warnings.accept(
-                    "after an abort, the drill cannot "
-                        + word
-                        + " nodes, because 'commands' has no '"
-                        + word
-                        + "'"));
+        .forEach(word ->
+            warnings.accept(
+                "after an abort, the drill cannot "
+                    + word
+                    + " nodes, because 'commands' has no '"
+                    + word
+                    + "'"));
   }
 
   private static Optional<String> undoOf(Verb verb) {

@@ -148,10 +148,9 @@ public record PlanSimulation(
       List<Future<SeedVerdict>> runs =
           LongStream.range(0, count)
               .map(index -> first + index)
-              .mapToObj(
-                  seed ->
-                      threads.submit(
-                          () -> judge(seeds.play(seed), "--simulate 1 --seed " + seed, isReplay)))
+              .mapToObj(seed ->
+                  threads.submit(
+                      () -> judge(seeds.play(seed), "--simulate 1 --seed " + seed, isReplay)))
               .toList();
       for (int done = 0; done < count && !isCancelled.get(); done++) {
         String line = done + " of " + count + " seeds have been played";

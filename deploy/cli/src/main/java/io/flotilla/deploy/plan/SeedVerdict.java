@@ -52,13 +52,12 @@ record SeedVerdict(
     if (complaint.isEmpty() && (isStrict || !budget.allowsOutage())) {
       complaint =
           run.outage()
-              .map(
-                  step ->
-                      step.place()
-                          + ": '"
-                          + step.name()
-                          + "' leaves a group without a majority"
-                          + OUTAGE_ADVICE);
+              .map(step ->
+                  step.place()
+                      + ": '"
+                      + step.name()
+                      + "' leaves a group without a majority"
+                      + OUTAGE_ADVICE);
     }
     return new SeedVerdict(
         replay,

@@ -115,12 +115,8 @@ public final class SimulatedSetup {
           placement.getReplicas(),
           map.shardCount(),
           map.groups().values().stream()
-              .map(
-                  group ->
-                      JoinGroup.newBuilder()
-                          .setGid(group.gid())
-                          .addAllNodes(group.nodeIds())
-                          .build())
+              .map(group ->
+                  JoinGroup.newBuilder().setGid(group.gid()).addAllNodes(group.nodeIds()).build())
               .toList(),
           0,
           configOf(settings).placement(),

@@ -156,14 +156,13 @@ final class Survey {
 
   private List<Finding> ofReplicas() {
     List<Finding> found = new ArrayList<>();
-    nodes.forEach(
-        (node, report) -> {
-          if (Condition.NOT_READY.isIn(report)) {
-            found.add(unsettled("node " + node + " " + Condition.NOT_READY.phrase()));
-          } else if (groups.stream().anyMatch(group -> group.weak().contains(node))) {
-            found.add(unsettled("node " + node + " " + weaknessOf(report)));
-          }
-        });
+    nodes.forEach((node, report) -> {
+      if (Condition.NOT_READY.isIn(report)) {
+        found.add(unsettled("node " + node + " " + Condition.NOT_READY.phrase()));
+      } else if (groups.stream().anyMatch(group -> group.weak().contains(node))) {
+        found.add(unsettled("node " + node + " " + weaknessOf(report)));
+      }
+    });
     return found;
   }
 

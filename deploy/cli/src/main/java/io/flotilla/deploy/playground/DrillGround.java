@@ -116,10 +116,9 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
     Plan.Cluster shape = plan.cluster();
     boolean withCuts =
         plan.allSteps().stream()
-            .anyMatch(
-                step ->
-                    step.action() instanceof Action.Control control
-                        && control.verb() == Action.Verb.PARTITION);
+            .anyMatch(step ->
+                step.action() instanceof Action.Control control
+                    && control.verb() == Action.Verb.PARTITION);
     Layout layout =
         new Layout(shape.nodes(), shape.groups(), shape.replicas(), shape.shards(), dir, basePort)
             .withZones(shape.zones());
@@ -202,15 +201,14 @@ public final class DrillGround implements DrillSite, ServerControl, AutoCloseabl
   public void close() {
     toolbox.ifPresent(DrillToolbox::close);
     playground.close();
-    relay.ifPresent(
-        open -> {
-          try {
-            open.close();
-          } catch (IOException gone) {
-            // The relay ends with this process anyway.
-            return;
-          }
-        });
+    relay.ifPresent(open -> {
+      try {
+        open.close();
+      } catch (IOException gone) {
+        // The relay ends with this process anyway.
+        return;
+      }
+    });
   }
 
   @Override

@@ -119,13 +119,12 @@ record ClusterSpec(
     hosts.stream()
         .filter(host -> host.dataBytes().orElse(0) > Sizing.HOST_BYTES_WARNING)
         .findFirst()
-        .ifPresent(
-            host ->
-                doubts.add(
-                    "'data-size' is what one host stores, and repairs are slow above "
-                        + Sizes.text(Sizing.HOST_BYTES_WARNING)
-                        + ", as on "
-                        + host.name()));
+        .ifPresent(host ->
+            doubts.add(
+                "'data-size' is what one host stores, and repairs are slow above "
+                    + Sizes.text(Sizing.HOST_BYTES_WARNING)
+                    + ", as on "
+                    + host.name()));
     doubts.addAll(leaderZones.absentFrom(hosts.stream().map(Host::zone).toList()));
     backup
         .filter(target -> target.contains("$"))
@@ -142,11 +141,10 @@ record ClusterSpec(
     return zones.stream()
         .filter(zone -> 2 * Collections.frequency(zones, zone) >= zones.size())
         .findFirst()
-        .map(
-            zone ->
-                "the controller starts on the first hosts, and would lose its majority with the zone '"
-                    + zone
-                    + "'; in a new cluster, list one host of each zone first");
+        .map(zone ->
+            "the controller starts on the first hosts, and would lose its majority with the zone '"
+                + zone
+                + "'; in a new cluster, list one host of each zone first");
   }
 
   /** The oldest members, so that neither a new host nor another order of the file changes them. */

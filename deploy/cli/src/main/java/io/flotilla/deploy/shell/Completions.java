@@ -54,10 +54,9 @@ final class Completions implements Completer {
     boolean isKey =
         List.of("--prefix", "--from", "--to").contains(previous)
             || spec.positionalParameters().stream()
-                .anyMatch(
-                    each ->
-                        each.paramLabel().equals("KEY")
-                            && (each.isMultiValue() || previous.equals(spec.name())));
+                .anyMatch(each ->
+                    each.paramLabel().equals("KEY")
+                        && (each.isMultiValue() || previous.equals(spec.name())));
     return isKey ? keys(start) : spec.subcommands().keySet().stream();
   }
 
@@ -68,9 +67,8 @@ final class Completions implements Completer {
   private Stream<String> keys(String prefix) {
     Range range = Range.prefix(prefix).keysOnly();
     return Stream.of(store.scan(range.pageSize(KEYS_MAX)), store.scan(range.reverse().pageSize(1)))
-        .flatMap(
-            page ->
-                page.thenApply(ScanPage::rows).exceptionally(failure -> List.of()).join().stream())
+        .flatMap(page ->
+            page.thenApply(ScanPage::rows).exceptionally(failure -> List.of()).join().stream())
         .map(ScanPage.Row::key)
         .filter(ByteString::isValidUtf8)
         .map(ByteString::toStringUtf8)

@@ -87,11 +87,10 @@ final class Interpreter implements AutoCloseable {
   private void prepare(CommandLine parser) {
     parser.setDefaultValueProvider(
         argument -> argument instanceof OptionSpec option ? inherited(option).orElse(null) : null);
-    parser.setExecutionStrategy(
-        parsed -> {
-          parsed.asCommandLineList().forEach(this::share);
-          return new CommandLine.RunLast().execute(parsed);
-        });
+    parser.setExecutionStrategy(parsed -> {
+      parsed.asCommandLineList().forEach(this::share);
+      return new CommandLine.RunLast().execute(parsed);
+    });
   }
 
   private Optional<String> inherited(OptionSpec option) {

@@ -177,18 +177,17 @@ final class BlockingContinuationTest {
     CompletableFuture<Object> result = new CompletableFuture<>();
     do {
       call.get()
-          .whenComplete(
-              (value, failure) -> {
-                if (Thread.currentThread() == test) {
-                  isMissed.set(true);
-                  return;
-                }
-                try {
-                  result.complete(wait.call());
-                } catch (Exception thrown) {
-                  result.completeExceptionally(thrown);
-                }
-              });
+          .whenComplete((value, failure) -> {
+            if (Thread.currentThread() == test) {
+              isMissed.set(true);
+              return;
+            }
+            try {
+              result.complete(wait.call());
+            } catch (Exception thrown) {
+              result.completeExceptionally(thrown);
+            }
+          });
     } while (isMissed.getAndSet(false));
     return result;
   }

@@ -109,12 +109,11 @@ final class RestoreTest {
           FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
         Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), true);
         Restore restore = new Restore(client, new ShellSeams(Shell.real()), options);
-        restore.observe(
-            keys -> {
-              if (keys.isPresent()) {
-                throw new IllegalStateException("killed");
-              }
-            });
+        restore.observe(keys -> {
+          if (keys.isPresent()) {
+            throw new IllegalStateException("killed");
+          }
+        });
         assertThatThrownBy(() -> restore.to(RestorePoint.LATEST, place)).hasMessage("killed");
         String before = old.run("export").out();
         old.run("put", name, "later").succeeded();

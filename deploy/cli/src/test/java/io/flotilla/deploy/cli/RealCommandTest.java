@@ -46,11 +46,10 @@ final class RealCommandTest {
     assertThat(full.exit()).isEqualTo(1);
     assertThat(full.text().lines())
         .hasSize(2)
-        .allSatisfy(
-            line ->
-                assertThat(line)
-                    .startsWith("flotilla: cannot write standard output")
-                    .endsWith("No space left on device"));
+        .allSatisfy(line ->
+            assertThat(line)
+                .startsWith("flotilla: cannot write standard output")
+                .endsWith("No space left on device"));
   }
 
   @Test

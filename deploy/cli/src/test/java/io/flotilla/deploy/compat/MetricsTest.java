@@ -96,11 +96,10 @@ final class MetricsTest {
     assertThat(new ObjectMapper().readTree(new File("../monitoring/dashboard.json")).get("panels"))
         .filteredOn(panel -> panel.get("type").asText().equals("stat"))
         .isNotEmpty()
-        .allSatisfy(
-            panel ->
-                assertThat(panel.at("/fieldConfig/defaults/thresholds/steps/0/color").asText())
-                    .as(panel.get("title").asText())
-                    .isIn("text", "red"));
+        .allSatisfy(panel ->
+            assertThat(panel.at("/fieldConfig/defaults/thresholds/steps/0/color").asText())
+                .as(panel.get("title").asText())
+                .isIn("text", "red"));
   }
 
   @Test
@@ -116,13 +115,12 @@ final class MetricsTest {
     return GeneratedParts.table(
         List.of("Metric", "Type", "Description"),
         find("# TYPE (flotilla_(?:" + topics.replace(' ', '|') + ")_\\w+)", exported).stream()
-            .map(
-                name ->
-                    List.of(
-                        "`" + name + "`",
-                        find("# TYPE " + name + " (\\w+)", exported).get(0),
-                        GeneratedParts.phrase(find("# HELP " + name + " (.+)", exported).get(0))
-                            + labels(name)))
+            .map(name ->
+                List.of(
+                    "`" + name + "`",
+                    find("# TYPE " + name + " (\\w+)", exported).get(0),
+                    GeneratedParts.phrase(find("# HELP " + name + " (.+)", exported).get(0))
+                        + labels(name)))
             .toList());
   }
 

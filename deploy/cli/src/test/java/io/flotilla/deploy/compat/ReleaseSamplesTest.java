@@ -289,13 +289,12 @@ final class ReleaseSamplesTest {
   private List<String> records() throws IOException {
     return lines("export.jsonl").stream()
         .map(ControlEscapes::of)
-        .filter(
-            line ->
-                DEADLINE
-                    .matcher(line)
-                    .results()
-                    .allMatch(
-                        deadline -> Long.parseLong(deadline.group(1)) > System.currentTimeMillis()))
+        .filter(line ->
+            DEADLINE
+                .matcher(line)
+                .results()
+                .allMatch(
+                    deadline -> Long.parseLong(deadline.group(1)) > System.currentTimeMillis()))
         .toList();
   }
 

@@ -15,11 +15,10 @@ final class SampleBounds {
     try (FlotillaClient client = FlotillaClient.connect(arguments[1])) {
       var numbers = client.blocking().typed("", Codec.TEXT, Codec.LONG);
       Written written =
-          numbers.atomically(
-              tx -> {
-                tx.increment(key, 5, SumBounds.atMost(Integer.MAX_VALUE));
-                return tx.written(key);
-              });
+          numbers.atomically(tx -> {
+            tx.increment(key, 5, SumBounds.atMost(Integer.MAX_VALUE));
+            return tx.written(key);
+          });
       if (numbers.increment(key, 1, SumBounds.atMost(written.sum())).isPresent()) {
         throw new IllegalStateException(key + " has passed its bound");
       }

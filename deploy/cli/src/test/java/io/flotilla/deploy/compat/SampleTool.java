@@ -38,18 +38,11 @@ final class SampleTool {
       ShardMap map = client.admin().query(-1).join();
       return client.scan(Range.all().pageSize(10_000)).join().rows().stream()
           .filter(row -> !row.key().toStringUtf8().endsWith("/leased"))
-          .map(
-              row -> {
-                var shard = map.shards().get(map.shardOf(row.key()));
-                String key = HexFormat.of().formatHex(row.key().toByteArray());
-                return key
-                    + " "
-                    + row.value().version()
-                    + " "
-                    + shard.owner()
-                    + " "
-                    + shard.epoch();
-              })
+          .map(row -> {
+            var shard = map.shards().get(map.shardOf(row.key()));
+            String key = HexFormat.of().formatHex(row.key().toByteArray());
+            return key + " " + row.value().version() + " " + shard.owner() + " " + shard.epoch();
+          })
           .toList();
     }
   }

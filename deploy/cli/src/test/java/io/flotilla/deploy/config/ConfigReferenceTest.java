@@ -115,13 +115,12 @@ final class ConfigReferenceTest {
     return GeneratedParts.table(
         List.of("Setting", "Default", "Applied by", "Description"),
         Arrays.stream(Keys.values())
-            .map(
-                key ->
-                    List.of(
-                        "`" + key.path() + "`",
-                        key.defaultValue(),
-                        key.appliedBy(),
-                        GeneratedParts.phrase(key.description())))
+            .map(key ->
+                List.of(
+                    "`" + key.path() + "`",
+                    key.defaultValue(),
+                    key.appliedBy(),
+                    GeneratedParts.phrase(key.description())))
             .toList());
   }
 
@@ -129,10 +128,9 @@ final class ConfigReferenceTest {
     return GeneratedParts.table(
         List.of("Setting", "Minimum", "Maximum"),
         Arrays.stream(Keys.values())
-            .flatMap(
-                key ->
-                    Bounds.of(key).stream()
-                        .map(of -> List.of("`" + key.path() + "`", of.least(), maximum(of))))
+            .flatMap(key ->
+                Bounds.of(key).stream()
+                    .map(of -> List.of("`" + key.path() + "`", of.least(), maximum(of))))
             .toList());
   }
 

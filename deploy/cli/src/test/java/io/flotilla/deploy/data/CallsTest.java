@@ -176,11 +176,10 @@ final class CallsTest {
       AtomicInteger runs = new AtomicInteger();
       for (int call = 0; call < 20; call++) {
         var unused =
-            oneAtATime.atomically(
-                tx -> {
-                  runs.incrementAndGet();
-                  return tx.get("paced").thenAccept(old -> tx.put("paced", old.orElse("") + "x"));
-                });
+            oneAtATime.atomically(tx -> {
+              runs.incrementAndGet();
+              return tx.get("paced").thenAccept(old -> tx.put("paced", old.orElse("") + "x"));
+            });
       }
       oneAtATime.flush().join();
       assertThat(runs).hasValue(20);

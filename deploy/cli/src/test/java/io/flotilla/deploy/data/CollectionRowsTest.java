@@ -162,11 +162,10 @@ final class CollectionRowsTest {
                     .value(),
             () -> store.getAll(List.of("c/small")),
             () ->
-                store.runAtomically(
-                    tx -> {
-                      tx.append("{c}list", "x");
-                      tx.scan(Range.prefix("{c}")).forEach(row -> tx.put(row.key(), row.value()));
-                    }),
+                store.runAtomically(tx -> {
+                  tx.append("{c}list", "x");
+                  tx.scan(Range.prefix("{c}")).forEach(row -> tx.put(row.key(), row.value()));
+                }),
             () -> store.getVersioned("c/small").orElseThrow().value(),
             () ->
                 store.runAtomically(tx -> tx.put("c/small", tx.get("c/small").orElse("") + "x")))) {

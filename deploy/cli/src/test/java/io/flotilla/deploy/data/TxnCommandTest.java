@@ -116,28 +116,28 @@ final class TxnCommandTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'iff':[]}                                   | unknown field 'iff'
-      'if':[{'key':'a','less':3}]}                | unknown field 'less'
-      'if':[{'key':'a'}]}                         | one of version, value, absent
-      'if':[{'key':'a','version':1,'value':'x'}]} | one of version, value, absent
-      'if':[{'key':'a','version':-1}]}            | whole number
-      'if':[{'key':'a','version':1.5}]}           | whole number
-      'if':[{'key':'a','version':null}]}          | whole number
-      'if':[{'key':'a','absent':'true'}]}         | without quotes
-      'if':{'key':'a','absent':true}}             | not a list
-      'else':[{'put':'a','value':5}]}             | in quotes
-      'else':[{'put':'a'}]}                       | with a value
-      'else':[{'put':'a','delete':'b'}]}          | found {delete, put}
-      'else':[{'put':'a','value':'','ttl':90}]}   | not a duration
-      'else':[{'put':'a','value':'','lease':''}]} | not a lease
-      'else':[{'delete':'a','ttl':'1s'}]}         | found {delete, ttl}
-      'then':[]}                                  | Duplicate field
-      'read':[7]}                                 | key in quotes
-      'read':['a',]}                              | comma before
-      'read':['a']                                | ends before
-      'read':['a']} {}                            | one transaction
-      // done                                     | a comment
-      """)
+          'iff':[]}                                   | unknown field 'iff'
+          'if':[{'key':'a','less':3}]}                | unknown field 'less'
+          'if':[{'key':'a'}]}                         | one of version, value, absent
+          'if':[{'key':'a','version':1,'value':'x'}]} | one of version, value, absent
+          'if':[{'key':'a','version':-1}]}            | whole number
+          'if':[{'key':'a','version':1.5}]}           | whole number
+          'if':[{'key':'a','version':null}]}          | whole number
+          'if':[{'key':'a','absent':'true'}]}         | without quotes
+          'if':{'key':'a','absent':true}}             | not a list
+          'else':[{'put':'a','value':5}]}             | in quotes
+          'else':[{'put':'a'}]}                       | with a value
+          'else':[{'put':'a','delete':'b'}]}          | found {delete, put}
+          'else':[{'put':'a','value':'','ttl':90}]}   | not a duration
+          'else':[{'put':'a','value':'','lease':''}]} | not a lease
+          'else':[{'delete':'a','ttl':'1s'}]}         | found {delete, ttl}
+          'then':[]}                                  | Duplicate field
+          'read':[7]}                                 | key in quotes
+          'read':['a',]}                              | comma before
+          'read':['a']                                | ends before
+          'read':['a']} {}                            | one transaction
+          // done                                     | a comment
+          """)
   void refusesMistakesWithTheirLineAndStoresNothing(String rest, String cause) {
     txn("{'then':[{'put':'refused','value':'x'}],\n" + rest)
         .refused("standard input: line 2", cause);

@@ -44,9 +44,9 @@ final class WatchCommandTest {
     assertThat(out.replaceAll("w1[\\w-]+", "T"))
         .isEqualTo(
             """
-        {"key":"k","value_b64":"/w==","version":2,"token":"T"}
-        {"key":"k","deleted":true,"version":3,"token":"T"}
-        """);
+            {"key":"k","value_b64":"/w==","version":2,"token":"T"}
+            {"key":"k","deleted":true,"version":3,"token":"T"}
+            """);
     String token = out.substring(out.indexOf("w1"), out.indexOf("\"}"));
     assertThat(node.run("watch", "--prefix=k", "--from", token, "--limit=1").out())
         .contains("deleted");

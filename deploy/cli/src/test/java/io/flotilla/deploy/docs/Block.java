@@ -26,14 +26,13 @@ record Block(String path, int line, List<String> notes, String language, String 
     return FENCED
         .matcher(page.text())
         .results()
-        .map(
-            match ->
-                new Block(
-                    page.path(),
-                    (int) page.text().substring(0, match.start(3)).lines().count(),
-                    match.group(1) == null ? List.of() : List.of(match.group(1).split("; ")),
-                    match.group(2),
-                    match.group(3).stripIndent()))
+        .map(match ->
+            new Block(
+                page.path(),
+                (int) page.text().substring(0, match.start(3)).lines().count(),
+                match.group(1) == null ? List.of() : List.of(match.group(1).split("; ")),
+                match.group(2),
+                match.group(3).stripIndent()))
         .toList();
   }
 

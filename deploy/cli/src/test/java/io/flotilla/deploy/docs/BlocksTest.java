@@ -48,9 +48,8 @@ final class BlocksTest {
   void excerptsStandInTheirSources() {
     assertThat(Block.all())
         .filteredOn(block -> block.excerptOf().isPresent())
-        .allMatch(
-            block ->
-                isExcerpt(block.code(), Checkout.FILES.getOrDefault(block.excerptOf().get(), "")));
+        .allMatch(block ->
+            isExcerpt(block.code(), Checkout.FILES.getOrDefault(block.excerptOf().get(), "")));
   }
 
   @Test

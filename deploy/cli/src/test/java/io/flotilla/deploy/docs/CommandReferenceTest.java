@@ -98,11 +98,10 @@ final class CommandReferenceTest {
     CommandSpec ctl = root.subcommands().get("ctl").getCommandSpec();
     Map<String, List<CommandSpec>> groups = new LinkedHashMap<>(CommandGroups.of(root));
     CommandGroups.of(ctl).forEach((heading, commands) -> groups.put("ctl: " + heading, commands));
-    groups.replaceAll(
-        (heading, commands) ->
-            commands.stream()
-                .flatMap(each -> each.equals(ctl) ? Stream.of(each) : withNested(each))
-                .toList());
+    groups.replaceAll((heading, commands) ->
+        commands.stream()
+            .flatMap(each -> each.equals(ctl) ? Stream.of(each) : withNested(each))
+            .toList());
     return groups;
   }
 
@@ -206,11 +205,10 @@ final class CommandReferenceTest {
         Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
             .filter(each -> sharedList(each).equals(list) && !each.hidden() && !isUsualOutput(each))
             .filter(each -> each.isOption() || each.description().length > 0)
-            .map(
-                each ->
-                    List.of(
-                        "`" + label(each) + "`",
-                        GeneratedParts.phrase(markdown(String.join(" ", each.description())))))
+            .map(each ->
+                List.of(
+                    "`" + label(each) + "`",
+                    GeneratedParts.phrase(markdown(String.join(" ", each.description())))))
             .toList();
     return rows.isEmpty() ? "" : GeneratedParts.table(List.of("Argument", "Description"), rows);
   }

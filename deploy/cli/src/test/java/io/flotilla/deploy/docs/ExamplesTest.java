@@ -63,11 +63,9 @@ final class ExamplesTest {
   Stream<DynamicTest> pagesDoWhatTheyShow() {
     return Checkout.pages().stream()
         .filter(page -> Block.in(page).stream().anyMatch(Block::isRun))
-        .map(
-            page ->
-                dynamicTest(
-                    page.path(),
-                    () -> assertTimeoutPreemptively(PAGE_TIME_MAX, () -> follow(page))));
+        .map(page ->
+            dynamicTest(
+                page.path(), () -> assertTimeoutPreemptively(PAGE_TIME_MAX, () -> follow(page))));
   }
 
   /** Runs the blocks of a page in their order, and leaves an empty store for the next. */

@@ -36,14 +36,13 @@ public final class GeneratedParts {
         .doesNotHaveDuplicates();
     String current =
         PART.matcher(text)
-            .replaceAll(
-                part ->
-                    Matcher.quoteReplacement(
-                        part.group(1)
-                            + "\n"
-                            + generator.apply(part.group(2)).strip()
-                            + "\n\n"
-                            + part.group(3)));
+            .replaceAll(part ->
+                Matcher.quoteReplacement(
+                    part.group(1)
+                        + "\n"
+                        + generator.apply(part.group(2)).strip()
+                        + "\n\n"
+                        + part.group(3)));
     if (System.getProperty(REGENERATE) != null) {
       Files.writeString(file, current);
     }

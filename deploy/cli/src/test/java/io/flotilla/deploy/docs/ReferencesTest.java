@@ -109,12 +109,11 @@ final class ReferencesTest {
     assertThat(pages.stream().flatMap(references).findAny()).isPresent();
     Stream<String> broken =
         pages.stream()
-            .flatMap(
-                page ->
-                    references
-                        .apply(page)
-                        .filter(exists.negate())
-                        .map(name -> page.path() + ": " + name));
+            .flatMap(page ->
+                references
+                    .apply(page)
+                    .filter(exists.negate())
+                    .map(name -> page.path() + ": " + name));
     assertThat(broken).as("broken references").isEmpty();
   }
 }

@@ -66,22 +66,20 @@ final class DrillLoadTest {
   @Test
   void damagedValuesAndAChangedBalanceAreFound() throws IOException {
     DrillReport report =
-        drill(
-            log -> {
-              var step = log.load().fault("damage");
-              String key = log.load().initialRows().firstKey();
-              String prefix = key.substring(0, key.indexOf('/') + 1);
-              log.load().initialRows().entrySet().stream()
-                  .filter(row -> row.getValue().size() == VALUE_BYTES)
-                  .limit(4)
-                  .forEach(
-                      row ->
-                          client
-                              .put(ByteString.copyFromUtf8(row.getKey()), damaged(row.getValue()))
-                              .join());
-              client.put(prefix + "bank/account-7", "1000000").join();
-              step.over();
-            });
+        drill(log -> {
+          var step = log.load().fault("damage");
+          String key = log.load().initialRows().firstKey();
+          String prefix = key.substring(0, key.indexOf('/') + 1);
+          log.load().initialRows().entrySet().stream()
+              .filter(row -> row.getValue().size() == VALUE_BYTES)
+              .limit(4)
+              .forEach(row ->
+                  client
+                      .put(ByteString.copyFromUtf8(row.getKey()), damaged(row.getValue()))
+                      .join());
+          client.put(prefix + "bank/account-7", "1000000").join();
+          step.over();
+        });
 
     assertThat(report.verdict()).isEqualTo("violation");
     assertThat(String.join("\n", report.failures()))

@@ -145,9 +145,8 @@ final class OtherSitesCommandTest {
       run(west, "ctl promote").succeeded();
       east.restart(1);
       run(east, "put lost a").succeeded();
-      until(
-          () ->
-              get(east, "/primary").startsWith("503 a standby of this cluster has been promoted"));
+      until(() ->
+          get(east, "/primary").startsWith("503 a standby of this cluster has been promoted"));
 
       String demote = "ctl promote --from " + endpoint(east) + " --endpoints " + endpoint(west);
       CommandResult split = run(east, "ctl health");
@@ -191,10 +190,9 @@ final class OtherSitesCommandTest {
         note(east, site("north", Relation.STANDBY).clearEndpoints().setMomentMs(1));
         note(east, standby(west).setMomentMs(1));
 
-        until(
-            () ->
-                client.admin().sites().get().stream()
-                    .anyMatch(record -> record.getLapse() == SiteRecord.Lapse.DEMOTED));
+        until(() ->
+            client.admin().sites().get().stream()
+                .anyMatch(record -> record.getLapse() == SiteRecord.Lapse.DEMOTED));
       }
     }
   }

@@ -68,12 +68,12 @@ final class PlanSimulationTest {
       delimiter = '|',
       textBlock =
           """
-      [kill: [1, 2]] | without a majority
-      [freeze: [1, 2], wait: 25s, thaw: [1, 2]] | (?s)pause was 2[56].*max-failed is exceeded
-      [add-nodes: 1, kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
-      [add-nodes: 1, drain: [1, 2]] | was refused
-      [{repeat: 3, steps: [kill: 1, start: 1]}, {restart: 2, timeout: 5s}] | node 2 may not stop
-      """)
+          [kill: [1, 2]] | without a majority
+          [freeze: [1, 2], wait: 25s, thaw: [1, 2]] | (?s)pause was 2[56].*max-failed is exceeded
+          [add-nodes: 1, kill: 1, {restart: 2, timeout: 5s}] | did not end in time: node 2 may not stop
+          [add-nodes: 1, drain: [1, 2]] | was refused
+          [{repeat: 3, steps: [kill: 1, start: 1]}, {restart: 2, timeout: 5s}] | node 2 may not stop
+          """)
   void planThatFailsAsWrittenNeedsNoSeeds(String steps, String why) throws IOException {
     CommandResult result = simulate(steps, "--simulate=200");
 
@@ -227,12 +227,12 @@ final class PlanSimulationTest {
       delimiter = '|',
       textBlock =
           """
-      [wait: 1s, {repeat: 2, steps: [run: echo]}] | cannot run your command
-      [set: {limits.disk: 1GiB}] | can set only raft.heartbeat
-      [set: {raft.heartbeat: 1ms}] | at least 10ms
-      [{repeat: 7, steps: [wait: 10m]}] | at most an hour
-      [kill: 4] | there is no node 4
-      """)
+          [wait: 1s, {repeat: 2, steps: [run: echo]}] | cannot run your command
+          [set: {limits.disk: 1GiB}] | can set only raft.heartbeat
+          [set: {raft.heartbeat: 1ms}] | at least 10ms
+          [{repeat: 7, steps: [wait: 10m]}] | at most an hour
+          [kill: 4] | there is no node 4
+          """)
   void stepThatCannotBePlayedIsRefusedBeforeAnythingRuns(String steps, String why)
       throws IOException {
     simulate(steps, "--simulate=200").refused("change.yaml:2: ", why);
@@ -245,12 +245,12 @@ final class PlanSimulationTest {
       delimiter = '|',
       textBlock =
           """
-      [kill: 4] | --simulate=1 | change-simulated
-      [kill: 4] | --seed=1 | change
-      [wait: 1s] | --seconds=0 | change
-      [kill: 4];name: own | --seed=1 | own
-      [kill: 1;name: "own" # no YAML | --seed=1 | own
-      """)
+          [kill: 4] | --simulate=1 | change-simulated
+          [kill: 4] | --seed=1 | change
+          [wait: 1s] | --seconds=0 | change
+          [kill: 4];name: own | --seed=1 | own
+          [kill: 1;name: "own" # no YAML | --seed=1 | own
+          """)
   void refusedPlanRemovesOnlyItsOwnEarlierVerdict(String lines, String option, String own)
       throws IOException {
     List<String> folders = List.of("change", "change-simulated", "own");

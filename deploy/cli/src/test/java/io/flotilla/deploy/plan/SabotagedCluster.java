@@ -168,14 +168,13 @@ final class SabotagedCluster implements AutoCloseable {
   private static String commands(String broken) {
     return Stream.concat(
             Stream.of(Verb.values()).map(Verb::word), Stream.of("heal", "add-nodes", "set"))
-        .map(
-            word ->
-                "  "
-                    + word
-                    + ": "
-                    + (word.equals(broken)
-                        ? "'true'"
-                        : ask(word + " $DRILL_NODE $DRILL_SETTING $DRILL_VALUE")))
+        .map(word ->
+            "  "
+                + word
+                + ": "
+                + (word.equals(broken)
+                    ? "'true'"
+                    : ask(word + " $DRILL_NODE $DRILL_SETTING $DRILL_VALUE")))
         .collect(Collectors.joining("\n", "commands:\n", "\n"));
   }
 

@@ -133,11 +133,10 @@ final class LabServers implements AutoCloseable {
       client.put(bytes(key), value).join();
     }
     double before = counted(leader, CHECKPOINTS);
-    until(
-        () -> {
-          client.put(bytes(key), value).join();
-          return counted(leader, CHECKPOINTS) > before;
-        });
+    until(() -> {
+      client.put(bytes(key), value).join();
+      return counted(leader, CHECKPOINTS) > before;
+    });
   }
 
   int strokes(String key) {

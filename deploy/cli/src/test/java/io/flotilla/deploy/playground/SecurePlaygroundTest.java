@@ -221,21 +221,20 @@ final class SecurePlaygroundTest {
             "needs a node certificate",
             Tls.forClient(certificates.ofNode(2)),
             "certificate is of node 2")
-        .forEach(
-            (tls, reason) -> {
-              CompletableFuture<String> result = new CompletableFuture<>();
-              try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
-                rpc.askWhenConnected(
-                    "127.0.0.1:" + port,
-                    "flotilla.internal.v1." + method,
-                    message,
-                    TimeUnit.MINUTES.toNanos(1),
-                    RpcReply.of(
-                        response -> result.complete("accepted"),
-                        failure -> result.complete(failure.message())));
-                assertThat(result.join()).contains(reason);
-              }
-            });
+        .forEach((tls, reason) -> {
+          CompletableFuture<String> result = new CompletableFuture<>();
+          try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
+            rpc.askWhenConnected(
+                "127.0.0.1:" + port,
+                "flotilla.internal.v1." + method,
+                message,
+                TimeUnit.MINUTES.toNanos(1),
+                RpcReply.of(
+                    response -> result.complete("accepted"),
+                    failure -> result.complete(failure.message())));
+            assertThat(result.join()).contains(reason);
+          }
+        });
   }
 
   private static String asAdmin(String words, String last) {

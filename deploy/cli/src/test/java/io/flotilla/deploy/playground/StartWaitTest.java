@@ -22,15 +22,14 @@ final class StartWaitTest {
 
   @Test
   void failsWhenAServerExits() {
-    assertThatThrownBy(
-            () ->
-                startOf(1, 2)
-                    .until(
-                        "all is well",
-                        () -> {
-                          end = "node 2 ended with code 2: no disk";
-                          return false;
-                        }))
+    assertThatThrownBy(() ->
+            startOf(1, 2)
+                .until(
+                    "all is well",
+                    () -> {
+                      end = "node 2 ended with code 2: no disk";
+                      return false;
+                    }))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("no disk");
   }

@@ -132,11 +132,10 @@ final class RollingSettingsTest {
   }
 
   private void assertThatNodeOneIsShownToDiffer() throws Exception {
-    await(
-        () ->
-            run("ctl health")
-                .out()
-                .contains("raft.lease is true on nodes [1], and false on nodes [2, 3]"));
+    await(() ->
+        run("ctl health")
+            .out()
+            .contains("raft.lease is true on nodes [1], and false on nodes [2, 3]"));
     CommandResult settings = run("ctl settings");
     assertThat(settings.exit()).isEqualTo(1);
     assertThat(settings.out().replaceAll(" +", " "))

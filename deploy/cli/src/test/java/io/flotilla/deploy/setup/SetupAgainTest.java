@@ -150,15 +150,14 @@ final class SetupAgainTest {
     assertThat(renewal.err()).contains("renewed 8 ", "ada, node1004, node4");
     assertThat(renewal.out()).hasLineCount(3);
     Map<String, String> after = files();
-    before.forEach(
-        (name, text) -> {
-          if (name.matches("(certs|hosts/db.)/(admin|backup|node|node(100)?[123])\\.crt")) {
-            assertThat(after.get(name)).as(name).isNotEqualTo(text);
-            assertThat(after).containsEntry(name + ".~1~", text).containsKey(name + ".~2~");
-          } else if (!name.matches("hosts/(db2/node2?\\.key|db3/install)")) {
-            assertThat(after).containsEntry(name, text);
-          }
-        });
+    before.forEach((name, text) -> {
+      if (name.matches("(certs|hosts/db.)/(admin|backup|node|node(100)?[123])\\.crt")) {
+        assertThat(after.get(name)).as(name).isNotEqualTo(text);
+        assertThat(after).containsEntry(name + ".~1~", text).containsKey(name + ".~2~");
+      } else if (!name.matches("hosts/(db2/node2?\\.key|db3/install)")) {
+        assertThat(after).containsEntry(name, text);
+      }
+    });
     assertThat(at("hosts/db3/install")).isExecutable().hasContent(before.get("hosts/db1/install"));
     assertThat(nodes("db2")).containsExactly(2, 1002);
     assertThat(issuer(Duration.ZERO).hostsOf(2)).containsExactly("db2", "db2.example.com");

@@ -347,9 +347,8 @@ final class UsersTest {
     try (GrpcRpc anonymous = new GrpcRpc(RpcLimits.DEFAULT, config().tls());
         GrpcRpc flo = new GrpcRpc(RpcLimits.DEFAULT, writer("flo").tls())) {
       assertThat(methods)
-          .allMatch(
-              method ->
-                  ask(anonymous, method, ByteString.EMPTY) == RpcFailure.Code.UNAUTHENTICATED);
+          .allMatch(method ->
+              ask(anonymous, method, ByteString.EMPTY) == RpcFailure.Code.UNAUTHENTICATED);
       assertThat(ask(anonymous, "grpc.health.v1.Health/Check", ByteString.EMPTY))
           .isInstanceOf(ByteString.class);
       // The port refuses these before it looks at roles. The relay would answer UNAVAILABLE here.
@@ -361,10 +360,9 @@ final class UsersTest {
       methods.removeAll(ofNodes);
       // These name no key when they are empty, or have a test of their own.
       methods.remove(RedisCommits.FORWARD.name());
-      methods.removeIf(
-          method ->
-              method.matches(
-                  ".*(/Batch|/Poll|/Transact|Controller/Watch|/Register|Forward/Controller)"));
+      methods.removeIf(method ->
+          method.matches(
+              ".*(/Batch|/Poll|/Transact|Controller/Watch|/Register|Forward/Controller)"));
 
       assertThat(methods)
           .filteredOn(
@@ -389,12 +387,10 @@ final class UsersTest {
       ByteString answer =
           (ByteString) ask(flo, "flotilla.v1.Kv/Execute", batch.build().toByteString());
       assertThat(answer)
-          .satisfies(
-              bytes ->
-                  assertThat(BatchResponse.parseFrom(answer).getOutcomesList())
-                      .map(outcome -> outcome.getRefusal().getCode())
-                      .containsExactly(
-                          Refusal.Code.CODE_UNSPECIFIED, Refusal.Code.PERMISSION_DENIED));
+          .satisfies(bytes ->
+              assertThat(BatchResponse.parseFrom(answer).getOutcomesList())
+                  .map(outcome -> outcome.getRefusal().getCode())
+                  .containsExactly(Refusal.Code.CODE_UNSPECIFIED, Refusal.Code.PERMISSION_DENIED));
     }
   }
 

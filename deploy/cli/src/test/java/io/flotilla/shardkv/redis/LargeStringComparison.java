@@ -25,7 +25,8 @@ record LargeStringComparison(RandomGenerator random) {
           SETRANGE key place value|SETBIT key place 1|BITCOUNT key|BITOP XOR key key key|\
           BITFIELD key INCRBY u8 place 1|INCR key|INCRBYFLOAT key 1|RENAME key key|\
           COPY key key REPLACE|EXPIREAT key 9999999998|EXPIREAT key 9999999997 LT|EXPIRETIME key|\
-          PERSIST key|TYPE key|DEL key|RPUSH key x|SUNION key|ZUNION 1 key"""
+          PERSIST key|TYPE key|DEL key|RPUSH key x|SUNION key|ZUNION 1 key\
+          """
               .split("\\|"));
 
   void run(Server theirs, Server ours, int pipelines) throws IOException {

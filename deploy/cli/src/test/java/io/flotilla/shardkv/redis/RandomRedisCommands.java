@@ -39,7 +39,8 @@ final class RandomRedisCommands {
           PERSIST key|TTL key|PTTL key|EXPIRETIME key|PEXPIRETIME key|RENAME key key|RENAMENX key key|\
           COPY key key|COPY key key copy|PING|UNWATCH|BITFIELD key|BITFIELD key field|\
           BITFIELD key field field field|BITFIELD_RO key GET width place|BITFIELD_RO key field|\
-          BITFIELD key INCRBY u1 0 1 OVERFLOW overflow field field field""");
+          BITFIELD key INCRBY u1 0 1 OVERFLOW overflow field field field\
+          """);
 
   private static final List<String> ON_ALL_KEYS =
       words(
@@ -99,22 +100,20 @@ final class RandomRedisCommands {
 
   private Stream<String> expanded(String template) {
     return Stream.of(template.split(" "))
-        .flatMap(
-            word ->
-                switch (word) {
-                  case "option" ->
-                      expanded(
-                          pick(
-                              "NX|xx|GET|KEEPTTL|PERSIST|EX seconds|px millis|EXAT time|PXAT moment"));
-                  case "lcs" -> expanded(pick("LEN|IDX|WITHMATCHLEN|MINMATCHLEN index"));
-                  case "field" ->
-                      expanded(
-                          pick(
-                              "GET width place|SET width place operand|incrby width place operand|"
-                                  + "INCRBY width place number|OVERFLOW SAT"));
-                  case "copy" -> expanded(pick("REPLACE|replace|DB 0|DB 0 REPLACE|DB 99|DB x"));
-                  default -> Stream.of(word(word));
-                });
+        .flatMap(word ->
+            switch (word) {
+              case "option" ->
+                  expanded(
+                      pick("NX|xx|GET|KEEPTTL|PERSIST|EX seconds|px millis|EXAT time|PXAT moment"));
+              case "lcs" -> expanded(pick("LEN|IDX|WITHMATCHLEN|MINMATCHLEN index"));
+              case "field" ->
+                  expanded(
+                      pick(
+                          "GET width place|SET width place operand|incrby width place operand|"
+                              + "INCRBY width place number|OVERFLOW SAT"));
+              case "copy" -> expanded(pick("REPLACE|replace|DB 0|DB 0 REPLACE|DB 99|DB x"));
+              default -> Stream.of(word(word));
+            });
   }
 
   private String word(String kind) {

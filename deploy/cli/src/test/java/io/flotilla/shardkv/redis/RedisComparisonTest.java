@@ -238,7 +238,8 @@ class RedisComparisonTest {
           local id = redis.call('xadd', 'k', '9000000000000-*', 'event', 'completed', 'jobId', i,
             i % 3 == 0 and 'returnvalue' or 'failedReason', 'null', 'prev', 'active')
           if i % 100 == 0 then redis.call('xdel', 'k', id) end
-        end""";
+        end\
+        """;
     List<Request> reads =
         List.of(Request.of("XRANGE", "k", "-", "+"), Request.of("XADD", "k", "*", "a", "1"));
     try (Connection theirs = new Connection(redisPort, 2);

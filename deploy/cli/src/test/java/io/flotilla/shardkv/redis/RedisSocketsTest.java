@@ -84,10 +84,9 @@ final class RedisSocketsTest {
       assertThat(client.call("RESET")).isEqualTo("+RESET");
       assertThat(client.call("STRLEN ada/k")).startsWith("-NOAUTH");
       Path audit = secure.nodeDir(1).resolve("logs/audit.log");
-      await(
-          () ->
-              client.call("PING").startsWith("-NOAUTH")
-                  && Files.readString(audit).contains("password of user:ada"));
+      await(() ->
+          client.call("PING").startsWith("-NOAUTH")
+              && Files.readString(audit).contains("password of user:ada"));
     }
   }
 

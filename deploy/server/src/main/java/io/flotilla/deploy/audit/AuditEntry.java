@@ -34,19 +34,18 @@ public record AuditEntry(
 
   String line(Instant time, int node) {
     byte[] bytes =
-        JsonText.bytes(
-            json -> {
-              json.writeStartObject();
-              json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-              json.writeNumberField("node", node);
-              json.writeStringField("user", cut(user));
-              json.writeStringField("from", from);
-              json.writeStringField("action", action);
-              json.writeStringField("request", Ascii.truncate(request, requestCharsMax(), "..."));
-              json.writeStringField("result", result);
-              json.writeStringField("detail", cut(detail));
-              json.writeEndObject();
-            });
+        JsonText.bytes(json -> {
+          json.writeStartObject();
+          json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+          json.writeNumberField("node", node);
+          json.writeStringField("user", cut(user));
+          json.writeStringField("from", from);
+          json.writeStringField("action", action);
+          json.writeStringField("request", Ascii.truncate(request, requestCharsMax(), "..."));
+          json.writeStringField("result", result);
+          json.writeStringField("detail", cut(detail));
+          json.writeEndObject();
+        });
     return new String(bytes, StandardCharsets.UTF_8);
   }
 

@@ -125,12 +125,11 @@ public final class AuditedCalls {
     Message.Builder shown = message.newBuilderForType();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (!SECRET_FIELDS.contains(field.getName())) {
-                shown.setField(field, shown(value));
-              }
-            });
+        .forEach((field, value) -> {
+          if (!SECRET_FIELDS.contains(field.getName())) {
+            shown.setField(field, shown(value));
+          }
+        });
     return shown.build();
   }
 

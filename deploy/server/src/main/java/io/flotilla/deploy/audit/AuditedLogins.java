@@ -40,10 +40,8 @@ public record AuditedLogins(Logins logins, Predicate<String> isUser, AuditLog lo
     return BasicHeader.pairOf(origin.authorization())
         .map(ByteString::toStringUtf8)
         .map(pair -> pair.split(":", 2)[0])
-        .map(
-            name ->
-                "password of "
-                    + (isUser.test(name) ? CertificateNames.user(name) : "an unknown user"))
+        .map(name ->
+            "password of " + (isUser.test(name) ? CertificateNames.user(name) : "an unknown user"))
         .orElse("token");
   }
 }

@@ -182,17 +182,16 @@ public final class ClusterBootstrap {
 
   private static void requireSeparateProcesses(SortedMap<Integer, HelloResponse> hellos) {
     Map<Integer, Integer> byProcess = new TreeMap<>();
-    hellos.forEach(
-        (id, hello) -> {
-          Integer other = byProcess.put(hello.getProcess() == 0 ? id : hello.getProcess(), id);
-          if (other != null) {
-            throw new BootstrapFailure(
-                Kind.REFUSED,
-                "nodes %d and %d run in one process; name only one of them as a controller",
-                other,
-                id);
-          }
-        });
+    hellos.forEach((id, hello) -> {
+      Integer other = byProcess.put(hello.getProcess() == 0 ? id : hello.getProcess(), id);
+      if (other != null) {
+        throw new BootstrapFailure(
+            Kind.REFUSED,
+            "nodes %d and %d run in one process; name only one of them as a controller",
+            other,
+            id);
+      }
+    });
   }
 
   private static Voter voter(Plan plan, int id, HelloResponse hello) {

@@ -42,10 +42,9 @@ public record RedisConfig(
     return new RedisConfig(
         single,
         cluster,
-        cluster.map(
-            listen ->
-                advertised.orElse(
-                    listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
+        cluster.map(listen ->
+            advertised.orElse(
+                listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
         settings.flag(Keys.REDIS_ORDERED_PIPELINES),
         settings.flag(Keys.REDIS_FLUSH_ALL),
         settings.nanos(Keys.REDIS_IDLE_TIMEOUT, 0));

@@ -166,9 +166,8 @@ final class Settings {
     String text = found.text();
     long bytes =
         Sizes.parse(text)
-            .orElseThrow(
-                () ->
-                    found.wrong("'%s' must be a size, not '%s': %s", key.path(), text, Sizes.FORM));
+            .orElseThrow(() ->
+                found.wrong("'%s' must be a size, not '%s': %s", key.path(), text, Sizes.FORM));
     return Bounds.check(key, found, bytes);
   }
 }

@@ -94,20 +94,15 @@ public final class ControllerEvents {
 
   private void nodes(Sample before, Sample now) {
     now.nodes()
-        .forEach(
-            (id, node) -> {
-              NodeAddress known = before.nodes().get(id);
-              if (known != null && known.store() != node.store()) {
-                log.warn(Kind.NODE, "node %d is back with an empty disk", id);
-              } else if (!node.equals(known)) {
-                log.info(
-                    Kind.NODE,
-                    "node %d has registered at %s and %s",
-                    id,
-                    node.client(),
-                    node.peer());
-              }
-            });
+        .forEach((id, node) -> {
+          NodeAddress known = before.nodes().get(id);
+          if (known != null && known.store() != node.store()) {
+            log.warn(Kind.NODE, "node %d is back with an empty disk", id);
+          } else if (!node.equals(known)) {
+            log.info(
+                Kind.NODE, "node %d has registered at %s and %s", id, node.client(), node.peer());
+          }
+        });
     now.zones().forEach((id, zone) -> zone(id, before.zones().getOrDefault(id, ""), zone));
     for (int node : Sets.difference(before.nodes().keySet(), now.nodes().keySet())) {
       log.info(Kind.NODE, "node %d was removed from the cluster", node);
@@ -136,13 +131,12 @@ public final class ControllerEvents {
   private void joins(Sample before, Sample now) {
     now.map()
         .groups()
-        .forEach(
-            (gid, group) -> {
-              GroupMembers known = before.map().groups().get(gid);
-              if (known == null || known.incarnation() != group.incarnation()) {
-                log.info(Kind.GROUP, "group %d has joined on nodes %s", gid, group.nodeIds());
-              }
-            });
+        .forEach((gid, group) -> {
+          GroupMembers known = before.map().groups().get(gid);
+          if (known == null || known.incarnation() != group.incarnation()) {
+            log.info(Kind.GROUP, "group %d has joined on nodes %s", gid, group.nodeIds());
+          }
+        });
     for (int gid : Sets.difference(now.leaving(), before.leaving())) {
       log.info(Kind.GROUP, "group %d is leaving", gid);
     }

@@ -84,21 +84,19 @@ public final class EventLog {
       return;
     }
     windowStart = now;
-    histories.forEach(
-        (kind, history) -> {
-          int dropped = history.inWindow - LINES_PER_WINDOW;
-          history.inWindow = 0;
-          if (dropped > 0) {
-            write(
-                new Event(
-                    now,
-                    Level.INFO,
-                    kind,
-                    Plural.of(
-                            dropped, "more event of this kind was", "more events of this kind were")
-                        + " not logged"));
-          }
-        });
+    histories.forEach((kind, history) -> {
+      int dropped = history.inWindow - LINES_PER_WINDOW;
+      history.inWindow = 0;
+      if (dropped > 0) {
+        write(
+            new Event(
+                now,
+                Level.INFO,
+                kind,
+                Plural.of(dropped, "more event of this kind was", "more events of this kind were")
+                    + " not logged"));
+      }
+    });
   }
 
   private synchronized void add(Instant time, Level level, Kind kind, String text) {

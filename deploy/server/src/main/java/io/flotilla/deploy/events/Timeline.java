@@ -32,11 +32,10 @@ public final class Timeline implements JsonText {
   /** Merges the lines of event logs, given by node. */
   public Timeline(Map<Integer, List<String>> logs) {
     List<Row> all = new ArrayList<>();
-    logs.forEach(
-        (node, lines) ->
-            lines.stream()
-                .flatMap(line -> Event.parse(line).stream())
-                .forEach(event -> all.add(new Row(event, new TreeSet<>(List.of(node))))));
+    logs.forEach((node, lines) ->
+        lines.stream()
+            .flatMap(line -> Event.parse(line).stream())
+            .forEach(event -> all.add(new Row(event, new TreeSet<>(List.of(node))))));
     all.sort(Comparator.comparing(row -> row.event().time()));
     Map<String, Row> lastByText = new TreeMap<>();
     for (Row row : all) {

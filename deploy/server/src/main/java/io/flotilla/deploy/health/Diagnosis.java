@@ -287,12 +287,11 @@ final class Diagnosis {
       List<String> key = List.of(text.apply(group), remedy.apply(group));
       alike.computeIfAbsent(key, any -> new ArrayList<>()).add(group);
     }
-    alike.forEach(
-        (key, same) -> {
-          int others = same.size() - 1;
-          String more = others == 0 ? "" : " (and " + others + " more like it)";
-          remedies.add(new Problem(urgency, line.apply(same.get(0)) + more, key.get(1)));
-        });
+    alike.forEach((key, same) -> {
+      int others = same.size() - 1;
+      String more = others == 0 ? "" : " (and " + others + " more like it)";
+      remedies.add(new Problem(urgency, line.apply(same.get(0)) + more, key.get(1)));
+    });
   }
 
   private static String missing(GroupHealth group) {

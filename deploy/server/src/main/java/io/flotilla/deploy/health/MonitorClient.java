@@ -67,11 +67,10 @@ public final class MonitorClient {
    */
   public CompletableFuture<NodeReports> reports(String own, List<String> others) {
     return reports(List.of(own))
-        .thenCompose(
-            found ->
-                found.byAddress().isEmpty() && !others.isEmpty()
-                    ? reports(others)
-                    : CompletableFuture.completedFuture(found));
+        .thenCompose(found ->
+            found.byAddress().isEmpty() && !others.isEmpty()
+                ? reports(others)
+                : CompletableFuture.completedFuture(found));
   }
 
   /** Asks those again that have answered. The silent ones would cost another timeout. */
@@ -219,10 +218,9 @@ public final class MonitorClient {
       return CompletableFuture.allOf(
           addresses.stream()
               .filter(asked::add)
-              .map(
-                  address ->
-                      ask(address, Monitor.HEALTH, request())
-                          .thenCompose(answer -> askAll(take(address, answer))))
+              .map(address ->
+                  ask(address, Monitor.HEALTH, request())
+                      .thenCompose(answer -> askAll(take(address, answer))))
               .toArray(CompletableFuture<?>[]::new));
     }
 

@@ -41,13 +41,12 @@ public record Problem(Urgency urgency, String text, String remedy) {
       return List.of(new Problem(urgency, text, line.remedyOnSeveral()));
     }
     return hit.stream()
-        .map(
-            node ->
-                new Problem(
-                    urgency,
-                    condition.fill(line.text(), node),
-                    condition.fill(line.remedy(), node)
-                        + (line.mayDrain() ? drain.apply(node.getNode()) : "")))
+        .map(node ->
+            new Problem(
+                urgency,
+                condition.fill(line.text(), node),
+                condition.fill(line.remedy(), node)
+                    + (line.mayDrain() ? drain.apply(node.getNode()) : "")))
         .toList();
   }
 

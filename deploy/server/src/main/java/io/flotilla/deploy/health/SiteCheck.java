@@ -42,18 +42,17 @@ record SiteCheck(
 
   /** The problem with this cluster's own role. */
   Optional<Problem> ofRole() {
-    return reserved.flatMap(
-        role ->
-            switch (ClusterRole.of(role.first())) {
-              case DEMOTED -> Optional.of(ofDemoted(role));
-              case STANDBY -> ofStandby(role);
-              default ->
-                  Optional.of(
-                      new Problem(
-                          Urgency.WARNING,
-                          role.line(),
-                          "if it was interrupted, run again: flotilla ctl restore"));
-            });
+    return reserved.flatMap(role ->
+        switch (ClusterRole.of(role.first())) {
+          case DEMOTED -> Optional.of(ofDemoted(role));
+          case STANDBY -> ofStandby(role);
+          default ->
+              Optional.of(
+                  new Problem(
+                      Urgency.WARNING,
+                      role.line(),
+                      "if it was interrupted, run again: flotilla ctl restore"));
+        });
   }
 
   /** The problem with another site, beside a cluster in this health. */

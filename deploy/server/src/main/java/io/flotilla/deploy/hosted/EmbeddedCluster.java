@@ -249,11 +249,10 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private synchronized void requireAlive() {
-    servers.forEach(
-        (node, server) -> {
-          if (!server.defect().isEmpty()) {
-            throw new IllegalStateException("node " + node + ": " + server.defect());
-          }
-        });
+    servers.forEach((node, server) -> {
+      if (!server.defect().isEmpty()) {
+        throw new IllegalStateException("node " + node + ": " + server.defect());
+      }
+    });
   }
 }

@@ -239,13 +239,12 @@ final class Formation implements AutoCloseable {
     }
     return settings
         .clusterId()
-        .map(
-            id ->
-                settings.config().dir()
-                    + " is empty, and no controller of cluster "
-                    + id
-                    + " has admitted the node; if all disks are lost, replace cluster-id with"
-                    + " await-restore=true to form a new cluster, and restore a backup into it")
+        .map(id ->
+            settings.config().dir()
+                + " is empty, and no controller of cluster "
+                + id
+                + " has admitted the node; if all disks are lost, replace cluster-id with"
+                + " await-restore=true to form a new cluster, and restore a backup into it")
         .orElse("node " + controllers.firstKey() + " has not formed the cluster yet");
   }
 

@@ -125,11 +125,10 @@ record HostedSettings(
 
   /** The credentials of a client instance. Only a node's certificate can also speak plaintext. */
   Tls clientTls() {
-    return tls.map(
-            set ->
-                set.isRequired()
-                    ? Tls.forClient(set.files())
-                    : Tls.forNode(set.files(), config.node(), /* isRequired= */ false))
+    return tls.map(set ->
+            set.isRequired()
+                ? Tls.forClient(set.files())
+                : Tls.forNode(set.files(), config.node(), /* isRequired= */ false))
         .orElse(Tls.NONE);
   }
 
@@ -138,13 +137,12 @@ record HostedSettings(
     Map<String, String> values = new TreeMap<>();
     values.put(Keys.NODE_ID.path(), Integer.toString(config.node()));
     clusterId().ifPresent(id -> values.put(CLUSTER_ID, id));
-    tls.ifPresent(
-        set -> {
-          values.put(Keys.TLS_CA.path(), set.files().ca().toString());
-          values.put(Keys.TLS_CERT.path(), set.files().cert().toString());
-          values.put(Keys.TLS_KEY.path(), set.files().key().toString());
-          values.put(Keys.TLS_MODE.path(), set.mode());
-        });
+    tls.ifPresent(set -> {
+      values.put(Keys.TLS_CA.path(), set.files().ca().toString());
+      values.put(Keys.TLS_CERT.path(), set.files().cert().toString());
+      values.put(Keys.TLS_KEY.path(), set.files().key().toString());
+      values.put(Keys.TLS_MODE.path(), set.mode());
+    });
     return values;
   }
 

@@ -41,13 +41,12 @@ record Newcomer(HostedSettings settings, AdminClient admin, MonitorClient monito
         .forEach(each -> existing.put(each.getNode().getNode(), each.getNode().getClient()));
     Set<Integer> awaited = new TreeSet<>(existing.keySet());
     answer(monitor.settings(existing))
-        .forEach(
-            (node, its) -> {
-              if (its.entries(Keys.CONTROLLERS).stream()
-                  .anyMatch(each -> each.startsWith(self + "="))) {
-                awaited.remove(node);
-              }
-            });
+        .forEach((node, its) -> {
+          if (its.entries(Keys.CONTROLLERS).stream()
+              .anyMatch(each -> each.startsWith(self + "="))) {
+            awaited.remove(node);
+          }
+        });
     if (awaited.isEmpty()) {
       raiseFactor(Formation.replicasFor(existing.size()), Formation.replicasFor(listed.size()));
     }

@@ -48,11 +48,10 @@ public final class BackupCertificates {
   /** One line for each certificate that ends soon. */
   public List<String> warnings() {
     return recent()
-        .flatMap(
-            each ->
-                Expiry.warning(
-                    "the certificate of " + each.job(), each.from(), each.until(), clock.instant())
-                    .stream())
+        .flatMap(each ->
+            Expiry.warning(
+                "the certificate of " + each.job(), each.from(), each.until(), clock.instant())
+                .stream())
         .toList();
   }
 

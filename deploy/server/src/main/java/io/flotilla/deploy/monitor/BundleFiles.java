@@ -65,13 +65,12 @@ public record BundleFiles(Path logs, Supplier<NodeSettings> settings, Prometheus
   private static ByteString threads() {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              text.append(thread.getName()).append(' ').append(thread.getState()).append('\n');
-              for (StackTraceElement frame : frames) {
-                text.append("\tat ").append(frame).append('\n');
-              }
-            });
+        .forEach((thread, frames) -> {
+          text.append(thread.getName()).append(' ').append(thread.getState()).append('\n');
+          for (StackTraceElement frame : frames) {
+            text.append("\tat ").append(frame).append('\n');
+          }
+        });
     return ByteString.copyFromUtf8(text.toString());
   }
 }

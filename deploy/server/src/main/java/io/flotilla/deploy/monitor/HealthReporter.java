@@ -37,9 +37,8 @@ record HealthReporter(
             .addAllClashes(controller.clashes())
             .setTopology(topology(knownMapVersion));
     data.map(running -> running.recorder().copies())
-        .ifPresent(
-            copies ->
-                report.setBackupMs(copies.backupMillis()).setArchiveMs(copies.archiveMillis()));
+        .ifPresent(copies ->
+            report.setBackupMs(copies.backupMillis()).setArchiveMs(copies.archiveMillis()));
     for (ReplicaStatus.Builder replica : report.getReplicasBuilderList()) {
       GroupId group = new GroupId(replica.getGid(), replica.getIncarnation());
       data.ifPresent(running -> replica.addAllDiverged(running.diverged(group)));
@@ -67,12 +66,11 @@ record HealthReporter(
         // With the map in every report, a check would grow with the square of the cluster.
         .filter(map -> state.isPresent() || knownMapVersion == 0 || map.version() > knownMapVersion)
         .ifPresent(map -> add(topology, map));
-    state.ifPresent(
-        known ->
-            known.nodes().values().stream()
-                // A drained node without replicas may be switched off.
-                .filter(each -> !known.replacements().drained().contains(each.node()))
-                .forEach(each -> add(topology, each)));
+    state.ifPresent(known ->
+        known.nodes().values().stream()
+            // A drained node without replicas may be switched off.
+            .filter(each -> !known.replacements().drained().contains(each.node()))
+            .forEach(each -> add(topology, each)));
     state.ifPresent(known -> topology.addAllDrained(known.replacements().drained()));
     state.ifPresent(known -> topology.setSites(known.sites().encode()));
     node.host()

@@ -135,13 +135,12 @@ public final class NodeMonitor {
     }
     node.host()
         .slowness()
-        .ifPresent(
-            found ->
-                report
-                    .setDiskSlow(found.part() == Slowness.Part.DISK)
-                    .setLinkSlow(found.part() == Slowness.Part.LINK)
-                    .setSlowMs(found.millis())
-                    .setSlowPeersMs(found.peersMillis()));
+        .ifPresent(found ->
+            report
+                .setDiskSlow(found.part() == Slowness.Part.DISK)
+                .setLinkSlow(found.part() == Slowness.Part.LINK)
+                .setSlowMs(found.millis())
+                .setSlowPeersMs(found.peersMillis()));
     data.map(DataNode::time)
         .ifPresent(
             time -> report.setClockStepMs(time.stepMillis()).setTimeAheadMs(time.aheadMillis()));

@@ -48,16 +48,14 @@ final class StandbyWatch {
         standby
             .reservations()
             .role()
-            .thenCompose(
-                its ->
-                    own.reservations()
-                        .role()
-                        .thenApply(role -> SiteStatus.corrected(record, its, cluster, role)))
-            .thenCompose(
-                now ->
-                    now.equals(record)
-                        ? CompletableFuture.<Void>completedFuture(null)
-                        : own.admin().recordSite(now))
+            .thenCompose(its ->
+                own.reservations()
+                    .role()
+                    .thenApply(role -> SiteStatus.corrected(record, its, cluster, role)))
+            .thenCompose(now ->
+                now.equals(record)
+                    ? CompletableFuture.<Void>completedFuture(null)
+                    : own.admin().recordSite(now))
             .whenComplete((done, failure) -> List.of(standby, own).forEach(FlotillaClient::close));
   }
 

@@ -77,9 +77,8 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
     if (path.equals(HEALTH)) {
       found
           .thenApplyAsync(all -> new ClusterHealth(all, notReady.get()), threads)
-          .thenAccept(
-              health ->
-                  send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));
+          .thenAccept(health ->
+              send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));
     } else if (path.equals(RESOURCES)) {
       found
           .thenApplyAsync(

@@ -110,17 +110,15 @@ final class SuccessorCheck {
   private CompletableFuture<Finding> ask(SiteRecord standby) {
     return CompletableFuture.completedFuture(standby)
         .thenCompose(this::corrected)
-        .thenApply(
-            now -> {
-              lastAnswers.put(Address.of(standby), now);
-              return new Finding(isPromoted(now), true);
-            })
-        .exceptionally(
-            silence ->
-                new Finding(
-                    isPromoted(standby)
-                        || isPromoted(lastAnswers.getOrDefault(Address.of(standby), standby)),
-                    false));
+        .thenApply(now -> {
+          lastAnswers.put(Address.of(standby), now);
+          return new Finding(isPromoted(now), true);
+        })
+        .exceptionally(silence ->
+            new Finding(
+                isPromoted(standby)
+                    || isPromoted(lastAnswers.getOrDefault(Address.of(standby), standby)),
+                false));
   }
 
   private CompletableFuture<SiteRecord> corrected(SiteRecord standby) {
@@ -133,10 +131,9 @@ final class SuccessorCheck {
     var cluster = own.admin().clusterId();
     return own.reservations()
         .role()
-        .thenCompose(
-            role ->
-                ofStandby.thenCombine(
-                    cluster, (its, id) -> SiteStatus.corrected(standby, its, id, role)));
+        .thenCompose(role ->
+            ofStandby.thenCombine(
+                cluster, (its, id) -> SiteStatus.corrected(standby, its, id, role)));
   }
 
   private static boolean isPromoted(SiteRecord standby) {

@@ -60,10 +60,9 @@ public final class ReloadSocket {
     try (SocketChannel server = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
       // A read from a channel has no timeout, but ends when the channel closes.
       FutureTask<Optional<ReloadSettingsResponse>> answer =
-          new FutureTask<>(
-              () ->
-                  Optional.ofNullable(
-                      ReloadSettingsResponse.parseDelimitedFrom(Channels.newInputStream(server))));
+          new FutureTask<>(() ->
+              Optional.ofNullable(
+                  ReloadSettingsResponse.parseDelimitedFrom(Channels.newInputStream(server))));
       new Thread(answer, "flotilla-reload").start();
       return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException silent) {

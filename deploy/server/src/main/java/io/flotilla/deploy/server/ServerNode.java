@@ -113,10 +113,9 @@ public final class ServerNode implements AutoCloseable {
     this.tls =
         config
             .tls()
-            .map(
-                set ->
-                    Tls.forNode(
-                        set.files(), config.node(), set.isRequired(), config.advertised().hosts()))
+            .map(set ->
+                Tls.forNode(
+                    set.files(), config.node(), set.isRequired(), config.advertised().hosts()))
             .orElse(Tls.NONE);
     this.onDeath = onDeath;
     this.monitoring = open(new Monitoring(config, meter, tls));
@@ -247,13 +246,11 @@ public final class ServerNode implements AutoCloseable {
   public synchronized void kill() {
     monitoring.killed();
     clients.grpc.kill();
-    running.ifPresent(
-        node ->
-            awaitOnLoop(
-                then -> {
-                  node.stop();
-                  then.run();
-                }));
+    running.ifPresent(node ->
+        awaitOnLoop(then -> {
+          node.stop();
+          then.run();
+        }));
     running = Optional.empty();
     close();
   }
@@ -270,12 +267,11 @@ public final class ServerNode implements AutoCloseable {
     }
     directory.ifPresent(disk -> SharedDisks.changeLimits(disk, next, loop::nanoTime));
     security.reload(next);
-    awaitOnLoop(
-        then -> {
-          clients.reload(next);
-          monitoring.reload(next);
-          then.run();
-        });
+    awaitOnLoop(then -> {
+      clients.reload(next);
+      monitoring.reload(next);
+      then.run();
+    });
     new SettingsGuard(next, tls).started();
   }
 

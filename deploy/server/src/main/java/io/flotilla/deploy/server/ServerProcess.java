@@ -83,11 +83,10 @@ public final class ServerProcess implements AutoCloseable {
   @Override
   public void close() {
     isRunning = false;
-    onAll(
-        node -> {
-          node.close();
-          return "";
-        });
+    onAll(node -> {
+      node.close();
+      return "";
+    });
   }
 
   List<ServerNode> nodes() {

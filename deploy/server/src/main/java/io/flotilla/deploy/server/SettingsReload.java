@@ -84,10 +84,9 @@ public final class SettingsReload {
     String applied = describe(outcome, /* isApplied= */ true);
     String waiting = describe(outcome, /* isApplied= */ false);
     String result = refusal.isEmpty() ? AuditEntry.OK : RpcFailure.Code.INVALID_ARGUMENT.name();
-    audit.record(
-        () ->
-            new AuditEntry(
-                CertificateNames.node(node), "", "reload-settings", applied, result, refusal));
+    audit.record(() ->
+        new AuditEntry(
+            CertificateNames.node(node), "", "reload-settings", applied, result, refusal));
     if (!refusal.isEmpty()) {
       events.warn(Kind.NODE, "node %d has not reloaded its settings: %s", node, refusal);
     }

@@ -48,9 +48,8 @@ public final class ReloadTable {
 
   public Table rows() {
     Table table = new Table("nodes", "result", "setting", "detail");
-    nodes.forEach(
-        (outcome, ids) ->
-            table.row(List.copyOf(ids), outcome.result(), outcome.setting(), outcome.detail()));
+    nodes.forEach((outcome, ids) ->
+        table.row(List.copyOf(ids), outcome.result(), outcome.setting(), outcome.detail()));
     return table;
   }
 

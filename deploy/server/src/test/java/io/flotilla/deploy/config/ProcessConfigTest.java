@@ -64,20 +64,20 @@ final class ProcessConfigTest {
       quoteCharacter = '"',
       textBlock =
           """
-      node.count=0 | must be at least 1
-      node.count=65 | must be at most 64
-      node.count=2 node.id=1000 | needs a 'node.id' below 1000
-      node.count=2 node.siblings=3,4 | name 3 nodes
-      node.siblings=2 | node 2 appears twice
-      node.siblings=four | 'four' is not id or id=directory
-      node.siblings=4=data | the directory of node 4 must be an absolute path
-      node.siblings=4=DIR/x,5=DIR/x/ | nodes 4 and 5 share the directory
-      node.count=2 listen.peer=127.0.0.1:7102 | 'listen.client' of node 1002 and 'listen.peer' share port 7102
-      node.count=2 listen.peer=127.0.0.1:65535 | a port from 1 to 65535
-      node.siblings=4 controllers=2=a:7101,4=a:7104 | node 4 has port 7102 in this process, not 7104
-      node.count=2 tls.ca=/a tls.cert=/b tls.key=/c | write {id} in 'tls.cert'
-      node.count=4 limits.disk=512MiB | must be at least 1024MiB
-      """)
+          node.count=0 | must be at least 1
+          node.count=65 | must be at most 64
+          node.count=2 node.id=1000 | needs a 'node.id' below 1000
+          node.count=2 node.siblings=3,4 | name 3 nodes
+          node.siblings=2 | node 2 appears twice
+          node.siblings=four | 'four' is not id or id=directory
+          node.siblings=4=data | the directory of node 4 must be an absolute path
+          node.siblings=4=DIR/x,5=DIR/x/ | nodes 4 and 5 share the directory
+          node.count=2 listen.peer=127.0.0.1:7102 | 'listen.client' of node 1002 and 'listen.peer' share port 7102
+          node.count=2 listen.peer=127.0.0.1:65535 | a port from 1 to 65535
+          node.siblings=4 controllers=2=a:7101,4=a:7104 | node 4 has port 7102 in this process, not 7104
+          node.count=2 tls.ca=/a tls.cert=/b tls.key=/c | write {id} in 'tls.cert'
+          node.count=4 limits.disk=512MiB | must be at least 1024MiB
+          """)
   void mistakesAreNamed(String settings, String message) {
     assertThatThrownBy(() -> read(settings.replace("DIR", dir.toString()).split(" ")))
         .isInstanceOf(ConfigException.class)

@@ -56,14 +56,13 @@ final class HttpPortTest {
   void itReadsAgainAfterALargeResponse() throws IOException {
     int bytes = 16 << 20;
     HttpPort port =
-        open(
-            exchange -> {
-              try (exchange) {
-                exchange.getResponseBody().write(new byte[bytes]);
-              } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
-              }
-            });
+        open(exchange -> {
+          try (exchange) {
+            exchange.getResponseBody().write(new byte[bytes]);
+          } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+          }
+        });
     try (port;
         Socket client = new Socket(address.getAddress(), address.getPort())) {
       client.setSoTimeout(60_000);

@@ -72,15 +72,15 @@ final class PageScriptTest {
     String page = Resources.toString(Resources.getResource(ClusterPage.class, "page.js"), UTF_8);
     String sites =
         """
-      showSites({status: {sites: [
-        {cluster: 'west', relation: 'standby', moment: '', lag_seconds: -1},
-        {cluster: 'north', relation: 'predecessor', moment: '', lag_seconds: -1},
-        {cluster: 'south', relation: 'promoted', moment: '', lag_seconds: -1},
-        {cluster: 'old', relation: 'demoted', moment: '', lag_seconds: -1},
-        {cluster: 'far', relation: 'standby', moment: '2030-01-31T12:00:00Z', lag_seconds: 61},
-      ]}});
-      console.log(byId.sites.className, byId.sites.textContent);
-      """;
+        showSites({status: {sites: [
+          {cluster: 'west', relation: 'standby', moment: '', lag_seconds: -1},
+          {cluster: 'north', relation: 'predecessor', moment: '', lag_seconds: -1},
+          {cluster: 'south', relation: 'promoted', moment: '', lag_seconds: -1},
+          {cluster: 'old', relation: 'demoted', moment: '', lag_seconds: -1},
+          {cluster: 'far', relation: 'standby', moment: '2030-01-31T12:00:00Z', lag_seconds: 61},
+        ]}});
+        console.log(byId.sites.className, byId.sites.textContent);
+        """;
     Process node = start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + sites));
 
     assertThat(new String(node.getInputStream().readAllBytes(), UTF_8))
@@ -93,21 +93,21 @@ final class PageScriptTest {
     String page = Resources.toString(Resources.getResource(ClusterPage.class, "page.js"), UTF_8);
     String looks =
         """
-      const buckets = counts => Array.from({length: 21}, (_, i) => counts[i] ?? 0);
-      const poll = (reads, writes, more) => showResources({...more, nodes: [{
-        node: 1, ready: true, lagging: true, lag_seconds: 42, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
-        read_buckets: buckets(reads), write_buckets: buckets(writes)}]});
-      const print = row => console.log(row.children.map(cell => cell.textContent).join('|').replace('\\u2264', '<='));
-      showHealth({status: 'degraded', remedies: [], nodes_down: [2]});
-      poll({19: 1000}, {7: 5});
-      poll({19: 1000, 6: 98, 9: 2}, {7: 5});
-      byId.nodes.children[1].rows.forEach(print);
-      byId.vitals.children.slice(0, 2).forEach(print);
-      console.log(byId.backup.hidden, byId['backup-age'].textContent);
-      poll({}, {20: 1}, {backup_age_seconds: 60}); // The node has restarted.
-      print(byId.vitals.children[4]);
-      console.log(byId.backup.hidden);
-      """;
+        const buckets = counts => Array.from({length: 21}, (_, i) => counts[i] ?? 0);
+        const poll = (reads, writes, more) => showResources({...more, nodes: [{
+          node: 1, ready: true, lagging: true, lag_seconds: 42, leaders: 1, replicas: 2, release: '1', headroom_bytes: 1,
+          read_buckets: buckets(reads), write_buckets: buckets(writes)}]});
+        const print = row => console.log(row.children.map(cell => cell.textContent).join('|').replace('\\u2264', '<='));
+        showHealth({status: 'degraded', remedies: [], nodes_down: [2]});
+        poll({19: 1000}, {7: 5});
+        poll({19: 1000, 6: 98, 9: 2}, {7: 5});
+        byId.nodes.children[1].rows.forEach(print);
+        byId.vitals.children.slice(0, 2).forEach(print);
+        console.log(byId.backup.hidden, byId['backup-age'].textContent);
+        poll({}, {20: 1}, {backup_age_seconds: 60}); // The node has restarted.
+        print(byId.vitals.children[4]);
+        console.log(byId.backup.hidden);
+        """;
 
     Process node = start(Files.writeString(dir.resolve("page.js"), DOCUMENT + page + looks));
 
@@ -126,18 +126,18 @@ final class PageScriptTest {
   void thePageShowsTheLoadOfNodesAndTheProgressOfAChange(@TempDir Path dir) throws Exception {
     String looks =
         """
-      showResources({nodes: [{node: 1}]});
-      const placement = {nodes: [{node: 1, load_percent: 91}], copies_left: 3, bytes_left: 3072, bytes_done: 1024,
-          seconds_left: 150, running: [{action: 'move-replica', group: 7, from: 1, to: [4], bytes: 512}]};
-      showPlacement(placement);
-      console.log(byId.nodes.children[1].rows[0].children[2].children[1], byId.copied.value, byId.changing.hidden);
-      print(byId.change.children[3]);
-      byId.copies.children[1].rows.forEach(print);
-      showPlacement({...placement, paused: true});
-      print(byId.change.children[3]);
-      showPlacement({...placement, copies_left: 0, running: []});
-      console.log(byId.changing.hidden);
-      """;
+        showResources({nodes: [{node: 1}]});
+        const placement = {nodes: [{node: 1, load_percent: 91}], copies_left: 3, bytes_left: 3072, bytes_done: 1024,
+            seconds_left: 150, running: [{action: 'move-replica', group: 7, from: 1, to: [4], bytes: 512}]};
+        showPlacement(placement);
+        console.log(byId.nodes.children[1].rows[0].children[2].children[1], byId.copied.value, byId.changing.hidden);
+        print(byId.change.children[3]);
+        byId.copies.children[1].rows.forEach(print);
+        showPlacement({...placement, paused: true});
+        print(byId.change.children[3]);
+        showPlacement({...placement, copies_left: 0, running: []});
+        console.log(byId.changing.hidden);
+        """;
     assertThat(linesOf(looks, dir))
         .containsExactly(
             "91 % 0.25 false",
@@ -148,9 +148,9 @@ final class PageScriptTest {
   void aBusyTagStandsAboveAQuieterKey(@TempDir Path dir) throws Exception {
     String looks =
         """
-      showHot({problems: [], keys: [{percent: 30, key: 'a'}, {percent: 2, key: 'c'}], tags: [{percent: 24, tag: '{b}'}]});
-      byId.hot.children[1].rows.forEach(row => console.log(row.children.at(-1).firstChild.textContent));
-      """;
+        showHot({problems: [], keys: [{percent: 30, key: 'a'}, {percent: 2, key: 'c'}], tags: [{percent: 24, tag: '{b}'}]});
+        byId.hot.children[1].rows.forEach(row => console.log(row.children.at(-1).firstChild.textContent));
+        """;
     assertThat(linesOf(looks, dir)).containsExactly("a", "{b}", "c");
   }
 
@@ -158,14 +158,14 @@ final class PageScriptTest {
   void whatNobodyHasReportedIsUnknownAndNotZero(@TempDir Path dir) throws Exception {
     String looks =
         """
-      const groups = [
-        {gid: 1, leader: 1, term: 2, commit_index: 9, applied_index: 9, shards: 1, ops_min: 5, bytes: 7, nodes: [1]},
-        {gid: 2, leader: 0, term: 0, commit_index: 0, applied_index: 0, shards: 1, ops_min: 0, bytes: 0, nodes: [2]}];
-      showTiles({status: {groups}, map: {shards: []}});
-      showGroups({status: {groups}});
-      showResources({nodes: []});
-      [byId.tiles.children[4], ...byId.groups.children[1].rows, byId.vitals.firstChild, byId.resources.firstChild].forEach(print);
-      """;
+        const groups = [
+          {gid: 1, leader: 1, term: 2, commit_index: 9, applied_index: 9, shards: 1, ops_min: 5, bytes: 7, nodes: [1]},
+          {gid: 2, leader: 0, term: 0, commit_index: 0, applied_index: 0, shards: 1, ops_min: 0, bytes: 0, nodes: [2]}];
+        showTiles({status: {groups}, map: {shards: []}});
+        showGroups({status: {groups}});
+        showResources({nodes: []});
+        [byId.tiles.children[4], ...byId.groups.children[1].rows, byId.vitals.firstChild, byId.resources.firstChild].forEach(print);
+        """;
     assertThat(linesOf(looks, dir))
         .containsExactly(
             "keys and values|unknown",
@@ -179,17 +179,17 @@ final class PageScriptTest {
   void anOutageLeavesTheLastKnownRole(@TempDir Path dir) throws Exception {
     String looks =
         """
-      const poll = status => {
-        showHealth({status, remedies: [], nodes_down: []});
-        console.log(byId.role.hidden ? '' : byId.role.textContent);
-      };
-      poll('unavailable');
-      lastSeen = {nodes: [], status: {groups: [{gid: 1, leader: 1}], reserved: {for: 'demoted'}}};
-      poll('ok');
-      lastSeen.status = {groups: [{gid: 1, leader: 0}]};
-      poll('ok'); // Health has not noticed the outage yet.
-      poll('unavailable');
-      """;
+        const poll = status => {
+          showHealth({status, remedies: [], nodes_down: []});
+          console.log(byId.role.hidden ? '' : byId.role.textContent);
+        };
+        poll('unavailable');
+        lastSeen = {nodes: [], status: {groups: [{gid: 1, leader: 1}], reserved: {for: 'demoted'}}};
+        poll('ok');
+        lastSeen.status = {groups: [{gid: 1, leader: 0}]};
+        poll('ok'); // Health has not noticed the outage yet.
+        poll('unavailable');
+        """;
     assertThat(linesOf(looks, dir))
         .containsExactly("role unknown", "demoted", "last known: demoted", "last known: demoted");
   }

@@ -46,9 +46,7 @@ record Piece(Head head, Tail tail) {
     int[] eras = cut.eras();
     // SAFETY pieces-stay-in-their-history: a restore would mix undone changes with later ones
     return IntStream.range(0, eras.length)
-        .noneMatch(
-            shard ->
-                EraMarks.differ(
-                    eras[shard], entered.at(shard, cut.position(shard), before[shard])));
+        .noneMatch(shard ->
+            EraMarks.differ(eras[shard], entered.at(shard, cut.position(shard), before[shard])));
   }
 }

@@ -31,12 +31,10 @@ record DataOrigin(ReservationResponse first) {
             .reservations()
             .first()
             .thenApply(DataOrigin::new)
-            .exceptionallyCompose(
-                thrown ->
-                    Futures.causeOf(thrown) instanceof FlotillaException refused
-                            && refused.isDenial()
-                        ? CompletableFuture.completedFuture(ITSELF)
-                        : CompletableFuture.failedFuture(thrown)),
+            .exceptionallyCompose(thrown ->
+                Futures.causeOf(thrown) instanceof FlotillaException refused && refused.isDenial()
+                    ? CompletableFuture.completedFuture(ITSELF)
+                    : CompletableFuture.failedFuture(thrown)),
         patience);
   }
 

@@ -68,11 +68,10 @@ public final class Manifest {
             .put("encoding", encoding);
     coverage
         .cut()
-        .ifPresent(
-            cut ->
-                json.put("time", cut.time().toString())
-                    .putPOJO("cut", cut.positions())
-                    .putPOJO("eras", cut.eras()));
+        .ifPresent(cut ->
+            json.put("time", cut.time().toString())
+                .putPOJO("cut", cut.positions())
+                .putPOJO("eras", cut.eras()));
     if (pieces > 0) {
       json.put("pieces", pieces);
     }

@@ -80,11 +80,10 @@ final class ShardDiff {
       ChangePage.Row row = rows.get(i);
       Optional<JsonLine.Change> same =
           savedRecord(row.key())
-              .filter(
-                  old ->
-                      row.hasValue(old.value().orElseThrow())
-                          && row.expiresAtMillis() == old.expiresAt()
-                          && row.isCollection() == old.isCollection());
+              .filter(old ->
+                  row.hasValue(old.value().orElseThrow())
+                      && row.expiresAtMillis() == old.expiresAt()
+                      && row.isCollection() == old.isCollection());
       if (same.isPresent()) {
         walk.write(same.get());
       } else {

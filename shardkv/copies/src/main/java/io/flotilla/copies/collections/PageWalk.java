@@ -61,12 +61,11 @@ public final class PageWalk implements JsonLine.Sink {
   /** The keys of the broken collections, once all rows are written. */
   public SortedSet<ByteString> broken() {
     SortedSet<ByteString> broken = new TreeSet<>(KeyOrder.UNSIGNED);
-    heads.forEach(
-        (key, head) -> {
-          if (!isWhole(key, head)) {
-            broken.add(key);
-          }
-        });
+    heads.forEach((key, head) -> {
+      if (!isWhole(key, head)) {
+        broken.add(key);
+      }
+    });
     return broken;
   }
 

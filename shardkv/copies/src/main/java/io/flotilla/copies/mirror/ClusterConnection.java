@@ -100,12 +100,11 @@ record ClusterConnection(FlotillaClient client, CopySeams seams, String side) {
   String writesSince(String token) {
     long[] writes = {0};
     boolean isKnown =
-        gapOf(
-                () ->
-                    changesSince(
-                        token,
-                        batch ->
-                            writes[0] += batch.stream().filter(ClusterConnection::isWrite).count()))
+        gapOf(() ->
+                changesSince(
+                    token,
+                    batch ->
+                        writes[0] += batch.stream().filter(ClusterConnection::isWrite).count()))
             .isEmpty();
     if (isKnown) {
       return Plural.of(writes[0], "write");

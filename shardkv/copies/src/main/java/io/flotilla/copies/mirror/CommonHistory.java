@@ -82,12 +82,11 @@ record CommonHistory(boolean hasForked, List<Shard> shards) {
 
   private static List<Span> spans(ReservationResponse shard) {
     return IntStream.range(0, shard.getErasCount())
-        .mapToObj(
-            at ->
-                new Span(
-                    shard.getEras(at),
-                    shard.getEraStarts(at),
-                    at == 0 ? shard.getCounter() : shard.getEraStarts(at - 1) - 1))
+        .mapToObj(at ->
+            new Span(
+                shard.getEras(at),
+                shard.getEraStarts(at),
+                at == 0 ? shard.getCounter() : shard.getEraStarts(at - 1) - 1))
         .toList();
   }
 
@@ -96,11 +95,8 @@ record CommonHistory(boolean hasForked, List<Shard> shards) {
     Optional<Span> ofCut = early.stream().filter(span -> span.era == era).findFirst();
     long shared =
         ofCut
-            .or(
-                () ->
-                    early.stream()
-                        .filter(span -> span.era > 0 && eras.contains(span.era))
-                        .findFirst())
+            .or(() ->
+                early.stream().filter(span -> span.era > 0 && eras.contains(span.era)).findFirst())
             .map(span -> Math.min(span.to, position))
             .orElse(0L);
     // A recovery from no copy or a damaged one leaves no eras, and so no record of what it kept.
@@ -132,11 +128,10 @@ record CommonHistory(boolean hasForked, List<Shard> shards) {
   Optional<String> sinceRecovery(String cluster) {
     long[] positions =
         shards.stream()
-            .mapToLong(
-                shard ->
-                    shard.isWhole || shard.recoveries.isEmpty()
-                        ? shard.counter
-                        : shard.recoveries.get(0).to)
+            .mapToLong(shard ->
+                shard.isWhole || shard.recoveries.isEmpty()
+                    ? shard.counter
+                    : shard.recoveries.get(0).to)
             .toArray();
     return Optional.of(WatchToken.of(cluster, 0, positions).toString()).filter(any -> hasForked);
   }
@@ -170,10 +165,9 @@ record CommonHistory(boolean hasForked, List<Shard> shards) {
     // Keys still expire in a demoted cluster.
     long least = promoted.getPrimaryFenced() ? -JUMP : 0;
     return IntStream.range(0, count)
-        .allMatch(
-            at ->
-                last[at] - known[at] >= least
-                    && last[at] - known[at] < JUMP
-                    && (known[at] > last[at] || promoted.getErasList().contains(eras[at])));
+        .allMatch(at ->
+            last[at] - known[at] >= least
+                && last[at] - known[at] < JUMP
+                && (known[at] > last[at] || promoted.getErasList().contains(eras[at])));
   }
 }

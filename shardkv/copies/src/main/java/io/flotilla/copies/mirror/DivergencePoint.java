@@ -16,9 +16,8 @@ record DivergencePoint(String ofOld, Optional<String> ofSuccessor, Instant time,
   static Optional<DivergencePoint> of(Site old, Site successor) {
     return promotionOf(successor, old)
         .filter(state -> StandbyWriter.lineageOf(state).equals(successor.lineage()))
-        .map(
-            state ->
-                at(state.getToken(), state.getStart(), state.getCutMs(), state.getPrimaryFenced()))
+        .map(state ->
+            at(state.getToken(), state.getStart(), state.getCutMs(), state.getPrimaryFenced()))
         .or(() -> undonePromotion(old, successor))
         .or(() -> inherited(old, successor));
   }
@@ -31,9 +30,8 @@ record DivergencePoint(String ofOld, Optional<String> ofSuccessor, Instant time,
             .map(state -> StandbyWriter.lineageOf(state).getPromotions())
             .orElse(0L);
     return promotionOf(old, successor)
-        .filter(
-            state ->
-                StandbyWriter.lineageOf(state).getPromotions() == old.lineage().getPromotions())
+        .filter(state ->
+            StandbyWriter.lineageOf(state).getPromotions() == old.lineage().getPromotions())
         .filter(state -> ofSuccessor < old.lineage().getPromotions())
         .map(state -> at(state.getStart(), state.getToken(), state.getCutMs(), false));
   }

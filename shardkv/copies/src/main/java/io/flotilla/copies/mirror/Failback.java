@@ -188,27 +188,25 @@ final class Failback {
     return context
         .primary()
         .getResponse(key, ReadLevel.LINEARIZABLE)
-        .thenApply(
-            got ->
-                Optional.of(
-                        KeyValue.newBuilder()
-                            .setKey(key)
-                            .setValue(got.getValue())
-                            .setVersion(got.getVersion())
-                            .setExpiresAtMs(got.getExpiresAtMs())
-                            .setCollection(got.getCollection())
-                            .build())
-                    .filter(any -> got.getFound()));
+        .thenApply(got ->
+            Optional.of(
+                    KeyValue.newBuilder()
+                        .setKey(key)
+                        .setValue(got.getValue())
+                        .setVersion(got.getVersion())
+                        .setExpiresAtMs(got.getExpiresAtMs())
+                        .setCollection(got.getCollection())
+                        .build())
+                .filter(any -> got.getFound()));
   }
 
   private void compare(Function<Difference, Optional<LostLine.Write>> judge) {
     successor
         .link()
-        .withView(
-            view -> {
-              conflicts.readChanges();
-              repair(view, newList("may have"), judge);
-            });
+        .withView(view -> {
+          conflicts.readChanges();
+          repair(view, newList("may have"), judge);
+        });
   }
 
   /** Also lists the rows that the successor has inherited, and may have lost since. */
@@ -218,10 +216,8 @@ final class Failback {
         divergence
             .flatMap(DivergencePoint::ofSuccessor)
             .map(WatchToken::parse)
-            .map(
-                start ->
-                    CommonHistory.of(
-                        successor.link(), start, known.getErasList(), view.cut(), false));
+            .map(start ->
+                CommonHistory.of(successor.link(), start, known.getErasList(), view.cut(), false));
     replicator.repair(
         view,
         lost,

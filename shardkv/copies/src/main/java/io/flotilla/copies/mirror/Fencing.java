@@ -29,11 +29,10 @@ record Fencing(Site primary, PredecessorFinder others, MirrorListener listener) 
       others
           .named()
           .flatMap(this::lookAtNamed)
-          .ifPresent(
-              named -> {
-                open.remove(named.name());
-                fence(named);
-              });
+          .ifPresent(named -> {
+            open.remove(named.name());
+            fence(named);
+          });
     } catch (StandbyRefusal refusal) {
       throw new StandbyRefusal(
           "this cluster takes writes, but the one at --from is not demoted: %s",

@@ -99,11 +99,10 @@ final class LostWriteList {
     LostWriteSink place =
         context
             .lostWrites()
-            .orElseThrow(
-                () ->
-                    new StandbyRefusal(
-                        "%s run flotilla mirror with --lost-writes FILE, which saves and undoes them",
-                        advice));
+            .orElseThrow(() ->
+                new StandbyRefusal(
+                    "%s run flotilla mirror with --lost-writes FILE, which saves and undoes them",
+                    advice));
     // SAFETY one-way-back-for-each-permission: a forgotten option would empty the only good copy
     if (place.name().equals(spent)) {
       throw new StandbyRefusal(

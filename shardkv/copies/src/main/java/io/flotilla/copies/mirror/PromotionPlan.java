@@ -24,14 +24,13 @@ record PromotionPlan(Optional<Site> primary, Optional<String> obstacle) {
     }
     Instant cut = Instant.ofEpochMilli(state.getCutMs());
     long age = Math.max(0, Duration.between(cut, now).toSeconds());
-    return obstacle.map(
-        why ->
-            why
-                + "; the standby's cut of "
-                + cut
-                + " is "
-                + age
-                + " s old, and all later writes are lost unless the primary's disks survive; flotilla mirror --lost-writes FILE then saves them");
+    return obstacle.map(why ->
+        why
+            + "; the standby's cut of "
+            + cut
+            + " is "
+            + age
+            + " s old, and all later writes are lost unless the primary's disks survive; flotilla mirror --lost-writes FILE then saves them");
   }
 
   /** The answer to a dry run. */

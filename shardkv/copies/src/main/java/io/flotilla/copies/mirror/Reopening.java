@@ -71,14 +71,11 @@ record Reopening(
         others
             .named()
             .map(client -> Stream.of(new ClusterConnection(client, link.seams(), "").look()))
-            .orElseGet(
-                () ->
-                    link.await(link.client().admin().sites()).stream()
-                        .filter(record -> record.getRelation() == SiteRecord.Relation.STANDBY)
-                        .map(
-                            record ->
-                                others.at(
-                                    link.seams(), record.getCluster(), record.getEndpointsList())));
+            .orElseGet(() ->
+                link.await(link.client().admin().sites()).stream()
+                    .filter(record -> record.getRelation() == SiteRecord.Relation.STANDBY)
+                    .map(record ->
+                        others.at(link.seams(), record.getCluster(), record.getEndpointsList())));
     return standbys
         .filter(site -> site.succeeds(primary) && isPromotedFrom(site, primary))
         .findFirst();
@@ -105,9 +102,8 @@ record Reopening(
     try {
       return Optional.of(lineage.getSuccessor())
           .filter(name -> !name.isEmpty())
-          .map(
-              name ->
-                  others.find(demoted.link().seams(), name, lineage.getSuccessorEndpointsList()));
+          .map(name ->
+              others.find(demoted.link().seams(), name, lineage.getSuccessorEndpointsList()));
     } catch (RuntimeException silence) {
       // SAFETY silent-successors-need-force: it may have been promoted, and take writes
       if (!force) {

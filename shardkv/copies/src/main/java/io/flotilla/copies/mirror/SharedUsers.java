@@ -98,11 +98,10 @@ public final class SharedUsers {
   private List<String> differing() {
     Map<String, UserRecord> own = byName(standby.await(standby.client().admin().exportUsers()));
     return shared.stream()
-        .filter(
-            name ->
-                Optional.ofNullable(own.get(name))
-                    .map(user -> !changes(user).isEmpty())
-                    .orElse(wanted.containsKey(name)))
+        .filter(name ->
+            Optional.ofNullable(own.get(name))
+                .map(user -> !changes(user).isEmpty())
+                .orElse(wanted.containsKey(name)))
         .toList();
   }
 

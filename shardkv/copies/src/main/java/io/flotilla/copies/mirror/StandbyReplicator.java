@@ -221,25 +221,23 @@ final class StandbyReplicator {
     WatchToken reached = WatchToken.parse(standby.state().getToken());
     // A switch-over ends the feed with a gap too, and has then fenced this writer.
     standby.record(standby.state());
-    primary.withView(
-        view -> {
-          facts = PrimaryMetadata.of(context);
-          newerFacts = Optional.empty();
-          context.listener().warn(String.valueOf(gap.getMessage()));
-          boolean isUndone = gap.code() != Code.TOO_OLD || gap.isOfOtherHistory();
-          CommonHistory past =
-              CommonHistory.of(
-                  primary, reached, standby.state().getErasList(), view.cut(), isUndone);
-          if (!past.hasForked()) {
-            beginToCompare();
-            transfer(view, view.cut(), ByteString.EMPTY);
-            commit(view.cut());
-          } else if (isMirror) {
-            repair(view, listAtFork(view), found -> judge(found, past));
-          } else {
-            throw new StandbyRefusal("the primary has gone back");
-          }
-        });
+    primary.withView(view -> {
+      facts = PrimaryMetadata.of(context);
+      newerFacts = Optional.empty();
+      context.listener().warn(String.valueOf(gap.getMessage()));
+      boolean isUndone = gap.code() != Code.TOO_OLD || gap.isOfOtherHistory();
+      CommonHistory past =
+          CommonHistory.of(primary, reached, standby.state().getErasList(), view.cut(), isUndone);
+      if (!past.hasForked()) {
+        beginToCompare();
+        transfer(view, view.cut(), ByteString.EMPTY);
+        commit(view.cut());
+      } else if (isMirror) {
+        repair(view, listAtFork(view), found -> judge(found, past));
+      } else {
+        throw new StandbyRefusal("the primary has gone back");
+      }
+    });
   }
 
   /** Empty unless the standby's side of a difference may be a write that the primary has lost. */
@@ -282,9 +280,8 @@ final class StandbyReplicator {
             .filter(token -> !token.isEmpty())
             .map(WatchToken::parse)
             .filter(now.token()::hasReached)
-            .filter(
-                token ->
-                    !CommonHistory.of(primary, token, state.getErasList(), now, false).hasForked())
+            .filter(token ->
+                !CommonHistory.of(primary, token, state.getErasList(), now, false).hasForked())
             .isPresent();
     repair(view, listAtFork(view), found -> Optional.of(line(found, false)).filter(any -> !hasAll));
     context.listener().tell("the standby now follows " + now.cluster());

@@ -43,9 +43,8 @@ final class Takeover {
   private static void recordUnfenced(ClusterConnection promoted, StandbyState state) {
     Predecessors.of(state).stream()
         .filter(Predecessor::getUnfenced)
-        .forEach(
-            old ->
-                SiteRegistry.recordPredecessor(promoted, old.getCluster(), old.getEndpointsList()));
+        .forEach(old ->
+            SiteRegistry.recordPredecessor(promoted, old.getCluster(), old.getEndpointsList()));
   }
 
   static long floor(StandbyState state, CopySeams seams) {

@@ -93,10 +93,9 @@ final class AddingDestination implements Destination {
         record.isCollection() && record.pagesId() == 0 && !PageKey.is(record.key());
     return writer
         .write(record)
-        .thenCompose(
-            isWritten ->
-                isSmallCollection && !isWritten
-                    ? compare(record).thenApply(any -> 0L)
-                    : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
+        .thenCompose(isWritten ->
+            isSmallCollection && !isWritten
+                ? compare(record).thenApply(any -> 0L)
+                : CompletableFuture.completedFuture(added.addAndGet(isWritten ? 1 : 0)));
   }
 }

@@ -41,23 +41,21 @@ public final class ArchivedCollections {
       throws IOException {
     Set<ByteString> broken = new LinkedHashSet<>(brokenBefore);
     Set<ByteString> changed = new LinkedHashSet<>();
-    sequel.write(
-        change -> {
-          ByteString owner = PageKey.ownerOf(change.key());
-          broken.remove(owner);
-          if ((change.pagesId() != 0 || PageKey.is(change.key())) && isChosen.test(owner)) {
-            changed.add(owner);
-          }
-        });
+    sequel.write(change -> {
+      ByteString owner = PageKey.ownerOf(change.key());
+      broken.remove(owner);
+      if ((change.pagesId() != 0 || PageKey.is(change.key())) && isChosen.test(owner)) {
+        changed.add(owner);
+      }
+    });
     PageWalk walk = PageWalk.ofChanges();
     if (!changed.isEmpty()) {
       Restore.whole(backup, sequel)
-          .write(
-              change -> {
-                if (changed.contains(PageKey.ownerOf(change.key()))) {
-                  walk.write(change);
-                }
-              });
+          .write(change -> {
+            if (changed.contains(PageKey.ownerOf(change.key()))) {
+              walk.write(change);
+            }
+          });
     }
     broken.addAll(walk.broken());
     return broken;

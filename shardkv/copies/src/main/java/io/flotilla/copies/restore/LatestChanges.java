@@ -38,12 +38,11 @@ final class LatestChanges implements Restore.Sequel {
       throws IOException {
     this.changes = changes;
     this.isOptional = isOptional;
-    changes.write(
-        change -> {
-          if (isChosen.test(change.key()) && (!isFull() || replaces(change.key()))) {
-            hold(change);
-          }
-        });
+    changes.write(change -> {
+      if (isChosen.test(change.key()) && (!isFull() || replaces(change.key()))) {
+        hold(change);
+      }
+    });
   }
 
   /** The same for as many keys as fit. The others keep their record and all their changes. */
@@ -75,15 +74,13 @@ final class LatestChanges implements Restore.Sequel {
   /** Call it only once. */
   @Override
   public void write(JsonLine.Sink sink) throws IOException {
-    changes.write(
-        change -> {
-          held.computeIfPresent(
-              change.key(), (key, was) -> new Held(was.left() - 1, was.storesKey()));
-          // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
-          if (left(change.key()) <= 0) {
-            sink.write(change);
-          }
-        });
+    changes.write(change -> {
+      held.computeIfPresent(change.key(), (key, was) -> new Held(was.left() - 1, was.storesKey()));
+      // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
+      if (left(change.key()) <= 0) {
+        sink.write(change);
+      }
+    });
   }
 
   private int left(ByteString key) {

@@ -36,12 +36,11 @@ final class RemainingKeySearch {
     ByteString from = ByteString.EMPTY;
     for (int number = 0; number < PASSES_MAX; number++) {
       RemainingKeySearch pass = new RemainingKeySearch(from);
-      changes.write(
-          change -> {
-            if (pass.covers(change.key()) && isChosen.test(change.key())) {
-              pass.apply(change);
-            }
-          });
+      changes.write(change -> {
+        if (pass.covers(change.key()) && isChosen.test(change.key())) {
+          pass.apply(change);
+        }
+      });
       if (!pass.present.isEmpty() || pass.end.isEmpty()) {
         return !pass.present.isEmpty();
       }

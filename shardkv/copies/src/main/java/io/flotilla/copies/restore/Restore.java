@@ -457,17 +457,16 @@ public final class Restore {
       ProgressCounter records)
       throws IOException {
     BatchSender batches = new BatchSender(seams, destination, records);
-    source.write(
-        saved -> {
-          writer.renewal().ifPresent(seams::await);
-          // Where clients work, the key of an old lock would block them, or replace a holder's key.
-          if (options.chooses(saved.key())
-              && (destination.isReserved() || !LockKeys.is(saved.key()))
-              && !collections.isLeftOut(saved.key())
-              && !isReplaced.test(saved.key())) {
-            add(saved.at(renamed(saved.key())), skipsExpired, batches);
-          }
-        });
+    source.write(saved -> {
+      writer.renewal().ifPresent(seams::await);
+      // Where clients work, the key of an old lock would block them, or replace a holder's key.
+      if (options.chooses(saved.key())
+          && (destination.isReserved() || !LockKeys.is(saved.key()))
+          && !collections.isLeftOut(saved.key())
+          && !isReplaced.test(saved.key())) {
+        add(saved.at(renamed(saved.key())), skipsExpired, batches);
+      }
+    });
     return batches.finish();
   }
 

@@ -151,11 +151,10 @@ final class RestoredReceipts {
         seams.await(
             client
                 .scan(keys.keysOnly().pageSize(1))
-                .handle(
-                    (page, failure) ->
-                        failure != null
-                            && Futures.causeOf(failure) instanceof FlotillaException known
-                            && known.isDenial()));
+                .handle((page, failure) ->
+                    failure != null
+                        && Futures.causeOf(failure) instanceof FlotillaException known
+                        && known.isDenial()));
     if (!isDenied) {
       Destination.scanKeys(client, seams, keys, this::deleteNewer);
     }
@@ -166,10 +165,9 @@ final class RestoredReceipts {
     Cut cut = undone.orElseThrow();
     List<ByteString> unsaved =
         rows.stream()
-            .filter(
-                row ->
-                    WriteVersions.writtenVersion(row)
-                        <= cut.position(KeySlot.shard(row.getKey(), cut.shardCount())))
+            .filter(row ->
+                WriteVersions.writtenVersion(row)
+                    <= cut.position(KeySlot.shard(row.getKey(), cut.shardCount())))
             .map(KeyValue::getKey)
             .filter(this::isOutsideScopeKey)
             .map(ReceiptScope::receiptOf)
@@ -182,13 +180,12 @@ final class RestoredReceipts {
     ByteString key = ReceiptScope.keyOf(receipt);
     return writer
         .read(key)
-        .thenCompose(
-            live ->
-                liesInPrefix(live.getValue())
-                    ? succeeds(
-                        Transaction.when(Transaction.value(key, live.getValue())),
-                        all -> all.then(Transaction.delete(receipt), Transaction.delete(key)))
-                    : CompletableFuture.completedFuture(false));
+        .thenCompose(live ->
+            liesInPrefix(live.getValue())
+                ? succeeds(
+                    Transaction.when(Transaction.value(key, live.getValue())),
+                    all -> all.then(Transaction.delete(receipt), Transaction.delete(key)))
+                : CompletableFuture.completedFuture(false));
   }
 
   private CompletableFuture<Boolean> addIfAbsent(ByteString receipt) {

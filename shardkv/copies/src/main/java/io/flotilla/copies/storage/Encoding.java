@@ -85,9 +85,8 @@ public final class Encoding {
     InputStream in = new BufferedInputStream(stored, BUFFER_BYTES);
     if (startsWith(in, ENCRYPTED)) {
       Encryption key =
-          encryption.orElseThrow(
-              () ->
-                  new WrongEncryptionKey(path, "is encrypted; give its key with --encryption-key"));
+          encryption.orElseThrow(() ->
+              new WrongEncryptionKey(path, "is encrypted; give its key with --encryption-key"));
       in.readNBytes(ENCRYPTED.length);
       byte[] id = in.readNBytes(Encryption.ID_BYTES);
       if (id.length < Encryption.ID_BYTES) {

@@ -158,16 +158,15 @@ final class S3Bucket {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .overrideConfiguration(
-                calls ->
-                    calls
-                        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
-                        .retryStrategy(
-                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                .maxAttempts(attempts)
-                                .circuitBreakerEnabled(false)
-                                .retryOnException(S3Bucket::isConflict)
-                                .build()));
+            .overrideConfiguration(calls ->
+                calls
+                    .apiCallAttemptTimeout(ATTEMPT_TIMEOUT)
+                    .retryStrategy(
+                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                            .maxAttempts(attempts)
+                            .circuitBreakerEnabled(false)
+                            .retryOnException(S3Bucket::isConflict)
+                            .build()));
     return endpoint
         .map(own -> builder.endpointOverride(own).forcePathStyle(true))
         .orElseGet(() -> builder.crossRegionAccessEnabled(true))

@@ -77,11 +77,10 @@ final class S3Download extends InputStream {
     return bucket.call(
         key,
         s3 ->
-            s3.getObject(
-                request ->
-                    request
-                        .bucket(bucket.name())
-                        .key(key)
-                        .range(from == 0 ? null : "bytes=" + from + "-")));
+            s3.getObject(request ->
+                request
+                    .bucket(bucket.name())
+                    .key(key)
+                    .range(from == 0 ? null : "bytes=" + from + "-")));
   }
 }

@@ -128,13 +128,12 @@ public final class S3Storage implements Storage {
       bucket.call(
           prefix + name,
           s3 ->
-              s3.copyObject(
-                  request ->
-                      request
-                          .sourceBucket(source.bucket.name())
-                          .sourceKey(source.prefix + name)
-                          .destinationBucket(bucket.name())
-                          .destinationKey(prefix + name)));
+              s3.copyObject(request ->
+                  request
+                      .sourceBucket(source.bucket.name())
+                      .sourceKey(source.prefix + name)
+                      .destinationBucket(bucket.name())
+                      .destinationKey(prefix + name)));
       return true;
     } catch (StoreFailure refusal) {
       if (refusal.mayPass()) {
@@ -153,12 +152,11 @@ public final class S3Storage implements Storage {
         key(),
         s3 ->
             s3
-                .listObjectsV2Paginator(
-                    request ->
-                        request
-                            .bucket(bucket.name())
-                            .prefix(prefix)
-                            .delimiter(delimiter.isEmpty() ? null : delimiter))
+                .listObjectsV2Paginator(request ->
+                    request
+                        .bucket(bucket.name())
+                        .prefix(prefix)
+                        .delimiter(delimiter.isEmpty() ? null : delimiter))
                 .stream()
                 .toList());
   }

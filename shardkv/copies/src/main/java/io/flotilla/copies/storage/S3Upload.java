@@ -147,13 +147,12 @@ final class S3Upload extends Upload {
         .call(
             key,
             s3 ->
-                s3.createMultipartUpload(
-                    request ->
-                        request
-                            .bucket(bucket.name())
-                            .key(key)
-                            .contentType(TYPE)
-                            .metadata(Map.of(WRITER, writer))))
+                s3.createMultipartUpload(request ->
+                    request
+                        .bucket(bucket.name())
+                        .key(key)
+                        .contentType(TYPE)
+                        .metadata(Map.of(WRITER, writer))))
         .uploadId();
   }
 
@@ -161,14 +160,13 @@ final class S3Upload extends Upload {
     bucket.call(
         key,
         s3 ->
-            s3.completeMultipartUpload(
-                request ->
-                    request
-                        .bucket(bucket.name())
-                        .key(key)
-                        .uploadId(id)
-                        .multipartUpload(upload -> upload.parts(parts))
-                        .ifNoneMatch("*")));
+            s3.completeMultipartUpload(request ->
+                request
+                    .bucket(bucket.name())
+                    .key(key)
+                    .uploadId(id)
+                    .multipartUpload(upload -> upload.parts(parts))
+                    .ifNoneMatch("*")));
   }
 
   private static RequestBody body(byte[] bytes) {

@@ -77,13 +77,11 @@ final class ShardDiffTest {
     List<ChangePage.Row> rows =
         rest.stream()
             .limit(PAGE_ROWS)
-            .map(
-                row ->
-                    new ChangePage.Row(
-                        row.getKey(),
-                        Optional.of(row.getValue())
-                            .filter(value -> since == 0 || random.nextBoolean()),
-                        ChangePage.fingerprint(row.getValue())))
+            .map(row ->
+                new ChangePage.Row(
+                    row.getKey(),
+                    Optional.of(row.getValue()).filter(value -> since == 0 || random.nextBoolean()),
+                    ChangePage.fingerprint(row.getValue())))
             .toList();
     return CompletableFuture.completedFuture(new ChangePage(rows, rest.size() >= PAGE_ROWS, SINCE));
   }

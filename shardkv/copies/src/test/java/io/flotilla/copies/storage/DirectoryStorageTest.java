@@ -26,10 +26,8 @@ class DirectoryStorageTest extends StorageContract {
     plain(fresh()).write("file", noise(1));
 
     assertThat(Stream.of("new", "new/below", "new/below/file"))
-        .map(
-            name ->
-                PosixFilePermissions.toString(
-                    Files.getPosixFilePermissions(directory.resolve(name))))
+        .map(name ->
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(name))))
         .containsExactly("rwx------", "rwx------", "rw-------");
   }
 

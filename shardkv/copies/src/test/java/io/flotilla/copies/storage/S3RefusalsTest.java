@@ -84,10 +84,9 @@ final class S3RefusalsTest {
   @AfterEach
   void stop() {
     server.stop(0);
-    properties.forEach(
-        (name, before) ->
-            before.ifPresentOrElse(
-                value -> System.setProperty(name, value), () -> System.clearProperty(name)));
+    properties.forEach((name, before) ->
+        before.ifPresentOrElse(
+            value -> System.setProperty(name, value), () -> System.clearProperty(name)));
   }
 
   @Test

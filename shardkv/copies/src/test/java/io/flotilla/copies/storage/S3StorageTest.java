@@ -137,11 +137,10 @@ class S3StorageTest extends StorageContract {
           .hasMessageContaining("no answer from http://127.0.0.1");
 
       FutureTask<Boolean> restart =
-          new FutureTask<>(
-              () -> {
-                server.start();
-                return true;
-              });
+          new FutureTask<>(() -> {
+            server.start();
+            return true;
+          });
       new Thread(restart).start();
       try {
         upload.write(content, S3Upload.PART_BYTES + 1, 2 * S3Upload.PART_BYTES - 1);

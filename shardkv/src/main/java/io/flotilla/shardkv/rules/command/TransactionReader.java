@@ -30,10 +30,9 @@ public final class TransactionReader {
             in ->
                 new KvCommand.Prepare(
                     in.shard(), in.shard(), in.id(), in.number(), in.part(), in.portion()))
-        .filter(
-            prepare ->
-                prepare.part().claims().stream()
-                    .allMatch(claim -> claim.key().shard() == prepare.shard()));
+        .filter(prepare ->
+            prepare.part().claims().stream()
+                .allMatch(claim -> claim.key().shard() == prepare.shard()));
   }
 
   public static Optional<KvCommand.Decide> decide(ByteString bytes, boolean hasRequestId) {

@@ -110,17 +110,16 @@ final class BatchConnection implements RpcStream.Listener {
 
   @Override
   public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          try {
-            BatchRequest request = BatchRequest.parseFrom(frame);
-            backlogs.together(() -> take(request));
-          } catch (InvalidProtocolBufferException malformed) {
-            drain(() -> stream.fail(LoopServer.MALFORMED));
-          }
-          taken.run();
-          report();
-        });
+    loop.execute(() -> {
+      try {
+        BatchRequest request = BatchRequest.parseFrom(frame);
+        backlogs.together(() -> take(request));
+      } catch (InvalidProtocolBufferException malformed) {
+        drain(() -> stream.fail(LoopServer.MALFORMED));
+      }
+      taken.run();
+      report();
+    });
   }
 
   @Override
@@ -172,11 +171,10 @@ final class BatchConnection implements RpcStream.Listener {
   private void take(BatchRequest request) {
     // SAFETY streams-name-their-cluster: a client's map may be older than the node at this address
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
-      drain(
-          () ->
-              stream.fail(
-                  new RpcFailure(
-                      RpcFailure.Code.UNAVAILABLE, "this node belongs to the cluster " + cluster)));
+      drain(() ->
+          stream.fail(
+              new RpcFailure(
+                  RpcFailure.Code.UNAVAILABLE, "this node belongs to the cluster " + cluster)));
     }
     if (end.isPresent()) {
       return;

@@ -90,10 +90,8 @@ public final class KvService {
   public void bind(LoopServer server) {
     server.bindStream(Kv.BATCH, stream -> accept(stream, BatchConnection.UNSENT_READ_BYTES_MAX));
     Map<Operation.RequestCase, Method<?, ?>> unary = UnaryCalls.methods();
-    unary.forEach(
-        (kind, method) ->
-            server.bind(
-                method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
+    unary.forEach((kind, method) ->
+        server.bind(method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
     new UnaryBatches(loop, unary.keySet(), retries::start).bind(server);
     new PlainScan(loop, scans, nodeState.room()).bind(server);
     new PlainTransact(loop, scans, nodeState).bind(server);
@@ -193,14 +191,13 @@ public final class KvService {
                 get.getGet().getKey(),
                 () -> Operation.newBuilder().setGet(get.getGet()),
                 Outcome::getGet)
-            .whenComplete(
-                (got, failure) -> {
-                  if (got == null) {
-                    routeAway(get, map, half, caller);
-                  } else {
-                    finish(Outcome.newBuilder().setGet(got).build(), caller);
-                  }
-                });
+            .whenComplete((got, failure) -> {
+              if (got == null) {
+                routeAway(get, map, half, caller);
+              } else {
+                finish(Outcome.newBuilder().setGet(got).build(), caller);
+              }
+            });
   }
 
   private void routeAway(Operation operation, ShardMap map, long remainingNanos, Caller caller) {

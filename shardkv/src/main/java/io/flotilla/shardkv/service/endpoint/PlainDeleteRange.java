@@ -56,22 +56,20 @@ final class PlainDeleteRange {
     var unused =
         delete
             .start(request)
-            .whenComplete(
-                (count, failure) -> {
-                  loop.execute(
-                      () -> {
-                        running--;
-                        deadline.cancel();
-                      });
-                  if (count == null) {
-                    reply.fail(
-                        ClientFailures.ofWrite(
-                            deleted.isCancelled()
-                                ? delete.partly("the request has timed out")
-                                : failure));
-                  } else {
-                    reply.answer(DeleteRangeResponse.newBuilder().setDeleted(count).build());
-                  }
-                });
+            .whenComplete((count, failure) -> {
+              loop.execute(() -> {
+                running--;
+                deadline.cancel();
+              });
+              if (count == null) {
+                reply.fail(
+                    ClientFailures.ofWrite(
+                        deleted.isCancelled()
+                            ? delete.partly("the request has timed out")
+                            : failure));
+              } else {
+                reply.answer(DeleteRangeResponse.newBuilder().setDeleted(count).build());
+              }
+            });
   }
 }

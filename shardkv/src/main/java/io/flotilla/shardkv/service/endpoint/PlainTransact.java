@@ -77,19 +77,17 @@ final class PlainTransact {
                 new Transaction(RequestChecks.added(request)), read::raiseTo, Code.BUSY);
     reply.bytes().onCancelled(() -> outcome.cancel(false));
     var unused =
-        outcome.whenComplete(
-            (result, failure) -> {
-              loop.execute(
-                  () -> {
-                    running--;
-                    read.release();
-                  });
-              if (result == null) {
-                reply.fail(ClientFailures.ofWrite(failure));
-              } else {
-                reply.answer(result.response());
-              }
-            });
+        outcome.whenComplete((result, failure) -> {
+          loop.execute(() -> {
+            running--;
+            read.release();
+          });
+          if (result == null) {
+            reply.fail(ClientFailures.ofWrite(failure));
+          } else {
+            reply.answer(result.response());
+          }
+        });
   }
 
   /** What the present try of a transaction has read. */

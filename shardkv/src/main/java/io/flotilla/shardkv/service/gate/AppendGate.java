@@ -110,16 +110,15 @@ public final class AppendGate {
   private static void whenConfirmed(OpenGroup group, PendingOperation operation, Runnable then) {
     group
         .raft()
-        .readIndex(
-            read -> {
-              if (read instanceof ReadResult.NotLeader refused) {
-                operation.complete(Refusals.notLeader(refused.leader()));
-              } else if (read instanceof ReadResult.Busy) {
-                operation.complete(Refusals.busy());
-              } else {
-                then.run();
-              }
-            });
+        .readIndex(read -> {
+          if (read instanceof ReadResult.NotLeader refused) {
+            operation.complete(Refusals.notLeader(refused.leader()));
+          } else if (read instanceof ReadResult.Busy) {
+            operation.complete(Refusals.busy());
+          } else {
+            then.run();
+          }
+        });
   }
 
   /** The decide that goes into the log for a call that has passed. */
@@ -146,11 +145,10 @@ public final class AppendGate {
     for (int i = 0; i < decide.participants().size() && !locks.isEmpty(); i++) {
       locks
           .get(new Lock.Id(decide.participants().get(i).shard(), decide.transaction()))
-          .ifPresent(
-              lock -> {
-                group.machine().reads().addExtended(lock.writes(Branch.THEN), values);
-                group.machine().reads().addExtended(lock.writes(Branch.OTHERWISE), values);
-              });
+          .ifPresent(lock -> {
+            group.machine().reads().addExtended(lock.writes(Branch.THEN), values);
+            group.machine().reads().addExtended(lock.writes(Branch.OTHERWISE), values);
+          });
     }
     return values.bytes() > INLINE_BYTES_MAX || !group.isCurrent();
   }

@@ -289,14 +289,13 @@ public final class LockQueues {
   public void changed(OpenGroup group, int shard) {
     GroupShard place = place(group, shard);
     if (queued.containsKey(place) && changed.add(place)) {
-      loop.execute(
-          () -> {
-            changed.remove(place);
-            // The previous leader may have proposed a lock whose repeat waits here.
-            List.copyOf(group.machine().transactions().index().inShard(shard))
-                .forEach(lock -> releaseRepeats(place, lock.id()));
-            release(place);
-          });
+      loop.execute(() -> {
+        changed.remove(place);
+        // The previous leader may have proposed a lock whose repeat waits here.
+        List.copyOf(group.machine().transactions().index().inShard(shard))
+            .forEach(lock -> releaseRepeats(place, lock.id()));
+        release(place);
+      });
     }
   }
 
@@ -348,13 +347,12 @@ public final class LockQueues {
     lines.add(waiter);
     entry
         .get()
-        .onLeave(
-            () -> {
-              lines.remove(waiter);
-              if (lines.isEmpty()) {
-                queued.remove(place);
-              }
-            });
+        .onLeave(() -> {
+          lines.remove(waiter);
+          if (lines.isEmpty()) {
+            queued.remove(place);
+          }
+        });
   }
 
   private void release(GroupShard place) {

@@ -74,15 +74,14 @@ public final class Answers {
 
   public static Outcome got(Optional<Row> row) {
     GetResponse.Builder response = GetResponse.newBuilder();
-    row.ifPresent(
-        found ->
-            response
-                .setFound(true)
-                .setValue(found.value())
-                .setVersion(found.counter())
-                .setCollection(found.lifetime().isCollection())
-                .setExpiresAtMs(found.lifetime().expiresAt())
-                .setLease(found.lifetime().lease()));
+    row.ifPresent(found ->
+        response
+            .setFound(true)
+            .setValue(found.value())
+            .setVersion(found.counter())
+            .setCollection(found.lifetime().isCollection())
+            .setExpiresAtMs(found.lifetime().expiresAt())
+            .setLease(found.lifetime().lease()));
     return Outcome.newBuilder().setGet(response).build();
   }
 

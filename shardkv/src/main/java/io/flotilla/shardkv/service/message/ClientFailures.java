@@ -53,16 +53,15 @@ public final class ClientFailures {
   public static <R extends MessageLite> void answerRead(
       CompletableFuture<R> read, Reply<R> reply, Runnable over) {
     CompletableFuture<Void> answered =
-        read.handle(
-            (response, failure) -> {
-              if (response == null) {
-                reply.fail(ofRead(failure));
-              } else {
-                reply.answerIfRoom(response);
-              }
-              over.run();
-              return null;
-            });
+        read.handle((response, failure) -> {
+          if (response == null) {
+            reply.fail(ofRead(failure));
+          } else {
+            reply.answerIfRoom(response);
+          }
+          over.run();
+          return null;
+        });
     Check.that(!answered.isCompletedExceptionally(), "a response that cannot be sent");
   }
 }

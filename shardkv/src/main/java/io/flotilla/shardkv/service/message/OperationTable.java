@@ -251,12 +251,11 @@ public final class OperationTable {
 
   private static Optional<String> swapProblem(CompareAndSetRequest swap) {
     return valueProblem(swap.getValue())
-        .or(
-            () ->
-                swap.hasPresent() || swap.getAbsent()
-                    ? valueProblem(swap.getPresent())
-                    : Optional.of(
-                        "CompareAndSet needs 'present' with the expected value, or 'absent: true'"));
+        .or(() ->
+            swap.hasPresent() || swap.getAbsent()
+                ? valueProblem(swap.getPresent())
+                : Optional.of(
+                    "CompareAndSet needs 'present' with the expected value, or 'absent: true'"));
   }
 
   private static Change swap(CompareAndSetRequest swap) {

@@ -73,16 +73,15 @@ public final class TransactionIntake {
   static Optional<String> problemOf(Operation operation) {
     TransactRequest part = request(operation);
     return TransactionLimits.problemOfPart(part)
-        .or(
-            () ->
-                switch (operation.getRequestCase()) {
-                  case PREPARE -> prepareProblem(operation);
-                  case DECIDE -> decideProblem(operation);
-                  default ->
-                      part.getThenCount() + part.getOtherwiseCount() == 0
-                          ? Optional.empty()
-                          : Optional.of("a look cannot write");
-                });
+        .or(() ->
+            switch (operation.getRequestCase()) {
+              case PREPARE -> prepareProblem(operation);
+              case DECIDE -> decideProblem(operation);
+              default ->
+                  part.getThenCount() + part.getOtherwiseCount() == 0
+                      ? Optional.empty()
+                      : Optional.of("a look cannot write");
+            });
   }
 
   private static Optional<String> prepareProblem(Operation operation) {

@@ -126,11 +126,10 @@ public final class WaitQueue {
   /** Reviews a place in a later task, because its replica may be in the middle of a change. */
   public void changed(int place) {
     if (holds(place) && changed.add(place)) {
-      loop.execute(
-          () -> {
-            changed.remove(place);
-            review(place);
-          });
+      loop.execute(() -> {
+        changed.remove(place);
+        review(place);
+      });
     }
   }
 

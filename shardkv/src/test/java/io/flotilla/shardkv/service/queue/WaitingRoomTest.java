@@ -240,10 +240,8 @@ final class WaitingRoomTest {
         log.machine()
             .transactions()
             .locks()
-            .forEach(
-                lock ->
-                    steps.add(
-                        new Step.Resolve(lock.id(), new Verdict(Branch.THEN, lock.ticket()))));
+            .forEach(lock ->
+                steps.add(new Step.Resolve(lock.id(), new Verdict(Branch.THEN, lock.ticket()))));
         operations.locks().settle(group, new KvCommand.Settle(steps), result -> {});
       }
     }

@@ -269,11 +269,10 @@ final class CompactionScheduler {
     public void written(Checkpoint checkpoint, List<Layer> layers) {
       seams
           .loop()
-          .execute(
-              () -> {
-                adopt(checkpoint);
-                adopted(layers);
-              });
+          .execute(() -> {
+            adopt(checkpoint);
+            adopted(layers);
+          });
     }
 
     /** The store now has {@code layers} in place of the inputs. */
@@ -285,12 +284,11 @@ final class CompactionScheduler {
     public void committed(Checkpoint checkpoint, Runnable next) {
       seams
           .loop()
-          .execute(
-              () -> {
-                adopt(checkpoint);
-                // The next table may need the space of the one that was just replaced.
-                files.afterReads(next);
-              });
+          .execute(() -> {
+            adopt(checkpoint);
+            // The next table may need the space of the one that was just replaced.
+            files.afterReads(next);
+          });
     }
 
     @Override

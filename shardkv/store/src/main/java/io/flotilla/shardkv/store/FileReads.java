@@ -40,11 +40,10 @@ final class FileReads {
     rows += count;
     seams
         .readLoop()
-        .executeUnordered(
-            () -> {
-              Runnable answer = answer(look, onFound, onLost);
-              seams.loop().execute(() -> answered(count, answer, onLost));
-            });
+        .executeUnordered(() -> {
+          Runnable answer = answer(look, onFound, onLost);
+          seams.loop().execute(() -> answered(count, answer, onLost));
+        });
   }
 
   /** Makes pending reads end as lost. */

@@ -141,9 +141,8 @@ final class OnDiskRows {
       return newest
           .head(row)
           .filter(head -> !head.lifetime().hasHeader())
-          .map(
-              head ->
-                  new HeadHint(index, row.namespace().epoch(), head.counter(), head.valueBytes()));
+          .map(head ->
+              new HeadHint(index, row.namespace().epoch(), head.counter(), head.valueBytes()));
     } catch (StoreDamage damage) {
       // The put finds it too when it is applied, and reports it.
       return Optional.empty();
@@ -285,9 +284,8 @@ final class OnDiskRows {
     reads.read(
         1,
         () -> {
-          reader.read(
-              (namespace, kind, from) ->
-                  new WalkCursor(view.walk(gaps, new RowKey(namespace, kind, from))));
+          reader.read((namespace, kind, from) ->
+              new WalkCursor(view.walk(gaps, new RowKey(namespace, kind, from))));
           return view;
         },
         walked -> then.run(),
@@ -350,11 +348,10 @@ final class OnDiskRows {
   private Runnable pin(Checkpoint checkpoint) {
     seams
         .fileLoop()
-        .execute(
-            () -> {
-              directory.retain(checkpoint);
-              seams.mapped().pin(directory.path());
-            });
+        .execute(() -> {
+          directory.retain(checkpoint);
+          seams.mapped().pin(directory.path());
+        });
     Runnable unpin =
         () -> {
           directory.release(checkpoint);
@@ -379,11 +376,10 @@ final class OnDiskRows {
     reads.close();
     seams
         .fileLoop()
-        .execute(
-            () -> {
-              scrubber.close();
-              directory.close();
-            });
+        .execute(() -> {
+          scrubber.close();
+          directory.close();
+        });
   }
 
   /** Switches to a checkpoint that was committed and retained. */

@@ -145,16 +145,15 @@ public final class SortedFileStore implements KvStore {
   public void regained() {
     seams
         .fileLoop()
-        .execute(
-            () -> {
-              try {
-                mark.delete();
-                files.regained();
-              } catch (DiskException failure) {
-                // After the next start, the mark is deleted again once the replica has caught up.
-                seams.meter().count("flotilla_store_marks_not_deleted_total", 1);
-              }
-            });
+        .execute(() -> {
+          try {
+            mark.delete();
+            files.regained();
+          } catch (DiskException failure) {
+            // After the next start, the mark is deleted again once the replica has caught up.
+            seams.meter().count("flotilla_store_marks_not_deleted_total", 1);
+          }
+        });
   }
 
   @Override

@@ -165,16 +165,15 @@ final class StoreMaintenance {
    * large values. So it does the urgent work, and whatever a merge cannot do.
    */
   void freeSpace(Thrift thrift, LiveRows live, CheckpointDone done) {
-    whenIdle(
-        () -> {
-          if (thrift != Thrift.URGENT
-              && wastesSpace(thrift, live)
-              && files.compactions().mayMergeAll()) {
-            mergeAndSweep(thrift, live, done);
-          } else {
-            sweep(thrift, live, done);
-          }
-        });
+    whenIdle(() -> {
+      if (thrift != Thrift.URGENT
+          && wastesSpace(thrift, live)
+          && files.compactions().mayMergeAll()) {
+        mergeAndSweep(thrift, live, done);
+      } else {
+        sweep(thrift, live, done);
+      }
+    });
   }
 
   private void mergeAndSweep(Thrift thrift, LiveRows live, CheckpointDone done) {
@@ -187,15 +186,14 @@ final class StoreMaintenance {
         };
     files
         .compactions()
-        .mergeAll(
-            failure -> {
-              if (failure.isEmpty() || failure.get() instanceof DiskException.Full) {
-                whenIdle(sweepRest);
-              } else {
-                done.failed(failure.get());
-              }
-              merged(failure);
-            });
+        .mergeAll(failure -> {
+          if (failure.isEmpty() || failure.get() instanceof DiskException.Full) {
+            whenIdle(sweepRest);
+          } else {
+            done.failed(failure.get());
+          }
+          merged(failure);
+        });
   }
 
   private void sweep(Thrift thrift, LiveRows live, CheckpointDone done) {

@@ -124,14 +124,13 @@ public final class MemoryStore extends StoreWithoutFiles {
   @Override
   public boolean page(Collection<Namespace> namespaces, PageQuery query, PageReader reader) {
     TreeMap<ByteString, Row> merged = new TreeMap<>(query.direction()::compare);
-    rows.forEach(
-        (key, row) -> {
-          if (key.kind() == RowKind.DATA
-              && namespaces.contains(key.namespace())
-              && query.range().contains(key.key())) {
-            merged.put(key.key(), row);
-          }
-        });
+    rows.forEach((key, row) -> {
+      if (key.kind() == RowKind.DATA
+          && namespaces.contains(key.namespace())
+          && query.range().contains(key.key())) {
+        merged.put(key.key(), row);
+      }
+    });
     PageBuilder page = new PageBuilder(query);
     boolean isFull = false;
     for (Map.Entry<ByteString, Row> entry : merged.entrySet()) {
@@ -174,22 +173,20 @@ public final class MemoryStore extends StoreWithoutFiles {
     checkpointing = true;
     ByteString image = MemoryCheckpoints.encode(header, meta, new TreeMap<>(rows));
     long begunAfter = restores;
-    fileLoop.execute(
-        () -> {
-          boolean kept = checkpoints.replace(image, begunAfter);
-          loop.execute(
-              () -> {
-                checkpointing = false;
-                if (closed) {
-                  return;
-                }
-                if (kept) {
-                  done.durable();
-                } else {
-                  done.failed(new DiskException.Full("a restored checkpoint took its place"));
-                }
-              });
-        });
+    fileLoop.execute(() -> {
+      boolean kept = checkpoints.replace(image, begunAfter);
+      loop.execute(() -> {
+        checkpointing = false;
+        if (closed) {
+          return;
+        }
+        if (kept) {
+          done.durable();
+        } else {
+          done.failed(new DiskException.Full("a restored checkpoint took its place"));
+        }
+      });
+    });
   }
 
   @Override

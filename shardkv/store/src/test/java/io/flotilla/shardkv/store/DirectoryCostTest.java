@@ -75,11 +75,10 @@ final class DirectoryCostTest {
 
     scene.spareBytes = Long.MAX_VALUE;
     LongSummaryStatistics held = new LongSummaryStatistics();
-    scene.await(
-        () -> {
-          held.accept(scene.store.stats().overlayBytes());
-          return scene.built() == 1;
-        });
+    scene.await(() -> {
+      held.accept(scene.store.stats().overlayBytes());
+      return scene.built() == 1;
+    });
     scene.compare(scene.shards, 0, Direction.FORWARD);
     long moreFilters = scene.seams.cache().filterBytes() - filterBytes;
     System.out.println(keys + " keys: at most " + held.getMax() + " bytes in memory");

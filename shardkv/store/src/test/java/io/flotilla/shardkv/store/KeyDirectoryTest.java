@@ -90,11 +90,10 @@ final class KeyDirectoryTest {
     assertThat(scene.missing()).isOne();
 
     scene.seams.space().spareBytesFrom(() -> 5_000_000);
-    scene.await(
-        () -> {
-          assertThat(scene.store.stats().overlayBytes()).isLessThan(SMALL.memoryBytes());
-          return scene.built() == 1;
-        });
+    scene.await(() -> {
+      assertThat(scene.store.stats().overlayBytes()).isLessThan(SMALL.memoryBytes());
+      return scene.built() == 1;
+    });
     assertThat(scene.areListed()).isTrue();
     assertThat(scene.missing()).isZero();
   }
@@ -255,11 +254,10 @@ final class KeyDirectoryTest {
     scene.seams.space().spareBytesFrom(() -> 0);
     scene.seams.space().promise(30_000_000);
 
-    scene.await(
-        () -> {
-          scene.world.disk().capacity(scene.world.disk().used() + 40_800_000);
-          return scene.world.simulation.meter().counted("flotilla_store_merge_failures_total") > 0;
-        });
+    scene.await(() -> {
+      scene.world.disk().capacity(scene.world.disk().used() + 40_800_000);
+      return scene.world.simulation.meter().counted("flotilla_store_merge_failures_total") > 0;
+    });
     scene.world.simulation.runFor(5 * SECOND);
 
     assertThat(scene.filedEntries()).isGreaterThan(20_000);
@@ -272,11 +270,10 @@ final class KeyDirectoryTest {
     IntStream.range(0, 20_000).forEach(scene::put);
     scene.checkpoint();
     scene.seams.space().spareBytesFrom(() -> 0);
-    scene.await(
-        () -> {
-          scene.world.disk().capacity(scene.world.disk().used() + 800_000);
-          return scene.store.checkpointsBegun() == 1;
-        });
+    scene.await(() -> {
+      scene.world.disk().capacity(scene.world.disk().used() + 800_000);
+      return scene.store.checkpointsBegun() == 1;
+    });
     scene.world.simulation.runFor(5 * SECOND);
     assertThat(scene.filedEntries()).isZero();
     scene.compare(scene.shards, 500, FORWARD);

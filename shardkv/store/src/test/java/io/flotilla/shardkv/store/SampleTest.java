@@ -119,9 +119,8 @@ final class SampleTest {
 
     @Override
     public void found(List<KeyHead> rows, double weight) {
-      rows.forEach(
-          row ->
-              bytes.merge(row.key().toStringUtf8(), weight * row.head().valueBytes(), Double::sum));
+      rows.forEach(row ->
+          bytes.merge(row.key().toStringUtf8(), weight * row.head().valueBytes(), Double::sum));
       meanwhile.run();
     }
 

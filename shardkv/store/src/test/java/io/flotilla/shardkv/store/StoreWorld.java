@@ -85,12 +85,11 @@ public final class StoreWorld {
 
   /** A new process on a dead node. */
   public void restart() {
-    node.restart(
-        () -> {
-          loop = node.loop("group");
-          fileLoop = node.loop("files");
-          readLoop = node.loop("reads");
-        });
+    node.restart(() -> {
+      loop = node.loop("group");
+      fileLoop = node.loop("files");
+      readLoop = node.loop("reads");
+    });
   }
 
   /** Bytes that do not compress. */

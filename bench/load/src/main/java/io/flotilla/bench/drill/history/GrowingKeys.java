@@ -27,12 +27,11 @@ final class GrowingKeys {
   /** All replacement keys so far. */
   List<String> followers() {
     List<String> followers = new ArrayList<>();
-    appends.forEach(
-        (first, count) -> {
-          for (int place = 1; place <= count / APPENDS_MAX; place++) {
-            followers.add(name(first, place));
-          }
-        });
+    appends.forEach((first, count) -> {
+      for (int place = 1; place <= count / APPENDS_MAX; place++) {
+        followers.add(name(first, place));
+      }
+    });
     return followers;
   }
 

@@ -46,11 +46,10 @@ public record Judgement(Kind kind, String text, Optional<ViolationTime> violatio
         verdict.textOnTimeline(),
         verdict
             .violation()
-            .map(
-                found ->
-                    new ViolationTime(
-                        found.key(),
-                        timeline.seconds(found.seenNanos()),
-                        timeline.step(found.seenNanos()))));
+            .map(found ->
+                new ViolationTime(
+                    found.key(),
+                    timeline.seconds(found.seenNanos()),
+                    timeline.step(found.seenNanos()))));
   }
 }

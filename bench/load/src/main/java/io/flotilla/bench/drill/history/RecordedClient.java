@@ -243,20 +243,18 @@ final class RecordedClient {
     failed = Optional.empty();
     book.begun(request);
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              long now = book.nanoTime();
-              book.onLoop(
-                  () -> {
-                    OpStatus status = failure == null ? OpStatus.OK : fail(request, failure);
-                    if (status == OpStatus.OK) {
-                      answered.accept(result, now);
-                    } else {
-                      unanswered.accept(status, now);
-                    }
-                    book.ended(this, request, status, now);
-                  });
-            });
+        call.whenComplete((result, failure) -> {
+          long now = book.nanoTime();
+          book.onLoop(() -> {
+            OpStatus status = failure == null ? OpStatus.OK : fail(request, failure);
+            if (status == OpStatus.OK) {
+              answered.accept(result, now);
+            } else {
+              unanswered.accept(status, now);
+            }
+            book.ended(this, request, status, now);
+          });
+        });
   }
 
   private OpStatus fail(Request request, Throwable failure) {

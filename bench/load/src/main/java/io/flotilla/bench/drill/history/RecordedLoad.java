@@ -155,56 +155,51 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** Lets {@code clients} run until {@link #finish}. */
   public void start(int clients) {
-    onLoop(
-        () -> {
-          meter = new StepMeter(loop.nanoTime());
-          extras
-              .rate()
-              .ifPresent(rate -> openLoop = Optional.of(new OpenLoop<>(loop, rate, this::begin)));
-          for (int i = 0; i < clients; i++) {
-            running++;
-            release(user(i < CAS_USERS_MAX, i % 2 == 0), 0);
-          }
-          return 0;
-        });
+    onLoop(() -> {
+      meter = new StepMeter(loop.nanoTime());
+      extras
+          .rate()
+          .ifPresent(rate -> openLoop = Optional.of(new OpenLoop<>(loop, rate, this::begin)));
+      for (int i = 0; i < clients; i++) {
+        running++;
+        release(user(i < CAS_USERS_MAX, i % 2 == 0), 0);
+      }
+      return 0;
+    });
   }
 
   /** How far a fixed rate is behind now, or was when the load stopped. */
   public Backlog backlog() {
     // Every response that has arrived before this time reaches the loop before the question.
     long asked = loop.nanoTime();
-    return onLoop(
-        () -> {
-          long now = isStopping ? stoppedNanos : asked;
-          return openLoop.map(paced -> paced.backlog(now)).orElse(Backlog.none(now));
-        });
+    return onLoop(() -> {
+      long now = isStopping ? stoppedNanos : asked;
+      return openLoop.map(paced -> paced.backlog(now)).orElse(Backlog.none(now));
+    });
   }
 
   /** Returns the cost of the current step and starts the next. */
   public StepCost step() {
-    return onLoop(
-        () -> {
-          long now = loop.nanoTime();
-          StepCost cost = meter.cost(now);
-          meter = new StepMeter(now);
-          return cost;
-        });
+    return onLoop(() -> {
+      long now = loop.nanoTime();
+      StepCost cost = meter.cost(now);
+      meter = new StepMeter(now);
+      return cost;
+    });
   }
 
   /** Records the start of a fault or change in the history. */
   public Fault fault(String what) {
-    return onLoop(
-        () -> {
-          FaultLine fault = new FaultLine(what, loop.nanoTime(), OptionalLong.empty());
-          history.begin(fault);
-          return outcome ->
-              onLoop(
-                  () -> {
-                    history.end(fault, loop.nanoTime());
-                    outcomes.put(fault.call(), outcome);
-                    return 0;
-                  });
-        });
+    return onLoop(() -> {
+      FaultLine fault = new FaultLine(what, loop.nanoTime(), OptionalLong.empty());
+      history.begin(fault);
+      return outcome ->
+          onLoop(() -> {
+            history.end(fault, loop.nanoTime());
+            outcomes.put(fault.call(), outcome);
+            return 0;
+          });
+    });
   }
 
   /**
@@ -214,11 +209,10 @@ public final class RecordedLoad implements AutoCloseable {
    */
   public Path history() throws IOException {
     Optional<IOException> refusal =
-        onLoop(
-            () -> {
-              history.flush();
-              return history.refusal();
-            });
+        onLoop(() -> {
+          history.flush();
+          return history.refusal();
+        });
     if (refusal.isPresent()) {
       throw new IOException("the history could not be written", refusal.get());
     }
@@ -237,15 +231,14 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** Stops clients from starting operations, and returns when that was first asked. */
   public long stop() {
-    return onLoop(
-        () -> {
-          if (!isStopping) {
-            isStopping = true;
-            stoppedNanos = loop.nanoTime();
-            openLoop.ifPresent(paced -> paced.dismiss().forEach(idle -> retire()));
-          }
-          return stoppedNanos;
-        });
+    return onLoop(() -> {
+      if (!isStopping) {
+        isStopping = true;
+        stoppedNanos = loop.nanoTime();
+        openLoop.ifPresent(paced -> paced.dismiss().forEach(idle -> retire()));
+      }
+      return stoppedNanos;
+    });
   }
 
   /** Ends the load, reads every key again, and returns the cost of this step. */
@@ -272,17 +265,16 @@ public final class RecordedLoad implements AutoCloseable {
    * those missing from {@code rows}.
    */
   public void exported(SortedMap<String, String> rows, long begunNanos) {
-    onLoop(
-        () -> {
-          long now = loop.nanoTime();
-          for (String key : allKeys()) {
-            Operation read = Operation.get(book.newName(), key, begunNanos);
-            Optional<ByteString> value =
-                Optional.ofNullable(rows.get(key)).map(ByteString::copyFromUtf8);
-            history.write(read.read(value.map(values::recorded), now));
-          }
-          return 0;
-        });
+    onLoop(() -> {
+      long now = loop.nanoTime();
+      for (String key : allKeys()) {
+        Operation read = Operation.get(book.newName(), key, begunNanos);
+        Optional<ByteString> value =
+            Optional.ofNullable(rows.get(key)).map(ByteString::copyFromUtf8);
+        history.write(read.read(value.map(values::recorded), now));
+      }
+      return 0;
+    });
   }
 
   /** The keys that a script's own clients may put and read too. Any thread. */
@@ -297,13 +289,12 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** Adds an operation of such a client, which has ended, to the history. Any thread. */
   public void record(Operation operation) {
-    loop.execute(
-        () -> {
-          history.write(operation);
-          Request request = Request.of(operation, operation.call());
-          extras.watcher().begun(request);
-          extras.watcher().ended(request, operation.status(), operation.returned().orElseThrow());
-        });
+    loop.execute(() -> {
+      history.write(operation);
+      Request request = Request.of(operation, operation.call());
+      extras.watcher().begun(request);
+      extras.watcher().ended(request, operation.status(), operation.returned().orElseThrow());
+    });
   }
 
   /** Judges everything that was seen. Call after {@link #finish}. */

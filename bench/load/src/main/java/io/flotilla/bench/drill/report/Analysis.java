@@ -209,12 +209,11 @@ public record Analysis(
         .filter(pause -> pause.kind().hasKey())
         .forEach(pause -> longest.merge(pause.shard(), pause.millis(), Math::max));
     return longest.entrySet().stream()
-        .map(
-            each ->
-                new ShardWait(
-                    each.getKey(),
-                    longestWaits.getOrDefault(each.getKey(), 0L) / Cost.NANOS_A_MILLI,
-                    each.getValue()))
+        .map(each ->
+            new ShardWait(
+                each.getKey(),
+                longestWaits.getOrDefault(each.getKey(), 0L) / Cost.NANOS_A_MILLI,
+                each.getValue()))
         .sorted(Comparator.comparingDouble(ShardWait::pauseMillis).reversed())
         .toList();
   }

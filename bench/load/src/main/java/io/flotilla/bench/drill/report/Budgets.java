@@ -30,14 +30,13 @@ public final class Budgets {
                 .map(max -> time(PAUSE, "the pause (" + where + ")", pauseMillis, max)),
             budget
                 .maxFailed()
-                .map(
-                    max ->
-                        limit(
-                            FAILED,
-                            failed > max,
-                            Plural.of(failed, "request", "requests")
-                                + " failed, and the limit is "
-                                + max)),
+                .map(max ->
+                    limit(
+                        FAILED,
+                        failed > max,
+                        Plural.of(failed, "request", "requests")
+                            + " failed, and the limit is "
+                            + max)),
             budget.maxP99().map(max -> time(P99, "p99", p99Millis, max)))
         .flatMap(Optional::stream)
         .toList();

@@ -104,11 +104,10 @@ public record DrillReport(
     return Budgets.check(
             budget, seen.pause().millis(), seen.placeOfPause(), all.failed(), all.p99Millis())
         .stream()
-        .map(
-            limit ->
-                excess
-                    .filter(early -> early.name().equals(limit.name()) && !limit.hasFailed())
-                    .orElse(limit))
+        .map(limit ->
+            excess
+                .filter(early -> early.name().equals(limit.name()) && !limit.hasFailed())
+                .orElse(limit))
         .toList();
   }
 

@@ -134,13 +134,12 @@ public final class ReportPage {
             Axis.over(highest, 4));
     trend
         .nodes()
-        .forEach(
-            (node, values) ->
-                figure.curve(
-                    "node " + node,
-                    IntStream.range(0, values.size())
-                        .mapToObj(i -> new Figure.Point(i + 1, values.get(i), ""))
-                        .toList()));
+        .forEach((node, values) ->
+            figure.curve(
+                "node " + node,
+                IntStream.range(0, values.size())
+                    .mapToObj(i -> new Figure.Point(i + 1, values.get(i), ""))
+                    .toList()));
     page.figure(figure);
   }
 
@@ -206,10 +205,9 @@ public final class ReportPage {
   private Figure line(String title, String unit, Axis up, ToDoubleFunction<Analysis.Moment> value) {
     List<Figure.Point> points =
         report.seen().moments().stream()
-            .map(
-                each ->
-                    new Figure.Point(
-                        each.atSeconds() + each.seconds() / 2, value.applyAsDouble(each), ""))
+            .map(each ->
+                new Figure.Point(
+                    each.atSeconds() + each.seconds() / 2, value.applyAsDouble(each), ""))
             .toList();
     return marked(timeline(title, unit, HEIGHT, up).area(points));
   }
@@ -218,15 +216,14 @@ public final class ReportPage {
     report
         .judgement()
         .violationTime()
-        .ifPresent(
-            seen ->
-                figure.alarm(
-                    seen.atSeconds(),
-                    seen.atSeconds() > report.seen().seconds()
-                        ? "violation, seen in the final reads"
-                        : "violation, seen at "
-                            + seconds(seen.atSeconds())
-                            + (seen.step() == 0 ? "" : " (step " + seen.step() + ")")));
+        .ifPresent(seen ->
+            figure.alarm(
+                seen.atSeconds(),
+                seen.atSeconds() > report.seen().seconds()
+                    ? "violation, seen in the final reads"
+                    : "violation, seen at "
+                        + seconds(seen.atSeconds())
+                        + (seen.step() == 0 ? "" : " (step " + seen.step() + ")")));
     return figure;
   }
 
@@ -343,12 +340,11 @@ public final class ReportPage {
         List.of("shard", "pause", "longest wait of an acknowledged request"),
         report.seen().shards().stream()
             .limit(SHARDS_MAX)
-            .map(
-                each ->
-                    List.of(
-                        Integer.toString(each.shard()),
-                        millis(each.pauseMillis()),
-                        millis(each.unavailableMillis())))
+            .map(each ->
+                List.of(
+                    Integer.toString(each.shard()),
+                    millis(each.pauseMillis()),
+                    millis(each.unavailableMillis())))
             .toList());
   }
 

@@ -33,24 +33,23 @@ public record Trend(
       return List.of();
     }
     List<String> leaks = new ArrayList<>();
-    nodes.forEach(
-        (node, values) -> {
-          double second = floor(values, 2);
-          double third = floor(values, 3);
-          double fourth = floor(values, 4);
-          if (third - second > noise && fourth - third > noise) {
-            leaks.add(
-                String.format(
-                    Locale.ROOT,
-                    "node %d uses more and more %s: at least %.0f, %.0f and %.0f %s in the last three quarters of the run",
-                    node,
-                    name.toLowerCase(Locale.ROOT),
-                    second,
-                    third,
-                    fourth,
-                    unit));
-          }
-        });
+    nodes.forEach((node, values) -> {
+      double second = floor(values, 2);
+      double third = floor(values, 3);
+      double fourth = floor(values, 4);
+      if (third - second > noise && fourth - third > noise) {
+        leaks.add(
+            String.format(
+                Locale.ROOT,
+                "node %d uses more and more %s: at least %.0f, %.0f and %.0f %s in the last three quarters of the run",
+                node,
+                name.toLowerCase(Locale.ROOT),
+                second,
+                third,
+                fourth,
+                unit));
+      }
+    });
     return leaks;
   }
 

@@ -43,12 +43,11 @@ public final class RheaCalls implements Closeable {
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
     return store
         .put(key, value)
-        .thenAccept(
-            isStored -> {
-              if (!isStored) {
-                throw new IllegalStateException("RheaKV refused a put");
-              }
-            });
+        .thenAccept(isStored -> {
+          if (!isStored) {
+            throw new IllegalStateException("RheaKV refused a put");
+          }
+        });
   }
 
   /** Reads all rows of a prefix that ends in a digit, and answers their number. */

@@ -82,12 +82,8 @@ public final class HealthRounds {
         .setIncarnation(cluster.nodes().get(0).controllerGroup().incarnation());
     cluster.knownMap().stream()
         .flatMap(map -> map.groups().values().stream())
-        .forEach(
-            group ->
-                topology
-                    .addGroupsBuilder()
-                    .setGid(group.gid())
-                    .setIncarnation(group.incarnation()));
+        .forEach(group ->
+            topology.addGroupsBuilder().setGid(group.gid()).setIncarnation(group.incarnation()));
     return topology.build();
   }
 }

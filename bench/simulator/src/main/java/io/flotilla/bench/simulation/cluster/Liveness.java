@@ -113,12 +113,11 @@ public final class Liveness {
       liveGroups()
           .filter(group -> contains(idOf(group)) && !lacksMostReplicas(group))
           .map(Liveness::idOf)
-          .forEach(
-              id ->
-                  Check.that(
-                      now - majorityNanos.computeIfAbsent(id, any -> now) <= electionNanosMax,
-                      "liveness: group without a leader: %s",
-                      id));
+          .forEach(id ->
+              Check.that(
+                  now - majorityNanos.computeIfAbsent(id, any -> now) <= electionNanosMax,
+                  "liveness: group without a leader: %s",
+                  id));
     }
 
     private Stream<GroupMembers> liveGroups() {
@@ -187,14 +186,12 @@ public final class Liveness {
 
   private Optional<Problem> openTransactions() {
     return truth.controller().orElseThrow().map().groups().values().stream()
-        .flatMap(
-            group ->
-                ReplicaViews.transactions(watch.leader(idOf(group)).orElseThrow().view).stream())
+        .flatMap(group ->
+            ReplicaViews.transactions(watch.leader(idOf(group)).orElseThrow().view).stream())
         .filter(rows -> !rows.isEmpty())
         .findFirst()
-        .map(
-            rows ->
-                new Problem("locks or decisions stay", List.of(rows.locks(), rows.decisions())));
+        .map(rows ->
+            new Problem("locks or decisions stay", List.of(rows.locks(), rows.decisions())));
   }
 
   /** Runs until no node counts a call or a byte as waiting, at most for {@code nanosMax}. */
@@ -316,15 +313,14 @@ public final class Liveness {
     for (GroupMembers group : truth.controller().orElseThrow().map().groups().values()) {
       watch
           .leader(idOf(group))
-          .ifPresent(
-              leader -> {
-                List<ShardState> shards = leader.view.shards();
-                for (int shard = 0; shard < shards.size(); shard++) {
-                  if (shards.get(shard).phase().serves()) {
-                    served.set(shard);
-                  }
-                }
-              });
+          .ifPresent(leader -> {
+            List<ShardState> shards = leader.view.shards();
+            for (int shard = 0; shard < shards.size(); shard++) {
+              if (shards.get(shard).phase().serves()) {
+                served.set(shard);
+              }
+            }
+          });
     }
     List<Integer> missing = new ArrayList<>();
     for (int shard = 0; shard < cluster.config().shards(); shard++) {

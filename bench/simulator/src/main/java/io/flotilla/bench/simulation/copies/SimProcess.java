@@ -70,14 +70,13 @@ public final class SimProcess implements CopySeams {
         };
     var unused =
         spawn(work)
-            .whenComplete(
-                (done, thrown) -> {
-                  if (isRunning()) {
-                    failure = Optional.ofNullable(thrown);
-                    failure.ifPresent(cause -> warn(String.valueOf(cause.getMessage())));
-                    simulation.at(0, "a command exits", exit);
-                  }
-                });
+            .whenComplete((done, thrown) -> {
+              if (isRunning()) {
+                failure = Optional.ofNullable(thrown);
+                failure.ifPresent(cause -> warn(String.valueOf(cause.getMessage())));
+                simulation.at(0, "a command exits", exit);
+              }
+            });
   }
 
   /** Begins the work, and exits after it. The result never comes once the process is killed. */
@@ -204,16 +203,15 @@ public final class SimProcess implements CopySeams {
   private CompletableFuture<Boolean> spawn(Work work) {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     SimThread thread =
-        new SimThread(
-            () -> {
-              try {
-                requireRunning();
-                work.run();
-                end.complete(true);
-              } catch (IOException | RuntimeException | Error thrown) {
-                end.completeExceptionally(thrown);
-              }
-            });
+        new SimThread(() -> {
+          try {
+            requireRunning();
+            work.run();
+            end.complete(true);
+          } catch (IOException | RuntimeException | Error thrown) {
+            end.completeExceptionally(thrown);
+          }
+        });
     threads.add(thread);
     loop.execute(() -> resume(thread));
     return end;

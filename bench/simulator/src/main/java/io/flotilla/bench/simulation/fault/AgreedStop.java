@@ -190,11 +190,10 @@ public final class AgreedStop {
   /** Writes to each group, and lets a step pass. */
   private void write() {
     long sentNanos = simulation.now();
-    keys.forEach(
-        (gid, key) -> {
-          var unused =
-              client.put(key, VALUE).thenRun(() -> servedNanos.merge(gid, sentNanos, Math::max));
-        });
+    keys.forEach((gid, key) -> {
+      var unused =
+          client.put(key, VALUE).thenRun(() -> servedNanos.merge(gid, sentNanos, Math::max));
+    });
     simulation.runFor(STEP_NANOS);
   }
 }

@@ -76,10 +76,8 @@ final class BitFlips {
     Optional<RaftHost> host = victim.flatMap(ClusterNode::host);
     boolean isWhole =
         host.isPresent() && host.get().unopened().isEmpty() && host.get().suspects().isEmpty();
-    victim.ifPresent(
-        node ->
-            tables.removeIf(
-                flip -> node.process().disk().peek(flip.file, flip.offset) != flip.value));
+    victim.ifPresent(node ->
+        tables.removeIf(flip -> node.process().disk().peek(flip.file, flip.offset) != flip.value));
     looks = isWhole && tables.isEmpty() ? looks + 1 : 0;
     if (looks >= POLLS_UNTIL_HEALED) {
       victim = Optional.empty();
@@ -126,10 +124,8 @@ final class BitFlips {
 
   private static List<Place> checkpoints(SimDisk disk) {
     return disk.files().stream()
-        .filter(
-            file ->
-                file.matches(
-                    "groups/.*/(MANIFEST|ORIGIN|parity-.*|sorted-.*|values-.*|checkpoint)"))
+        .filter(file ->
+            file.matches("groups/.*/(MANIFEST|ORIGIN|parity-.*|sorted-.*|values-.*|checkpoint)"))
         .filter(file -> disk.length(file) > 0)
         .map(file -> new Place(file, 0, disk.length(file)))
         .toList();

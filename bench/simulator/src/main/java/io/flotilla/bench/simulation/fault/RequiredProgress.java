@@ -184,11 +184,10 @@ public final class RequiredProgress {
     var unused =
         watch
             .next()
-            .thenAccept(
-                more -> {
-                  changes.addAll(more);
-                  read(watch);
-                });
+            .thenAccept(more -> {
+              changes.addAll(more);
+              read(watch);
+            });
   }
 
   private boolean hasSeen(Optional<ByteString> value) {

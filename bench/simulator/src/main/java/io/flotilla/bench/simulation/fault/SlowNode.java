@@ -139,13 +139,12 @@ public final class SlowNode {
 
   private List<String> named() {
     return cluster.nodes().stream()
-        .flatMap(
-            each ->
-                each
-                    .host()
-                    .flatMap(RaftHost::slowness)
-                    .map(found -> found.part().of(each.id()))
-                    .stream())
+        .flatMap(each ->
+            each
+                .host()
+                .flatMap(RaftHost::slowness)
+                .map(found -> found.part().of(each.id()))
+                .stream())
         .toList();
   }
 }

@@ -164,17 +164,11 @@ public final class StarvedMajority {
     }
     simulation.runUntil(
         () -> calls.values().stream().allMatch(CompletableFuture::isDone), boundNanos);
-    calls.forEach(
-        (gid, call) ->
-            Check.that(
-                call.getNow(false),
-                "starved majority: %s",
-                "group "
-                    + gid
-                    + " did not serve within "
-                    + boundNanos / MILLI
-                    + " ms; "
-                    + delays()));
+    calls.forEach((gid, call) ->
+        Check.that(
+            call.getNow(false),
+            "starved majority: %s",
+            "group " + gid + " did not serve within " + boundNanos / MILLI + " ms; " + delays()));
   }
 
   /**
@@ -185,11 +179,10 @@ public final class StarvedMajority {
   private static CompletableFuture<Void> put(FlotillaClient client, ByteString key) {
     return client
         .put(key, key)
-        .exceptionallyCompose(
-            failure ->
-                Reasons.of(failure).contains("session has expired")
-                    ? client.put(key, key)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Reasons.of(failure).contains("session has expired")
+                ? client.put(key, key)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static long commitNanos(long syncNanos, long stallNanos) {

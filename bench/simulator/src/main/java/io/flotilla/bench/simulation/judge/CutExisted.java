@@ -113,12 +113,10 @@ public final class CutExisted implements Truth.Listener {
   private boolean isUnresolved(Decision decision) {
     return decision.branch() != Branch.NONE
         && decision.participants().stream()
-            .anyMatch(
-                participant ->
-                    shards[participant.shard()].locks().stream()
-                        .anyMatch(
-                            lock ->
-                                lock.id().transaction().equals(decision.id())
-                                    && lock.ticket() == participant.ticket()));
+            .anyMatch(participant ->
+                shards[participant.shard()].locks().stream()
+                    .anyMatch(lock ->
+                        lock.id().transaction().equals(decision.id())
+                            && lock.ticket() == participant.ticket()));
   }
 }

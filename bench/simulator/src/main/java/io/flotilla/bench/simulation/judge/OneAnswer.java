@@ -37,12 +37,11 @@ final class OneAnswer implements Judge {
   @Override
   public void opened(ObservedReplica replica) {
     int gid = replica.group.gid();
-    replica.view.listen(
-        (operation, result) -> {
-          if (result instanceof KvResult.Answered answered && operation.id().hasSession()) {
-            answered(gid, operation, answered);
-          }
-        });
+    replica.view.listen((operation, result) -> {
+      if (result instanceof KvResult.Answered answered && operation.id().hasSession()) {
+        answered(gid, operation, answered);
+      }
+    });
   }
 
   private void answered(int gid, KvCommand.Mutate operation, KvResult.Answered answer) {

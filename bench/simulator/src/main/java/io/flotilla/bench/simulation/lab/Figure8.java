@@ -105,10 +105,9 @@ final class Figure8 {
             + " entry 2. It reaches no follower.");
     group.restart(1);
     group.elect(1, () -> group.crash(5));
-    group.loses(
-        (from, to, message) ->
-            TermThree.carriesEntries(message)
-                && (to > 3 || (carriesTermAbove(message, 2) && fits(group.replica(to), message))));
+    group.loses((from, to, message) ->
+        TermThree.carriesEntries(message)
+            && (to > 3 || (carriesTermAbove(message, 2) && fits(group.replica(to), message))));
     group.until(5_000, () -> has(group.replica(3), OF_TERM_2));
     group.runMillis(20);
     story.step(

@@ -71,13 +71,12 @@ final class SplitVote {
 
   private static List<List<String>> histogram(NavigableMap<Long, Integer> terms) {
     List<List<String>> rows = new ArrayList<>();
-    terms.forEach(
-        (needed, count) ->
-            rows.add(
-                List.of(
-                    Long.toString(needed),
-                    Integer.toString(count),
-                    "#".repeat(Math.max(1, count * BAR_MAX / GROUPS)))));
+    terms.forEach((needed, count) ->
+        rows.add(
+            List.of(
+                Long.toString(needed),
+                Integer.toString(count),
+                "#".repeat(Math.max(1, count * BAR_MAX / GROUPS)))));
     return rows;
   }
 }

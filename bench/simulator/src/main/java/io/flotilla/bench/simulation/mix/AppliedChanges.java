@@ -103,14 +103,13 @@ public final class AppliedChanges {
     machine.listeners().onKey(ledger.listener(() -> machine.applied().index()));
     machine
         .listeners()
-        .onKey(
-            (shard, key, version, before, after, isExpired) ->
-                copied(
-                    node,
-                    new Place(shard, version),
-                    key.size()
-                        + after.map(row -> row.value().size()).orElse(0)
-                        + previous.applied(machine, key, version)));
+        .onKey((shard, key, version, before, after, isExpired) ->
+            copied(
+                node,
+                new Place(shard, version),
+                key.size()
+                    + after.map(row -> row.value().size()).orElse(0)
+                    + previous.applied(machine, key, version)));
     machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
     openListeners.forEach(listener -> listener.accept(node, machine));
   }

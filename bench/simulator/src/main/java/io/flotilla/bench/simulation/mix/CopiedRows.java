@@ -62,14 +62,13 @@ public record CopiedRows(List<KeyValue> rows, long readMillis) {
           row,
           String.valueOf(original));
     }
-    missing.forEach(
-        (key, row) ->
-            Check.that(
-                mayHaveEnded(row.lifetime()),
-                "%s: it lacks %s, which is %s",
-                rule,
-                key.toStringUtf8(),
-                row));
+    missing.forEach((key, row) ->
+        Check.that(
+            mayHaveEnded(row.lifetime()),
+            "%s: it lacks %s, which is %s",
+            rule,
+            key.toStringUtf8(),
+            row));
   }
 
   private SortedMap<ByteString, Row> byKey() {
@@ -87,23 +86,22 @@ public record CopiedRows(List<KeyValue> rows, long readMillis) {
    */
   private static SortedMap<ByteString, Row> withoutIds(SortedMap<ByteString, Row> rows) {
     SortedMap<ByteString, Row> plain = new TreeMap<>(KeyOrder.UNSIGNED);
-    rows.forEach(
-        (key, row) -> {
-          Optional<PageKey> page = PageKey.parse(key);
-          Row head = page.isPresent() ? rows.get(page.get().head()) : row;
-          if (page.isEmpty()) {
-            plain.put(key, row.withValue(withoutId(row.value(), row.lifetime().isCollection())));
-          } else if (head != null
-              && head.lifetime().isCollection()
-              && CollectionRows.idOf(head.value()) == page.get().id()) {
-            plain.put(
-                new PageKey(page.get().head(), 0, page.get().number()).bytes(),
-                Row.of(
-                    row.value(),
-                    row.counter(),
-                    head.lifetime().ofCollection(row.lifetime().isCollection())));
-          }
-        });
+    rows.forEach((key, row) -> {
+      Optional<PageKey> page = PageKey.parse(key);
+      Row head = page.isPresent() ? rows.get(page.get().head()) : row;
+      if (page.isEmpty()) {
+        plain.put(key, row.withValue(withoutId(row.value(), row.lifetime().isCollection())));
+      } else if (head != null
+          && head.lifetime().isCollection()
+          && CollectionRows.idOf(head.value()) == page.get().id()) {
+        plain.put(
+            new PageKey(page.get().head(), 0, page.get().number()).bytes(),
+            Row.of(
+                row.value(),
+                row.counter(),
+                head.lifetime().ofCollection(row.lifetime().isCollection())));
+      }
+    });
     return plain;
   }
 

@@ -20,12 +20,11 @@ public final class JudgedTallies implements Truth.Listener {
     Sums plus(Change change, int sign) {
       return change
           .row()
-          .map(
-              row ->
-                  new Sums(
-                      rows + sign,
-                      bytes + (long) sign * (change.key().size() + row.value().size()),
-                      lockKeys + (change.isHidden() ? sign : 0)))
+          .map(row ->
+              new Sums(
+                  rows + sign,
+                  bytes + (long) sign * (change.key().size() + row.value().size()),
+                  lockKeys + (change.isHidden() ? sign : 0)))
           .orElse(this);
     }
   }

@@ -82,16 +82,15 @@ final class MixedClient {
   CompletableFuture<?> call(Exchange call, ByteString key, Optional<KeyValueStore> plain) {
     current = Optional.of(call);
     answer = send(plain.orElseGet(library::client), call.request(), key);
-    return answer.handle(
-        (response, failure) -> {
-          current = Optional.empty();
-          if (failure == null) {
-            call.answered(response, ledger.now());
-          } else if (codeOf(failure) != Code.UNKNOWN_OUTCOME) {
-            call.refused(codeOf(failure), ledger.now());
-          }
-          return call;
-        });
+    return answer.handle((response, failure) -> {
+      current = Optional.empty();
+      if (failure == null) {
+        call.answered(response, ledger.now());
+      } else if (codeOf(failure) != Code.UNKNOWN_OUTCOME) {
+        call.refused(codeOf(failure), ledger.now());
+      }
+      return call;
+    });
   }
 
   private static CompletableFuture<? extends Message> send(
@@ -103,11 +102,10 @@ final class MixedClient {
       DeleteRangeRequest range = operation.getDeleteRange();
       return client
           .deleteRange(Range.prefix(range.getPrefix()).from(range.getFrom()).to(range.getTo()))
-          .thenApply(
-              count ->
-                  Outcome.newBuilder()
-                      .setDeleteRange(DeleteRangeResponse.newBuilder().setDeleted(count))
-                      .build());
+          .thenApply(count ->
+              Outcome.newBuilder()
+                  .setDeleteRange(DeleteRangeResponse.newBuilder().setDeleted(count))
+                  .build());
     }
     return request instanceof ScanRequest scan
         ? client.scan(scan)

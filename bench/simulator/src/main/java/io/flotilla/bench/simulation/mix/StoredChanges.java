@@ -101,12 +101,10 @@ final class StoredChanges {
         .beforeCheckpoint(() -> replica.checkpointsBegun.add(machine.applied().index()));
     machine
         .listeners()
-        .onKey(
-            (shard, key, version, previous, after, isExpired) ->
-                replica.applied.put(
-                    List.of((long) shard, version),
-                    new Applied(
-                        machine.applied().index(), histories.get(node.id() - 1).applied())));
+        .onKey((shard, key, version, previous, after, isExpired) ->
+            replica.applied.put(
+                List.of((long) shard, version),
+                new Applied(machine.applied().index(), histories.get(node.id() - 1).applied())));
   }
 
   /**

@@ -136,11 +136,10 @@ public final class TimeDoubts implements Judge {
       node.state()
           .flatMap(nodeState -> nodeState.group(gid))
           .map(OpenGroup::machine)
-          .ifPresent(
-              machine ->
-                  IntStream.range(0, machine.shardBound())
-                      .filter(shard -> machine.shard(shard).phase() != Phase.ABSENT)
-                      .forEach(held::set));
+          .ifPresent(machine ->
+              IntStream.range(0, machine.shardBound())
+                  .filter(shard -> machine.shard(shard).phase() != Phase.ABSENT)
+                  .forEach(held::set));
     }
     allowances.outageEnds(held::get, lastOutageByGid.merge(gid, millis, Math::max));
   }

@@ -120,11 +120,10 @@ public final class Allowances {
 
   private Stream<ByteString> keysOf(Hold hold) {
     return hold.claims.stream()
-        .flatMap(
-            claim ->
-                claim.range().isPresent()
-                    ? everyKey.stream().filter(claim::covers)
-                    : Stream.of(claim.key().bytes()));
+        .flatMap(claim ->
+            claim.range().isPresent()
+                ? everyKey.stream().filter(claim::covers)
+                : Stream.of(claim.key().bytes()));
   }
 
   /** The end of the key's last outage that had ended by {@code millis}; 0 if there was none. */
@@ -170,9 +169,8 @@ public final class Allowances {
   private long shortening(int shard, long fromMillis, long toMillis) {
     boolean hasMoved =
         arrivals.stream()
-            .anyMatch(
-                each ->
-                    each.shard == shard && fromMillis <= each.millis && each.millis <= toMillis);
+            .anyMatch(each ->
+                each.shard == shard && fromMillis <= each.millis && each.millis <= toMillis);
     return ClockDoubts.ROUNDING_MILLIS
         + clocks.jumps(fromMillis, toMillis)
         + (hasMoved ? clocks.error(fromMillis, toMillis) : 0);

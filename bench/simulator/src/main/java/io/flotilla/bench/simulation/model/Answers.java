@@ -87,15 +87,14 @@ final class Answers {
       found.put(row.getKey(), Optional.of(Row.of(row.getValue(), row.getVersion())));
     }
     List<Exchange> gets = new ArrayList<>();
-    found.forEach(
-        (key, row) -> {
-          Operation request =
-              Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(key)).build();
-          String client = "a scan of " + scan.client();
-          Exchange get = new Exchange(scan.number, client, request, scan.begin);
-          get.answered(Outcome.newBuilder().setGet(Execution.get(row)).build(), scan.end);
-          gets.add(get);
-        });
+    found.forEach((key, row) -> {
+      Operation request =
+          Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(key)).build();
+      String client = "a scan of " + scan.client();
+      Exchange get = new Exchange(scan.number, client, request, scan.begin);
+      get.answered(Outcome.newBuilder().setGet(Execution.get(row)).build(), scan.end);
+      gets.add(get);
+    });
     return gets;
   }
 }

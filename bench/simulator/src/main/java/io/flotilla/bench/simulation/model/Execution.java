@@ -106,13 +106,12 @@ final class Execution {
     TransactResponse.Builder response = TransactResponse.newBuilder().setSucceeded(holds);
     for (ByteString key : request.getReadsList()) {
       read(key)
-          .ifPresent(
-              row ->
-                  response
-                      .addRowsBuilder()
-                      .setKey(key)
-                      .setValue(row.value())
-                      .setVersion(row.counter()));
+          .ifPresent(row ->
+              response
+                  .addRowsBuilder()
+                  .setKey(key)
+                  .setValue(row.value())
+                  .setVersion(row.counter()));
     }
     for (Write write : holds ? request.getThenList() : request.getOtherwiseList()) {
       if (write.hasPut()) {
@@ -146,13 +145,9 @@ final class Execution {
         add(write.getKey(), write.getIncrement(), NEVER)
             .filter(
                 sum -> write.hasMaxSum() && (sum < write.getMinSum() || sum > write.getMaxSum()))
-            .ifPresent(
-                sum ->
-                    unmet.add(
-                        FailedCondition.newBuilder()
-                            .setKey(write.getKey())
-                            .setIsBounds(true)
-                            .build()));
+            .ifPresent(sum ->
+                unmet.add(
+                    FailedCondition.newBuilder().setKey(write.getKey()).setIsBounds(true).build()));
       }
     }
     writes.clear();

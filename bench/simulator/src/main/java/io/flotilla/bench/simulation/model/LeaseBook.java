@@ -127,19 +127,18 @@ final class LeaseBook {
 
   /** Judges the answers that say whether a lease is alive. */
   void judge() {
-    lives.forEach(
-        (id, life) -> {
-          for (Exchange call : life.sawEnded) {
-            Check.that(
-                life.mayEndBy(call.end.millis()), "early expiry: the lease is gone for %s", call);
-          }
-          for (Exchange call : life.sawAlive) {
-            Optional<String> reason = whyOver(id, call, call.begin.millis(), call.end.millis());
-            if (reason.isPresent()) {
-              throw new AssertionError(reason.get() + ", but it is alive for " + call);
-            }
-          }
-        });
+    lives.forEach((id, life) -> {
+      for (Exchange call : life.sawEnded) {
+        Check.that(
+            life.mayEndBy(call.end.millis()), "early expiry: the lease is gone for %s", call);
+      }
+      for (Exchange call : life.sawAlive) {
+        Optional<String> reason = whyOver(id, call, call.begin.millis(), call.end.millis());
+        if (reason.isPresent()) {
+          throw new AssertionError(reason.get() + ", but it is alive for " + call);
+        }
+      }
+    });
   }
 
   /** Whether the lease of this key is allowed to have ended at that time. */

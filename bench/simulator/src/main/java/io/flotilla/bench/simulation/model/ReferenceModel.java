@@ -186,9 +186,8 @@ public final class ReferenceModel {
     Set<ByteString> keys = new LinkedHashSet<>(together.stream().map(Change::key).toList());
     return running(change)
         .filter(call -> execute(call, change).writes.keySet().equals(keys))
-        .filter(
-            call ->
-                whyBlind(call, execute(call, change), change.millis(), change.millis()).isEmpty())
+        .filter(call ->
+            whyBlind(call, execute(call, change), change.millis(), change.millis()).isEmpty())
         .filter(call -> makes(call, change))
         .toList();
   }
@@ -245,31 +244,28 @@ public final class ReferenceModel {
     }
     Optional<String> reason = whyBlind(call, execution, receipt.millis(), receipt.millis());
     Check.that(reason.isEmpty(), "%s, but it is there for %s", reason.orElse(""), call);
-    execution.writes.forEach(
-        (key, value) -> {
-          if (value.isPresent() || copy.latest(key).isPresent()) {
-            Change next = ahead(key).peek();
-            if (next == null || !fits(value, next, call)) {
-              throw new AssertionError(
-                  "one change for each key of a transaction, with its value and lifetime: "
-                      + next
-                      + " after "
-                      + Texts.of(copy.latest(key))
-                      + " is not the effect of "
-                      + call);
-            }
-            takeEffect(next, receipt.entry());
-          }
-          value
-              .filter(put -> !put.expiry().getLease().getKey().isEmpty())
-              .map(put -> put.expiry().getLease().getId())
-              .flatMap(
-                  lease -> leases.whyOver(key, lease, call, receipt.millis(), receipt.millis()))
-              .ifPresent(
-                  over -> {
-                    throw new AssertionError(over + ", but it takes a key of " + call);
-                  });
-        });
+    execution.writes.forEach((key, value) -> {
+      if (value.isPresent() || copy.latest(key).isPresent()) {
+        Change next = ahead(key).peek();
+        if (next == null || !fits(value, next, call)) {
+          throw new AssertionError(
+              "one change for each key of a transaction, with its value and lifetime: "
+                  + next
+                  + " after "
+                  + Texts.of(copy.latest(key))
+                  + " is not the effect of "
+                  + call);
+        }
+        takeEffect(next, receipt.entry());
+      }
+      value
+          .filter(put -> !put.expiry().getLease().getKey().isEmpty())
+          .map(put -> put.expiry().getLease().getId())
+          .flatMap(lease -> leases.whyOver(key, lease, call, receipt.millis(), receipt.millis()))
+          .ifPresent(over -> {
+            throw new AssertionError(over + ", but it takes a key of " + call);
+          });
+    });
     for (WriteReport report : call.response().getReportsList()) {
       long version = copy.latest(report.getKey()).map(Row::counter).orElse(0L);
       Check.that(
@@ -293,13 +289,11 @@ public final class ReferenceModel {
   private Optional<String> whyBlind(
       Exchange call, Execution execution, long fromMillis, long toMillis) {
     return execution.reads.entrySet().stream()
-        .flatMap(
-            read ->
-                read
-                    .getValue()
-                    .flatMap(
-                        row -> lifetimes.whyOver(read.getKey(), row, call, fromMillis, toMillis))
-                    .stream())
+        .flatMap(read ->
+            read
+                .getValue()
+                .flatMap(row -> lifetimes.whyOver(read.getKey(), row, call, fromMillis, toMillis))
+                .stream())
         .findFirst();
   }
 
@@ -344,11 +338,10 @@ public final class ReferenceModel {
     Map<ByteString, Map<Long, Lifetime>> byVersion = new TreeMap<>(KeyOrder.UNSIGNED);
     ledger.entries().stream()
         .flatMap(List::stream)
-        .forEach(
-            change ->
-                byVersion
-                    .computeIfAbsent(change.key(), first -> new TreeMap<>())
-                    .put(change.version(), Lifetime.of(change.row())));
+        .forEach(change ->
+            byVersion
+                .computeIfAbsent(change.key(), first -> new TreeMap<>())
+                .put(change.version(), Lifetime.of(change.row())));
     for (Exchange call : calls.values()) {
       for (KeyValue row : Answers.rowsOf(call)) {
         Lifetime lifetime =
@@ -375,9 +368,8 @@ public final class ReferenceModel {
       Execution execution = new Execution(call, key -> copy.after(state, key), 0);
       boolean isUnchanged =
           execution.writes.entrySet().stream()
-              .allMatch(
-                  write ->
-                      write.getValue().isEmpty() && copy.after(state, write.getKey()).isEmpty());
+              .allMatch(write ->
+                  write.getValue().isEmpty() && copy.after(state, write.getKey()).isEmpty());
       if (isUnchanged && Answers.agrees(call, execution)) {
         reason =
             whyBlind(call, execution, call.begin.millis(), call.end.millis())

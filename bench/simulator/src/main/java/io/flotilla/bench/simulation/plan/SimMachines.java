@@ -137,11 +137,10 @@ final class SimMachines {
   /** A node reads its settings when it starts. */
   private void install(ClusterNode node) {
     node.process().crash(false);
-    node.configure(
-        config ->
-            config
-                .withZone(zones.get((node.id() - 1) % zones.size()))
-                .withStableAfter(Fitness.STABLE_AFTER.toNanos()));
+    node.configure(config ->
+        config
+            .withZone(zones.get((node.id() - 1) % zones.size()))
+            .withStableAfter(Fitness.STABLE_AFTER.toNanos()));
   }
 
   private void boot(int id) {

@@ -43,9 +43,8 @@ final class DeadLink implements Scenario {
     scene.require("the status shows " + expected + ", not " + inStatus, inStatus.equals(expected));
     List<String> inNodes =
         scene.await(scene.operator().admin().nodes()).getNodesList().stream()
-            .flatMap(
-                from ->
-                    from.getLinksDownList().stream().map(to -> from.getNode().getNode() + "-" + to))
+            .flatMap(from ->
+                from.getLinksDownList().stream().map(to -> from.getNode().getNode() + "-" + to))
             .toList();
     scene.require("the nodes show " + expected + ", not " + inNodes, inNodes.equals(expected));
   }

@@ -196,9 +196,8 @@ final class Coverage implements Judge, Truth.Listener {
     rows.locks()
         .forEach(lock -> frozen(group.shard(lock.id().shard()), Place.SHARD_FROZEN_WITH_A_LOCK));
     rows.decisions()
-        .forEach(
-            decision ->
-                frozen(group.shard(decision.id().home()), Place.SHARD_FROZEN_WITH_A_DECISION));
+        .forEach(decision ->
+            frozen(group.shard(decision.id().home()), Place.SHARD_FROZEN_WITH_A_DECISION));
     if (isNewLeader && !rows.locks().isEmpty()) {
       reached(Place.LEADER_CHANGE_WITH_A_LOCK);
     }
@@ -227,13 +226,12 @@ final class Coverage implements Judge, Truth.Listener {
     }
     boolean isBack =
         controller.replacements().ended().stream()
-            .anyMatch(
-                other ->
-                    other.gid() == ended.gid()
-                        && other.id() < ended.id()
-                        && !other.isGivenUp()
-                        && !ended.isOfLostDisk()
-                        && other.from() == ended.to());
+            .anyMatch(other ->
+                other.gid() == ended.gid()
+                    && other.id() < ended.id()
+                    && !other.isGivenUp()
+                    && !ended.isOfLostDisk()
+                    && other.from() == ended.to());
     if (isBack) {
       reached(Place.REPLICA_BACK_AFTER_IT_HAD_LEFT);
     }

@@ -153,12 +153,11 @@ final class DivergedReplicas {
   private ClusterNode replica(boolean isLeader) {
     List<ClusterNode> found =
         cluster.nodes().stream()
-            .filter(
-                node ->
-                    node.host()
-                        .flatMap(host -> host.status(GROUP))
-                        .filter(status -> status.isLeader() == isLeader)
-                        .isPresent())
+            .filter(node ->
+                node.host()
+                    .flatMap(host -> host.status(GROUP))
+                    .filter(status -> status.isLeader() == isLeader)
+                    .isPresent())
             .toList();
     return found.get(random.nextInt(found.size()));
   }

@@ -19,15 +19,14 @@ final class FilesInPlace {
     List<ClusterNode> waiting = new ArrayList<>(nodes);
     waiting.removeIf(node -> !node.isStarted());
     for (ClusterNode node : List.copyOf(waiting)) {
-      node.checkFiles(
-          fault -> {
-            Check.that(
-                fault.isEmpty() || node.process().disk().hasShownDamage(),
-                "false alarm: node %d could not start again: %s",
-                node.id(),
-                fault);
-            waiting.remove(node);
-          });
+      node.checkFiles(fault -> {
+        Check.that(
+            fault.isEmpty() || node.process().disk().hasShownDamage(),
+            "false alarm: node %d could not start again: %s",
+            node.id(),
+            fault);
+        waiting.remove(node);
+      });
     }
     Check.that(
         simulation.runUntil(

@@ -74,11 +74,10 @@ final class MembershipFaults {
     int removed = follower();
     Membership fewer = Membership.of(NODES.stream().filter(id -> id != removed).toList());
     network.isolate(node.process());
-    node.execute(
-        () ->
-            node.state()
-                .flatMap(groups -> groups.group(GROUP.gid()))
-                .ifPresent(group -> group.raft().changeMembers(fewer, result -> {})));
+    node.execute(() ->
+        node.state()
+            .flatMap(groups -> groups.group(GROUP.gid()))
+            .ifPresent(group -> group.raft().changeMembers(fewer, result -> {})));
     scene.until(
         "another replica leads",
         () -> scene.leader(GROUP.gid()).filter(id -> id != node.id()).isPresent());
@@ -131,11 +130,10 @@ final class MembershipFaults {
   }
 
   private void readAll() {
-    written.forEach(
-        (key, value) ->
-            scene.require(
-                key.toStringUtf8() + " has its last value",
-                scene.await(scene.operator().get(key)).equals(Optional.of(value))));
+    written.forEach((key, value) ->
+        scene.require(
+            key.toStringUtf8() + " has its last value",
+            scene.await(scene.operator().get(key)).equals(Optional.of(value))));
   }
 
   private void awaitAgreement() {
@@ -151,15 +149,12 @@ final class MembershipFaults {
         .watch()
         .leader(GROUP)
         .map(ObservedReplica::status)
-        .filter(
-            leader ->
-                replicas()
-                        .filter(
-                            status ->
-                                status.term() == leader.term()
-                                    && status.applied().equals(leader.last()))
-                        .count()
-                    == NODES.size())
+        .filter(leader ->
+            replicas()
+                    .filter(status ->
+                        status.term() == leader.term() && status.applied().equals(leader.last()))
+                    .count()
+                == NODES.size())
         .isPresent();
   }
 

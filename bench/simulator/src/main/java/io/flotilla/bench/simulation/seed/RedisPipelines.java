@@ -327,11 +327,10 @@ final class RedisPipelines {
   /** Replaces each word in lower case by a random one of its kind. */
   private Stream<String> expand(String template) {
     return Stream.of(template.split(" ", -1))
-        .flatMap(
-            word ->
-                word.equals("lifetime")
-                    ? expand(pick(List.of("EX seconds", "PX millis", "EXAT time", "PXAT moment")))
-                    : Stream.of(word(word)));
+        .flatMap(word ->
+            word.equals("lifetime")
+                ? expand(pick(List.of("EX seconds", "PX millis", "EXAT time", "PXAT moment")))
+                : Stream.of(word(word)));
   }
 
   private String word(String kind) {

@@ -81,17 +81,16 @@ final class RefusedAttempts {
     }
     scene.until("all calls have ended", () -> allowed.size() == CLIENTS * CALLS_EACH);
     scene.pass(SECOND);
-    allowed.forEach(
-        (key, values) -> {
-          String value =
-              scene.await(scene.operator().get(key)).map(ByteString::toStringUtf8).orElse("0");
-          Check.that(
-              values.contains(value),
-              "fickle nodes: %s is %s, but the end of its call allows only %s",
-              key.toStringUtf8(),
-              value,
-              values);
-        });
+    allowed.forEach((key, values) -> {
+      String value =
+          scene.await(scene.operator().get(key)).map(ByteString::toStringUtf8).orElse("0");
+      Check.that(
+          values.contains(value),
+          "fickle nodes: %s is %s, but the end of its call allows only %s",
+          key.toStringUtf8(),
+          value,
+          values);
+    });
   }
 
   private void call(FlotillaClient client, String name, int left) {
@@ -103,11 +102,10 @@ final class RefusedAttempts {
     var unused =
         client
             .increment(key, 1)
-            .whenComplete(
-                (sum, failure) -> {
-                  allowed.put(key, failure == null ? List.of("1") : effectsOf(failure));
-                  scene.simulation().at(0, "call ends", () -> call(client, name, left - 1));
-                });
+            .whenComplete((sum, failure) -> {
+              allowed.put(key, failure == null ? List.of("1") : effectsOf(failure));
+              scene.simulation().at(0, "call ends", () -> call(client, name, left - 1));
+            });
   }
 
   private static List<String> effectsOf(Throwable failure) {

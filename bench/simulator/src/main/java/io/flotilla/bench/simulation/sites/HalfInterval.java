@@ -53,13 +53,12 @@ record HalfInterval(
 
   private static void holdAllButOneShard(HeldOperations held) {
     List<Integer> written = new ArrayList<>();
-    held.hold(
-        operation -> {
-          if (!operation.getReservedStep().hasWrite()) {
-            return false;
-          }
-          written.add(operation.getShard());
-          return operation.getShard() != written.get(0);
-        });
+    held.hold(operation -> {
+      if (!operation.getReservedStep().hasWrite()) {
+        return false;
+      }
+      written.add(operation.getShard());
+      return operation.getShard() != written.get(0);
+    });
   }
 }

@@ -128,12 +128,11 @@ final class JudgedLosses {
   private static boolean isKept(ByteString key, List<Change> changes, long nowMillis) {
     return changes.stream()
         .filter(change -> change.key().equals(key))
-        .allMatch(
-            change ->
-                change
-                    .row()
-                    .filter(row -> !Contents.isDue(row, nowMillis) && row.lifetime().lease() == 0)
-                    .isPresent());
+        .allMatch(change ->
+            change
+                .row()
+                .filter(row -> !Contents.isDue(row, nowMillis) && row.lifetime().lease() == 0)
+                .isPresent());
   }
 
   /**
@@ -176,12 +175,11 @@ final class JudgedLosses {
       }
     }
     requireOnly(allowed);
-    doubtful.forEach(
-        line ->
-            Check.that(
-                line.value().isEmpty(),
-                "lost writes: the put of %s is in doubt",
-                Texts.of(line.key())));
+    doubtful.forEach(line ->
+        Check.that(
+            line.value().isEmpty(),
+            "lost writes: the put of %s is in doubt",
+            Texts.of(line.key())));
     for (Change write : last.values()) {
       if (write
           .row()

@@ -55,10 +55,9 @@ final class LockTurns {
       CompletableFuture<HeldLock> wait = client.coordination().withTtl(TTL).lock(name);
       waits.add(wait);
       var unused =
-          wait.whenComplete(
-              (lock, failure) ->
-                  simulation.at(
-                      0, "lock", failure == null ? () -> hold(client, lock) : () -> rest(client)));
+          wait.whenComplete((lock, failure) ->
+              simulation.at(
+                  0, "lock", failure == null ? () -> hold(client, lock) : () -> rest(client)));
     }
   }
 

@@ -103,9 +103,8 @@ final class Operator {
     jobs.add(job);
     var unused =
         job.end()
-            .whenComplete(
-                (result, failure) ->
-                    simulation.at(0, "a command has ended", () -> requireExplained(job)));
+            .whenComplete((result, failure) ->
+                simulation.at(0, "a command has ended", () -> requireExplained(job)));
     return job;
   }
 

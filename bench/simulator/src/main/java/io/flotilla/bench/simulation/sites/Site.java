@@ -95,21 +95,19 @@ final class Site {
             () -> IntStream.of(machine.servedShards()).forEach(shard -> look(machine, shard)));
     machine
         .listeners()
-        .onKey(
-            (number, key, version, previous, after, isExpired) -> {
-              Shard shard = shards.get(number);
-              if (!shard.changes.containsKey(version)) {
-                look(machine, number);
-                boolean isOwn = shard.isOpen || beforeLocksChanged[0] == machine.applied().index();
-                Optional<Row> before =
-                    Optional.ofNullable(shard.changes.get(previous)).flatMap(Change::row);
-                Change change =
-                    new Change(
-                        key, version, after, isExpired, isOwn && !isCorrection(before, after));
-                shard.changes.put(version, change);
-                listener.ifPresent(judge -> judge.changed(this, change));
-              }
-            });
+        .onKey((number, key, version, previous, after, isExpired) -> {
+          Shard shard = shards.get(number);
+          if (!shard.changes.containsKey(version)) {
+            look(machine, number);
+            boolean isOwn = shard.isOpen || beforeLocksChanged[0] == machine.applied().index();
+            Optional<Row> before =
+                Optional.ofNullable(shard.changes.get(previous)).flatMap(Change::row);
+            Change change =
+                new Change(key, version, after, isExpired, isOwn && !isCorrection(before, after));
+            shard.changes.put(version, change);
+            listener.ifPresent(judge -> judge.changed(this, change));
+          }
+        });
   }
 
   /** Whether a change only moves a provisional deadline up. It does not ask the product's mark. */

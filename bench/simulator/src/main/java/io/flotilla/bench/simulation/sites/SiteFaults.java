@@ -134,14 +134,13 @@ final class SiteFaults {
     int shard = random.nextBoolean() ? 0 : random.nextInt(site.cluster.config().shards());
     site.cluster
         .knownMap()
-        .ifPresent(
-            map -> {
-              var unused =
-                  site.cluster
-                      .operator()
-                      .admin()
-                      .move(shard, anyOf(List.copyOf(map.groups().keySet())));
-            });
+        .ifPresent(map -> {
+          var unused =
+              site.cluster
+                  .operator()
+                  .admin()
+                  .move(shard, anyOf(List.copyOf(map.groups().keySet())));
+        });
   }
 
   Site anySite() {

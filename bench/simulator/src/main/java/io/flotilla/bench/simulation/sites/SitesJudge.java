@@ -146,12 +146,9 @@ final class SitesJudge implements Site.Listener {
     Contents copy = new Contents(standby.changes());
     requirePrefix(primary, copy, fork);
     long highest = highestVersion(primary.changes());
-    copy.forEach(
-        (key, row) ->
-            Check.that(
-                row.counter() > highest,
-                "promotion: the primary has issued the version of %s",
-                row));
+    copy.forEach((key, row) ->
+        Check.that(
+            row.counter() > highest, "promotion: the primary has issued the version of %s", row));
   }
 
   private void requirePrefix(Site source, Contents copy, WatchToken fork) {

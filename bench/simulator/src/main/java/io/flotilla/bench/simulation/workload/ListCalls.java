@@ -109,21 +109,19 @@ final class ListCalls {
               .thenAccept(row -> row.ifPresent(value -> found.put(key, value)));
     }
     List<String> all = keys.all();
-    return reads.thenApply(
-        done ->
-            List.of(NOTHING.reading(keys.saw(all, key -> Optional.ofNullable(found.get(key))))));
+    return reads.thenApply(done ->
+        List.of(NOTHING.reading(keys.saw(all, key -> Optional.ofNullable(found.get(key))))));
   }
 
   private static CompletableFuture<Void> pages(
       View view, Range range, Map<ByteString, VersionedValue> found) {
     return view.scan(range)
-        .thenCompose(
-            page -> {
-              page.rows().forEach(row -> found.put(row.key(), row.value()));
-              return page.next()
-                  .map(next -> pages(view, range.after(next), found))
-                  .orElseGet(CompletableFuture::allOf);
-            });
+        .thenCompose(page -> {
+          page.rows().forEach(row -> found.put(row.key(), row.value()));
+          return page.next()
+              .map(next -> pages(view, range.after(next), found))
+              .orElseGet(CompletableFuture::allOf);
+        });
   }
 
   /** Compares, reads and writes random subsets of {@code among}, in both branches. */
@@ -173,14 +171,13 @@ final class ListCalls {
     return new Call(
         sender
             .transact(transaction.read(read.stream().map(ByteString::copyFromUtf8).toList()))
-            .thenApply(
-                result -> {
-                  Check.that(
-                      result.succeeded() || !otherwise.outdated().isEmpty(),
-                      "a transaction without compares failed");
-                  return List.of(
-                      (result.succeeded() ? then : otherwise).reading(keys.saw(read, result::get)));
-                }),
+            .thenApply(result -> {
+              Check.that(
+                  result.succeeded() || !otherwise.outdated().isEmpty(),
+                  "a transaction without compares failed");
+              return List.of(
+                  (result.succeeded() ? then : otherwise).reading(keys.saw(read, result::get)));
+            }),
         List.of(then, otherwise));
   }
 
@@ -190,22 +187,21 @@ final class ListCalls {
     ByteString written = copyFromUtf8(pair.get(0));
     List<Effect> lastRun = new ArrayList<>();
     return new Call(
-        store.atomically(
-            tx ->
-                tx.get(written)
-                    .thenCombine(
-                        tx.get(copyFromUtf8(pair.get(1))),
-                        (first, second) -> {
-                          List<Effect.Append> appends = appends(pair.subList(0, 1));
-                          tx.put(written, ListKeys.extended(first, appends.get(0).element()));
-                          List<Effect.Read> reads =
-                              List.of(
-                                  ListKeys.read(pair.get(0), first),
-                                  ListKeys.read(pair.get(1), second));
-                          lastRun.clear();
-                          lastRun.add(new Effect(reads, List.of(), appends));
-                          return lastRun;
-                        })),
+        store.atomically(tx ->
+            tx.get(written)
+                .thenCombine(
+                    tx.get(copyFromUtf8(pair.get(1))),
+                    (first, second) -> {
+                      List<Effect.Append> appends = appends(pair.subList(0, 1));
+                      tx.put(written, ListKeys.extended(first, appends.get(0).element()));
+                      List<Effect.Read> reads =
+                          List.of(
+                              ListKeys.read(pair.get(0), first),
+                              ListKeys.read(pair.get(1), second));
+                      lastRun.clear();
+                      lastRun.add(new Effect(reads, List.of(), appends));
+                      return lastRun;
+                    })),
         lastRun);
   }
 

@@ -137,31 +137,28 @@ public final class Mover {
     submit(
         admin
             .moves(false)
-            .thenAccept(
-                found -> {
-                  List<Long> ids = new ArrayList<>();
-                  found.getMovesList().stream()
-                      .map(MoveMessage::getId)
-                      .filter(id -> id != 0)
-                      .forEach(ids::add);
-                  found.getReplacementsList().forEach(each -> ids.add(each.getId()));
-                  if (!ids.isEmpty()) {
-                    submit(admin.cancel(ids.get(random.nextInt(ids.size()))));
-                  }
-                }));
+            .thenAccept(found -> {
+              List<Long> ids = new ArrayList<>();
+              found.getMovesList().stream()
+                  .map(MoveMessage::getId)
+                  .filter(id -> id != 0)
+                  .forEach(ids::add);
+              found.getReplacementsList().forEach(each -> ids.add(each.getId()));
+              if (!ids.isEmpty()) {
+                submit(admin.cancel(ids.get(random.nextInt(ids.size()))));
+              }
+            }));
   }
 
   private void submit(CompletableFuture<?> change) {
     outstanding++;
     var unused =
-        change.whenComplete(
-            (answer, failure) -> {
-              outstanding--;
-              Throwable cause =
-                  failure instanceof CompletionException ? failure.getCause() : failure;
-              if (cause != null && !(cause instanceof FlotillaException)) {
-                recorder.broken(cause);
-              }
-            });
+        change.whenComplete((answer, failure) -> {
+          outstanding--;
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          if (cause != null && !(cause instanceof FlotillaException)) {
+            recorder.broken(cause);
+          }
+        });
   }
 }

@@ -116,11 +116,10 @@ public final class PlainChanges {
     public CompletableFuture<FeedEvent> next() {
       return responses
           .next()
-          .thenCompose(
-              response ->
-                  response.getSerializedSize() == 0
-                      ? next()
-                      : CompletableFuture.completedFuture(eventOf(response)));
+          .thenCompose(response ->
+              response.getSerializedSize() == 0
+                  ? next()
+                  : CompletableFuture.completedFuture(eventOf(response)));
     }
 
     private FeedEvent eventOf(FeedResponse response) {

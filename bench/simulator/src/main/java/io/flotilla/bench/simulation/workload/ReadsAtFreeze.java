@@ -60,9 +60,8 @@ public final class ReadsAtFreeze {
     long deadline = leader.nanoTime() + DEADLINE_NANOS;
     leader
         .operations()
-        .ifPresent(
-            node ->
-                node.execute(read, deadline, outcome -> judge(node.nodeState(), read, outcome)));
+        .ifPresent(node ->
+            node.execute(read, deadline, outcome -> judge(node.nodeState(), read, outcome)));
   }
 
   private static void judge(NodeState node, Operation read, Outcome outcome) {

@@ -57,12 +57,11 @@ public final class ShardProbes {
       String key = "key" + number;
       keys.putIfAbsent(KeySlot.shard(ByteString.copyFromUtf8(key), shards), key);
     }
-    keys.forEach(
-        (shard, key) ->
-            probes.add(
-                new Probe(
-                    new Keys.Key(key, Keys.Style.APPENDED),
-                    new WorkloadClient(simulation, apis, recorder, List.of(key), "c" + shard))));
+    keys.forEach((shard, key) ->
+        probes.add(
+            new Probe(
+                new Keys.Key(key, Keys.Style.APPENDED),
+                new WorkloadClient(simulation, apis, recorder, List.of(key), "c" + shard))));
     simulation.afterEveryEvent(recorder::check);
   }
 

@@ -50,12 +50,11 @@ final class TransactionClient {
     pending.put(id, call.answer());
     var unused =
         call.answer()
-            .handle(
-                (effects, failure) -> {
-                  pending.remove(id);
-                  call.history(id, begun, simulation.now()).forEach(recorder::add);
-                  return Optional.ofNullable(failure);
-                })
+            .handle((effects, failure) -> {
+              pending.remove(id);
+              call.history(id, begun, simulation.now()).forEach(recorder::add);
+              return Optional.ofNullable(failure);
+            })
             .thenAccept(then)
             .whenComplete(
                 (done, unexpected) -> Optional.ofNullable(unexpected).ifPresent(recorder::broken));

@@ -110,9 +110,8 @@ public final class TransactionWorkload {
   public void chase(int shard) {
     Optional<String> moving =
         keys.names().stream()
-            .filter(
-                key ->
-                    KeySlot.shard(ByteString.copyFromUtf8(key), cluster.config().shards()) == shard)
+            .filter(key ->
+                KeySlot.shard(ByteString.copyFromUtf8(key), cluster.config().shards()) == shard)
             .findFirst();
     if (moving.isPresent()) {
       List<String> among =
@@ -212,9 +211,8 @@ public final class TransactionWorkload {
   private void readBack(TransactionClient client, Effect effect) {
     List<String> written = effect.appends().stream().map(Effect.Append::key).toList();
     if (written.size() > 1) {
-      written.forEach(
-          key ->
-              after(1, "read back", () -> client.record(read(client.store(), key), failure -> {})));
+      written.forEach(key ->
+          after(1, "read back", () -> client.record(read(client.store(), key), failure -> {})));
     }
   }
 

@@ -223,13 +223,12 @@ public final class WorkloadClient {
   private CompletableFuture<Void> pages(ClientApi api, Place place) {
     long called = simulation.now();
     return api.scan(bytes(place.prefix()), place.limit(), place.token())
-        .thenCompose(
-            page -> {
-              read(PageRead.of(keys, place.prefix(), place.after(), place.limit(), page), called);
-              return page.next().isPresent()
-                  ? pages(api, place.after(page))
-                  : CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(page -> {
+          read(PageRead.of(keys, place.prefix(), place.after(), place.limit(), page), called);
+          return page.next().isPresent()
+              ? pages(api, place.after(page))
+              : CompletableFuture.completedFuture(null);
+        });
   }
 
   /**
@@ -249,11 +248,8 @@ public final class WorkloadClient {
     seen.put(key, found);
     found
         .filter(value -> value.version() != ClientApi.NO_VERSION)
-        .ifPresent(
-            value ->
-                recorder
-                    .versions()
-                    .saw(key, text(value), value.version(), called, simulation.now()));
+        .ifPresent(value ->
+            recorder.versions().saw(key, text(value), value.version(), called, simulation.now()));
   }
 
   private <T> void start(
@@ -274,21 +270,20 @@ public final class WorkloadClient {
     isBusy = true;
     waiting = answer;
     var unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              isBusy = false;
-              hasFailed = failure != null;
-              try {
-                if (failure == null) {
-                  heard.accept(value);
-                } else {
-                  failed.accept(codeOf(failure));
-                }
-              } catch (RuntimeException | Error unexpected) {
-                recorder.broken(unexpected);
-              }
-              then.run();
-            });
+        answer.whenComplete((value, failure) -> {
+          isBusy = false;
+          hasFailed = failure != null;
+          try {
+            if (failure == null) {
+              heard.accept(value);
+            } else {
+              failed.accept(codeOf(failure));
+            }
+          } catch (RuntimeException | Error unexpected) {
+            recorder.broken(unexpected);
+          }
+          then.run();
+        });
   }
 
   private Operation failed(Operation operation, Code code) {

@@ -78,21 +78,14 @@ final class FollowTest {
     var singles = repeat(() -> client.increment("single", 1));
     var transactions = repeat(() -> client.transact(incrementOf("a", "b", "c", "d")));
     var functions =
-        repeat(
-            () ->
-                client.atomically(
-                    tx ->
-                        tx.get("a")
-                            .thenAccept(
-                                old ->
-                                    tx.put(
-                                        "a", Long.toString(Long.parseLong(old.orElse("0")) + 1)))));
+        repeat(() ->
+            client.atomically(tx ->
+                tx.get("a")
+                    .thenAccept(
+                        old -> tx.put("a", Long.toString(Long.parseLong(old.orElse("0")) + 1)))));
     var counts =
-        repeat(
-            () ->
-                client
-                    .count(Range.prefix("k"))
-                    .thenAccept(count -> assertThat(count).isEqualTo(20)));
+        repeat(() ->
+            client.count(Range.prefix("k")).thenAccept(count -> assertThat(count).isEqualTo(20)));
     simulation.runFor(millis * MILLI);
     sites.switchOver(a, b);
     simulation.runFor((100 + millis) * MILLI);

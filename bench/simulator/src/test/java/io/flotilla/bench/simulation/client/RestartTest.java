@@ -52,13 +52,11 @@ final class RestartTest {
     INCREMENT(client -> client.increment("n", 1)),
     OBSERVED(client -> client.withListener(report -> {}).increment("n", 1)),
     ON_EXECUTOR(client -> client.withExecutor(Runnable::run).increment("n", 1)),
-    FUNCTION(
-        client ->
-            client.atomically(
-                tx ->
-                    tx.get("n")
-                        .thenCompose(n -> tx.get("m").thenApply(m -> n))
-                        .thenAccept(n -> tx.put("n", "" + (Long.parseLong(n.orElse("0")) + 1))))),
+    FUNCTION(client ->
+        client.atomically(tx ->
+            tx.get("n")
+                .thenCompose(n -> tx.get("m").thenApply(m -> n))
+                .thenAccept(n -> tx.put("n", "" + (Long.parseLong(n.orElse("0")) + 1))))),
     TRANSACT(client -> client.transact(Transaction.always().read(copyFromUtf8("n")))),
     SCAN(client -> client.scan(Range.all())),
     COUNT(client -> client.count(Range.all())),
@@ -185,11 +183,10 @@ final class RestartTest {
             client.withExecutor(Runnable::run).atomically(tx -> tx.get("k")),
             Kind.FUNCTION.call.apply(client));
     CompletableFuture<?> writing =
-        client.atomically(
-            tx -> {
-              tx.put("k", "2");
-              return CompletableFuture.completedFuture(true);
-            });
+        client.atomically(tx -> {
+          tx.put("k", "2");
+          return CompletableFuture.completedFuture(true);
+        });
     simulation.runFor(10 * MILLI);
 
     restart();
@@ -257,15 +254,11 @@ final class RestartTest {
   void aFunctionThatOutlastsARestartStillOwnsTheFunctionsInsideIt() {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     CompletableFuture<?> outer =
-        client.atomically(
-            tx ->
-                paused.thenCompose(
-                    any ->
-                        tx.asCurrent(
-                            () ->
-                                client.atomically(
-                                    inner ->
-                                        inner.get("k").thenRun(() -> inner.put("k", "half"))))));
+        client.atomically(tx ->
+            paused.thenCompose(any ->
+                tx.asCurrent(() ->
+                    client.atomically(
+                        inner -> inner.get("k").thenRun(() -> inner.put("k", "half"))))));
     simulation.runFor(SECOND);
 
     restart();
@@ -395,14 +388,13 @@ final class RestartTest {
   private void collect(Watch watch, List<String> seen) {
     watch
         .next()
-        .whenComplete(
-            (changes, failure) -> {
-              if (failure == null) {
-                changes.forEach(change -> seen.add(change.value().orElseThrow().toStringUtf8()));
-                simulation.at(0, "next changes", () -> collect(watch, seen));
-              } else {
-                seen.add(((FlotillaException) Futures.causeOf(failure)).code().name());
-              }
-            });
+        .whenComplete((changes, failure) -> {
+          if (failure == null) {
+            changes.forEach(change -> seen.add(change.value().orElseThrow().toStringUtf8()));
+            simulation.at(0, "next changes", () -> collect(watch, seen));
+          } else {
+            seen.add(((FlotillaException) Futures.causeOf(failure)).code().name());
+          }
+        });
   }
 }

@@ -188,12 +188,11 @@ final class Sites {
     await(
         writer.write(
             await(from.operator().scan(Range.all())).rows().stream()
-                .map(
-                    row ->
-                        ReservedRow.newBuilder()
-                            .setKey(row.key())
-                            .setValue(row.value().value())
-                            .build())
+                .map(row ->
+                    ReservedRow.newBuilder()
+                        .setKey(row.key())
+                        .setValue(row.value().value())
+                        .build())
                 .toList()));
     Lineage.Builder lineage = lineageOf(from);
     return lineage.setPromotions(lineage.getPromotions() + 1).addPredecessors(from.id()).build();

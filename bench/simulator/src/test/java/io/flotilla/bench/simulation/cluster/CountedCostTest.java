@@ -222,12 +222,11 @@ final class CountedCostTest {
         operation
             .call
             .apply(client, key)
-            .whenComplete(
-                (answer, failure) -> {
-                  assertThat(failure).isNull();
-                  answered++;
-                  next(client);
-                });
+            .whenComplete((answer, failure) -> {
+              assertThat(failure).isNull();
+              answered++;
+              next(client);
+            });
       }
     }
   }

@@ -113,15 +113,14 @@ final class FarCallsTest {
   private void keepTransferring(List<Throwable> failures) {
     var unused =
         transfer()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure == null) {
-                    commits++;
-                  } else {
-                    failures.add(failure);
-                  }
-                  keepTransferring(failures);
-                });
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                commits++;
+              } else {
+                failures.add(failure);
+              }
+              keepTransferring(failures);
+            });
   }
 
   private CompletableFuture<?> putBoth() {
@@ -139,15 +138,14 @@ final class FarCallsTest {
   }
 
   private CompletableFuture<?> transfer(ByteString from, ByteString to) {
-    return functions.atomically(
-        tx ->
-            tx.get(from)
-                .thenAcceptBoth(
-                    tx.get(to),
-                    (source, destination) -> {
-                      tx.put(from, to);
-                      tx.put(to, from);
-                    }));
+    return functions.atomically(tx ->
+        tx.get(from)
+            .thenAcceptBoth(
+                tx.get(to),
+                (source, destination) -> {
+                  tx.put(from, to);
+                  tx.put(to, from);
+                }));
   }
 
   private ByteString keyOf(int gid) {

@@ -65,13 +65,11 @@ final class FarCopiesTest {
     far.simulation.runFor(7 * SECOND);
 
     long nanos =
-        far.time(
-            () -> {
-              far.await(far.admin.rebalance(false));
-              far.until(
-                  () ->
-                      far.map().shards().stream().filter(each -> each.owner() == 3).count() == 21);
-            });
+        far.time(() -> {
+          far.await(far.admin.rebalance(false));
+          far.until(
+              () -> far.map().shards().stream().filter(each -> each.owner() == 3).count() == 21);
+        });
 
     assertThat(nanos / TRIP).isLessThan(44);
   }
@@ -99,11 +97,10 @@ final class FarCopiesTest {
     LongAccumulator slowest = far.keepWriting("{a}");
 
     long nanos =
-        far.time(
-            () -> {
-              far.await(far.admin.move(shard, to));
-              far.until(() -> far.map().shard(shard).owner() == to);
-            });
+        far.time(() -> {
+          far.await(far.admin.move(shard, to));
+          far.until(() -> far.map().shard(shard).owner() == to);
+        });
 
     assertThat(nanos / TRIP).isLessThan(55);
     assertThat(slowest.get()).isLessThan(PUT_NANOS_MAX);
@@ -124,11 +121,9 @@ final class FarCopiesTest {
   }
 
   private static long drain(FarCluster far, int node) {
-    return far.time(
-        () -> {
-          far.await(far.admin.drain(node));
-          far.until(
-              () -> far.map().groups().values().stream().noneMatch(group -> group.isOn(node)));
-        });
+    return far.time(() -> {
+      far.await(far.admin.drain(node));
+      far.until(() -> far.map().groups().values().stream().noneMatch(group -> group.isOn(node)));
+    });
   }
 }

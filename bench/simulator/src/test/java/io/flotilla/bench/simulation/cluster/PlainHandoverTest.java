@@ -87,15 +87,14 @@ final class PlainHandoverTest {
     plain
         .append(key, ByteString.copyFromUtf8("x"))
         .thenCompose(any -> plain.get(key))
-        .whenComplete(
-            (any, failure) -> {
-              if (failure != null) {
-                failures.add(failure.getCause().getMessage());
-              }
-              if (isCalling) {
-                keepCalling(key);
-              }
-            });
+        .whenComplete((any, failure) -> {
+          if (failure != null) {
+            failures.add(failure.getCause().getMessage());
+          }
+          if (isCalling) {
+            keepCalling(key);
+          }
+        });
   }
 
   private static ByteString key(int caller) {

@@ -166,9 +166,8 @@ final class MoveJudgesTest {
     holds(() -> target.answers(first, new KvResult.Answered(new Answer(Answer.Kind.DELETED, 0))));
     assertThat(crossed).hasValue(1);
     holds(() -> target.answers(first, new KvResult.Parked()));
-    holds(
-        () ->
-            target.answers(delete(2), new KvResult.Answered(new Answer(Answer.Kind.NOT_FOUND, 0))));
+    holds(() ->
+        target.answers(delete(2), new KvResult.Answered(new Answer(Answer.Kind.NOT_FOUND, 0))));
     broken(
         "one answer",
         () -> target.answers(first, new KvResult.Answered(new Answer(Answer.Kind.NOT_FOUND, 0))));

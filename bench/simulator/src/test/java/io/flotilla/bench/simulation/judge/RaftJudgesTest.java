@@ -178,10 +178,8 @@ final class RaftJudgesTest {
     Membership joint = new Membership(after.voters(), before.voters(), List.of());
 
     holds(() -> one.changing(before, joint, after).becomes(judge, FOLLOWER, 1, 0, 0));
-    holds(
-        () ->
-            two.changing(before, Membership.of(List.of(1, 2, 3, 4)))
-                .becomes(judge, FOLLOWER, 1, 0, 0));
+    holds(() ->
+        two.changing(before, Membership.of(List.of(1, 2, 3, 4))).becomes(judge, FOLLOWER, 1, 0, 0));
     Actor three = new Actor(3, GROUP).changing(before, after);
     broken("overlapping quorums", () -> three.becomes(judge, FOLLOWER, 1, 0, 0));
   }

@@ -69,16 +69,14 @@ final class Lab2Test {
   private static long race(LabCluster lab, List<FlotillaClient> clients) {
     List<CompletableFuture<PutResult>> puts =
         clients.stream()
-            .map(
-                client ->
-                    client
-                        .getVersioned(KEY)
-                        .thenCompose(
-                            found ->
-                                client.putIfVersion(
-                                    KEY,
-                                    LabCluster.bytes("v"),
-                                    found.map(VersionedValue::version).orElse(0L))))
+            .map(client ->
+                client
+                    .getVersioned(KEY)
+                    .thenCompose(found ->
+                        client.putIfVersion(
+                            KEY,
+                            LabCluster.bytes("v"),
+                            found.map(VersionedValue::version).orElse(0L))))
             .toList();
     return puts.stream().filter(put -> lab.scene().await(put).stored()).count();
   }

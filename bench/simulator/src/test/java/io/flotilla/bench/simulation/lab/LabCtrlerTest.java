@@ -93,12 +93,11 @@ final class LabCtrlerTest {
           admin
               .join(joinOf(lab, gids))
               .thenCompose(joined -> admin.join(joinOf(lab, guests)))
-              .thenCompose(
-                  joined ->
-                      admin.leave(
-                          LeaveRequest.newBuilder()
-                              .addAllGids(IntStream.of(guests).boxed().toList())
-                              .build())));
+              .thenCompose(joined ->
+                  admin.leave(
+                      LeaveRequest.newBuilder()
+                          .addAllGids(IntStream.of(guests).boxed().toList())
+                          .build())));
     }
     changes.forEach(lab.scene()::await);
     lab.settle();

@@ -84,10 +84,9 @@ record LabLoad(
     if (snapshotBytes > 0) {
       lab.sleep(LabCluster.SECOND);
       lab.servers()
-          .forEach(
-              id ->
-                  assertThat(lab.logBytes(id))
-                      .isLessThanOrEqualTo((long) LOG_PER_SNAPSHOT * snapshotBytes));
+          .forEach(id ->
+              assertThat(lab.logBytes(id))
+                  .isLessThanOrEqualTo((long) LOG_PER_SNAPSHOT * snapshotBytes));
     }
   }
 }

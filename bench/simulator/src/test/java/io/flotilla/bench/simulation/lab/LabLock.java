@@ -64,28 +64,26 @@ final class LabLock {
     var unused =
         client
             .getVersioned(key)
-            .whenComplete(
-                (found, failure) -> {
-                  if (failure == null) {
-                    then.saw(found);
-                  } else {
-                    later(again);
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              if (failure == null) {
+                then.saw(found);
+              } else {
+                later(again);
+              }
+            });
   }
 
   private void put(Optional<VersionedValue> over, ByteString value, Runnable then, Runnable again) {
     var unused =
         client
             .putIfVersion(key, value, over.map(VersionedValue::version).orElse(0L))
-            .whenComplete(
-                (PutResult result, Throwable failure) -> {
-                  if (failure == null && result.stored()) {
-                    then.run();
-                  } else {
-                    later(again);
-                  }
-                });
+            .whenComplete((PutResult result, Throwable failure) -> {
+              if (failure == null && result.stored()) {
+                then.run();
+              } else {
+                later(again);
+              }
+            });
   }
 
   private void later(Runnable action) {

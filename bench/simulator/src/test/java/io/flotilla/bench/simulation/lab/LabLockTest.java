@@ -41,21 +41,20 @@ final class LabLockTest {
         isOver = true;
         return;
       }
-      lock.acquire(
-          () -> {
-            inside.add(this);
-            lab.scene().require("one holds the lock", inside.size() == 1);
-            lab.scene()
-                .simulation()
-                .at(
-                    10 * MILLI,
-                    "work is done",
-                    () -> {
-                      inside.remove(this);
-                      turns++;
-                      lock.release(() -> begin(end));
-                    });
-          });
+      lock.acquire(() -> {
+        inside.add(this);
+        lab.scene().require("one holds the lock", inside.size() == 1);
+        lab.scene()
+            .simulation()
+            .at(
+                10 * MILLI,
+                "work is done",
+                () -> {
+                  inside.remove(this);
+                  turns++;
+                  lock.release(() -> begin(end));
+                });
+      });
     }
   }
 

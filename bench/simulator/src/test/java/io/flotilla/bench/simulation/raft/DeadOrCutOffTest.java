@@ -64,9 +64,8 @@ final class DeadOrCutOffTest {
   }
 
   private static String end(CompletableFuture<?> call) {
-    return call.handle(
-            (value, failure) ->
-                failure instanceof FlotillaException known ? known.code().name() : "done")
+    return call.handle((value, failure) ->
+            failure instanceof FlotillaException known ? known.code().name() : "done")
         .join();
   }
 }

@@ -74,12 +74,11 @@ final class RestoredDiskTest {
       until("node 1 runs", node(1)::isStarted);
     }
     List<Message> said = new ArrayList<>();
-    cluster.tap(
-        (from, item) -> {
-          if (from.id() == 2) {
-            said.add(item.message());
-          }
-        });
+    cluster.tap((from, item) -> {
+      if (from.id() == 2) {
+        said.add(item.message());
+      }
+    });
 
     startOn(2, copy);
     node(3).restart();

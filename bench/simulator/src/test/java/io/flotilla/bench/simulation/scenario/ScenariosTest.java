@@ -49,9 +49,8 @@ final class ScenariosTest {
   private static Stream<Arguments> runs(boolean areOfMutants) {
     return Scenarios.all().stream()
         .filter(scenario -> OF_MUTANTS.contains(scenario.name()) == areOfMutants)
-        .flatMap(
-            scenario ->
-                LongStream.rangeClosed(1, scenario.seeds())
-                    .mapToObj(seed -> Arguments.of(scenario.name(), seed)));
+        .flatMap(scenario ->
+            LongStream.rangeClosed(1, scenario.seeds())
+                .mapToObj(seed -> Arguments.of(scenario.name(), seed)));
   }
 }

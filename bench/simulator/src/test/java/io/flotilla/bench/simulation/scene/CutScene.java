@@ -39,14 +39,13 @@ public final class CutScene {
     List<Runnable> stopped = new ArrayList<>();
     int leader = scene.leader(gid).orElseThrow();
     for (ClusterNode node : scene.cluster().nodes()) {
-      node.interceptCuts(
-          (request, deliver) -> {
-            if (stopped.isEmpty() && node.id() == leader && request.getRound() == round) {
-              stopped.add(() -> deliver.accept(change.apply(request)));
-            } else {
-              deliver.accept(change.apply(request));
-            }
-          });
+      node.interceptCuts((request, deliver) -> {
+        if (stopped.isEmpty() && node.id() == leader && request.getRound() == round) {
+          stopped.add(() -> deliver.accept(change.apply(request)));
+        } else {
+          deliver.accept(change.apply(request));
+        }
+      });
     }
     CompletableFuture<T> call = ask.get();
     scene.until("the round is stopped", () -> !stopped.isEmpty());

@@ -84,10 +84,9 @@ public final class FarCluster {
       join.addGroupsBuilder().setGid(++lastGid).addAllNodes(List.of(1, 2, 3));
     }
     await(admin.join(join.build()));
-    until(
-        () ->
-            map().groups().containsKey(lastGid)
-                && map().shards().stream().allMatch(shard -> shard.owner() == shard.target()));
+    until(() ->
+        map().groups().containsKey(lastGid)
+            && map().shards().stream().allMatch(shard -> shard.owner() == shard.target()));
   }
 
   /** Puts each node far from all other machines, and lets the nodes measure that. */
@@ -129,11 +128,10 @@ public final class FarCluster {
     var unused =
         client
             .put(key, "v")
-            .whenComplete(
-                (done, failure) -> {
-                  slowest.accumulate(simulation.now() - began);
-                  write(key, slowest);
-                });
+            .whenComplete((done, failure) -> {
+              slowest.accumulate(simulation.now() - began);
+              write(key, slowest);
+            });
   }
 
   public long counted(String metric) {

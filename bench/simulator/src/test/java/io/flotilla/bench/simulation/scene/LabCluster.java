@@ -356,9 +356,8 @@ public final class LabCluster {
 
   private long logBytes(int id, GroupId group) {
     return cluster.nodes().get(id - 1).host().flatMap(host -> host.probe(group)).stream()
-        .flatMap(
-            probe ->
-                probe.window().stream().filter(entry -> entry.index() > probe.snapshot().index()))
+        .flatMap(probe ->
+            probe.window().stream().filter(entry -> entry.index() > probe.snapshot().index()))
         .mapToLong(Entry::sizeBytes)
         .sum();
   }

@@ -99,16 +99,14 @@ public final class LargeValues {
     long[] bytes = {0};
     machine
         .listeners()
-        .onKey(
-            (shard, key, version, previous, after, isExpired) ->
-                bytes[0] += after.map(row -> row.value().size()).orElse(0));
+        .onKey((shard, key, version, previous, after, isExpired) ->
+            bytes[0] += after.map(row -> row.value().size()).orElse(0));
     machine
         .listeners()
-        .onApplied(
-            () -> {
-              then.accept(bytes[0]);
-              bytes[0] = 0;
-            });
+        .onApplied(() -> {
+          then.accept(bytes[0]);
+          bytes[0] = 0;
+        });
   }
 
   private Optional<ClusterNode> findLeader(int gid) {

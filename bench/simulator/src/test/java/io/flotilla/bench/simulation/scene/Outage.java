@@ -168,11 +168,10 @@ public final class Outage {
     changes.forEach(this::await);
     TreeMap<String, CompletableFuture<Optional<ByteString>>> reads = new TreeMap<>();
     expected.keySet().forEach(key -> reads.put(key, client.get(bytes(key))));
-    reads.forEach(
-        (key, read) ->
-            assertThat(await(read))
-                .as("%s, seed %d", key, simulation.seed())
-                .isEqualTo(expected.get(key)));
+    reads.forEach((key, read) ->
+        assertThat(await(read))
+            .as("%s, seed %d", key, simulation.seed())
+            .isEqualTo(expected.get(key)));
     load.ifPresent(this::judge);
   }
 

@@ -102,18 +102,17 @@ public final class PlacedCluster {
         .cluster()
         .nodes()
         .get(node - 1)
-        .configure(
-            c ->
-                new NodeConfig(
-                    node,
-                    c.clientAddress(),
-                    peer,
-                    zone,
-                    c.controllers(),
-                    c.isController(),
-                    true,
-                    c.raft(),
-                    c.wal()));
+        .configure(c ->
+            new NodeConfig(
+                node,
+                c.clientAddress(),
+                peer,
+                zone,
+                c.controllers(),
+                c.isController(),
+                true,
+                c.raft(),
+                c.wal()));
   }
 
   public ControllerState state() {

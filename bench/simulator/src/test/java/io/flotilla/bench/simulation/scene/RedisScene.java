@@ -239,13 +239,12 @@ public final class RedisScene {
   /** The log entries that both groups have applied. */
   public long entries() {
     return IntStream.of(1, 2)
-        .mapToLong(
-            gid ->
-                scene.cluster().nodes().stream()
-                    .flatMap(node -> node.state().flatMap(all -> all.group(gid)).stream())
-                    .mapToLong(group -> group.machine().applied().index())
-                    .max()
-                    .orElseThrow())
+        .mapToLong(gid ->
+            scene.cluster().nodes().stream()
+                .flatMap(node -> node.state().flatMap(all -> all.group(gid)).stream())
+                .mapToLong(group -> group.machine().applied().index())
+                .max()
+                .orElseThrow())
         .sum();
   }
 

@@ -102,9 +102,8 @@ public final class TransactionScene {
         () ->
             scene.cluster().nodes().stream()
                 .flatMap(node -> node.state().stream())
-                .flatMap(
-                    nodeState ->
-                        Stream.of(LEFT, 2, 3, RIGHT).flatMap(gid -> nodeState.group(gid).stream()))
+                .flatMap(nodeState ->
+                    Stream.of(LEFT, 2, 3, RIGHT).flatMap(gid -> nodeState.group(gid).stream()))
                 .map(group -> group.machine().transactions())
                 .allMatch(TransactionRows::isEmpty));
   }

@@ -21,10 +21,9 @@ public final class WatchReader {
   /** Each change as {@code key=value}, or as {@code key} for a deletion. */
   public List<String> lines() {
     return changes.stream()
-        .map(
-            change ->
-                change.key().toStringUtf8()
-                    + change.storedBytes().map(value -> "=" + value.toStringUtf8()).orElse(""))
+        .map(change ->
+            change.key().toStringUtf8()
+                + change.storedBytes().map(value -> "=" + value.toStringUtf8()).orElse(""))
         .toList();
   }
 
@@ -32,14 +31,13 @@ public final class WatchReader {
     var unused =
         watch
             .next()
-            .whenComplete(
-                (more, thrown) -> {
-                  if (thrown == null) {
-                    changes.addAll(more);
-                    read();
-                  } else {
-                    failure = Optional.of((FlotillaException) thrown);
-                  }
-                });
+            .whenComplete((more, thrown) -> {
+              if (thrown == null) {
+                changes.addAll(more);
+                read();
+              } else {
+                failure = Optional.of((FlotillaException) thrown);
+              }
+            });
   }
 }

@@ -85,12 +85,11 @@ final class AppendLedger {
 
   private void collectMissing(Read read, SortedSet<String> missing) {
     Map<String, Integer> ends = ends(read.seen());
-    acknowledgedAt.forEach(
-        (value, at) -> {
-          if (at < read.call() && !ends.containsKey(value)) {
-            missing.add(value);
-          }
-        });
+    acknowledgedAt.forEach((value, at) -> {
+      if (at < read.call() && !ends.containsKey(value)) {
+        missing.add(value);
+      }
+    });
   }
 
   /** Collects the appends missing from reads that are prefixes of {@code longest}. */
@@ -103,14 +102,13 @@ final class AppendLedger {
       shortestFrom.put(read.call(), shortest);
     }
     Map<String, Integer> ends = ends(longest);
-    acknowledgedAt.forEach(
-        (value, at) -> {
-          var later = shortestFrom.higherEntry(at);
-          int end = ends.getOrDefault(value, Integer.MAX_VALUE);
-          if (later != null && later.getValue() < end) {
-            missing.add(value);
-          }
-        });
+    acknowledgedAt.forEach((value, at) -> {
+      var later = shortestFrom.higherEntry(at);
+      int end = ends.getOrDefault(value, Integer.MAX_VALUE);
+      if (later != null && later.getValue() < end) {
+        missing.add(value);
+      }
+    });
   }
 
   /** Where each delimited value in a text ends for the first time. */

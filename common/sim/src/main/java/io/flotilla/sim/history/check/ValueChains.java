@@ -32,13 +32,11 @@ final class ValueChains {
 
   static Optional<Decision> decide(KeyHistory history, List<KeyOp> ops, CheckBudget budget) {
     return ValueGraph.of(history, ops)
-        .map(
-            graph ->
-                graph
-                    .complaint()
-                    .map(Decision::violation)
-                    .orElseGet(
-                        () -> new ValueChains(graph, history.values().count()).decide(budget)));
+        .map(graph ->
+            graph
+                .complaint()
+                .map(Decision::violation)
+                .orElseGet(() -> new ValueChains(graph, history.values().count()).decide(budget)));
   }
 
   private Decision decide(CheckBudget budget) {

@@ -69,10 +69,9 @@ public record Violation(
             .distinct()
             .toList();
     return IntStream.of(3, 6)
-        .filter(
-            digits ->
-                times.stream().map(time -> timeline.seconds(time, digits)).distinct().count()
-                    == times.size())
+        .filter(digits ->
+            times.stream().map(time -> timeline.seconds(time, digits)).distinct().count()
+                == times.size())
         .findFirst()
         .orElse(Timeline.NANO_DIGITS);
   }

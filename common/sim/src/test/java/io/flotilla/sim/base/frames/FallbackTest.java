@@ -163,11 +163,10 @@ final class FallbackTest {
   @Test
   void aRefusalIsRepeatedForAWhileWithoutNewConnections() {
     RpcFailure refusal = new RpcFailure(Code.UNAUTHENTICATED, "revoked");
-    serve(
-        stream -> {
-          stream.fail(refusal);
-          return byFrames;
-        });
+    serve(stream -> {
+      stream.fail(refusal);
+      return byFrames;
+    });
 
     for (int i = 0; i < 100; i++) {
       send("refused", 10 * MILLI);
@@ -227,26 +226,25 @@ final class FallbackTest {
   }
 
   private void serve(Obstacle obstacle) {
-    listen(
-        socket ->
-            new ByteStream.Listener() {
-              private ByteString received = ByteString.EMPTY;
+    listen(socket ->
+        new ByteStream.Listener() {
+          private ByteString received = ByteString.EMPTY;
 
-              @Override
-              public void onBytes(ByteBuffer bytes) {
-                received = received.concat(ByteString.copyFrom(bytes));
-                obstacle.reaction.accept(socket, received);
-              }
+          @Override
+          public void onBytes(ByteBuffer bytes) {
+            received = received.concat(ByteString.copyFrom(bytes));
+            obstacle.reaction.accept(socket, received);
+          }
 
-              @Override
-              public void onWritable() {}
+          @Override
+          public void onWritable() {}
 
-              @Override
-              public void onEnd() {}
+          @Override
+          public void onEnd() {}
 
-              @Override
-              public void onClosed() {}
-            });
+          @Override
+          public void onClosed() {}
+        });
   }
 
   private void listen(ByteStream.Acceptor acceptor) {

@@ -76,14 +76,13 @@ final class GrpcRpcTest extends RpcContract {
   @Test
   void oversizedMessageIsRefusedAndConnectionSurvives() {
     String address =
-        serve(
-            server ->
-                server.bind(
-                    METHOD,
-                    (call, reply) -> {
-                      int size = Integer.parseInt(call.request().substring(0, 8).toStringUtf8());
-                      reply.answer(ByteString.copyFrom(new byte[size]));
-                    }));
+        serve(server ->
+            server.bind(
+                METHOD,
+                (call, reply) -> {
+                  int size = Integer.parseInt(call.request().substring(0, 8).toStringUtf8());
+                  reply.answer(ByteString.copyFrom(new byte[size]));
+                }));
     assertThat(ask(address, "00000001", 10)).isEqualTo("");
     assertThat(ask(address, RpcLimits.DEFAULT.messageBytesMax() + 1, 10))
         .isEqualTo(Code.INVALID_ARGUMENT.name());
@@ -95,13 +94,12 @@ final class GrpcRpcTest extends RpcContract {
   @Test
   void aHandlerThatThrowsLeavesTheOutcomeUnknown() {
     String address =
-        serve(
-            server ->
-                server.bind(
-                    METHOD,
-                    (call, reply) -> {
-                      throw new IllegalStateException("defect");
-                    }));
+        serve(server ->
+            server.bind(
+                METHOD,
+                (call, reply) -> {
+                  throw new IllegalStateException("defect");
+                }));
     assertThat(ask(address, 1, 10)).isEqualTo(Code.UNKNOWN_OUTCOME.name());
     assertThat(ask(address, 1, 10)).isEqualTo(Code.UNKNOWN_OUTCOME.name());
   }

@@ -146,11 +146,10 @@ final class GrpcStreamTest extends RpcStreamContract {
     Queue<Runnable> untaken = new ConcurrentLinkedQueue<>();
     Recorder echo = new Recorder();
     String address =
-        serve(
-            s -> {
-              s.bindStream(METHOD, stream -> new StalledListener(untaken));
-              s.bindStream("flotilla.test.Echo/Other", echo::accept);
-            });
+        serve(s -> {
+          s.bindStream(METHOD, stream -> new StalledListener(untaken));
+          s.bindStream("flotilla.test.Echo/Other", echo::accept);
+        });
     RpcStream stream = rpc().open(address, METHOD, new Recorder());
     for (int i = 0; i < 40; i++) {
       stream.send(ByteString.copyFrom(new byte[64 << 10]));
@@ -161,14 +160,13 @@ final class GrpcStreamTest extends RpcStreamContract {
     await(() -> echo.frames.get() == 1);
     assertThat(untaken).hasSize(4);
     AtomicInteger taken = new AtomicInteger();
-    await(
-        () -> {
-          for (Runnable one = untaken.poll(); one != null; one = untaken.poll()) {
-            one.run();
-            taken.incrementAndGet();
-          }
-          return taken.get() == 40;
-        });
+    await(() -> {
+      for (Runnable one = untaken.poll(); one != null; one = untaken.poll()) {
+        one.run();
+        taken.incrementAndGet();
+      }
+      return taken.get() == 40;
+    });
   }
 
   @Test

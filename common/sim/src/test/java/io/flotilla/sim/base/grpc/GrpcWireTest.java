@@ -145,12 +145,11 @@ final class GrpcWireTest extends WireContract {
     for (int t = 0; t < threads; t++) {
       ByteString sender = ByteString.copyFrom(new byte[] {(byte) t});
       Thread thread =
-          new Thread(
-              () -> {
-                for (int i = 0; i < frames; i++) {
-                  from.wire().send(to.address(), sender.concat(ByteString.copyFromUtf8("" + i)));
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < frames; i++) {
+              from.wire().send(to.address(), sender.concat(ByteString.copyFromUtf8("" + i)));
+            }
+          });
       thread.start();
     }
     await(() -> arrived.get() == threads * frames);

@@ -29,25 +29,25 @@ final class SerializabilityCheckerTest {
       delimiter = '|',
       textBlock =
           """
-      write cycle        | cycle        | 0 5 OK x+a y+a; 0 5 OK x+b y+b; 8 9 OK x=ab y=ba
-      aborted read       | aborted read | 0 1 FAIL x+a; 8 9 OK x=a
-      circular flow      | cycle        | 0 5 OK x+a y=b; 0 5 OK y+b x=a; 8 9 OK x=a y=b
-      read skew          | cycle        | 0 5 OK x+a y+a; 0 5 OK x=a y=; 8 9 OK x=a y=a
-      write skew         | cycle        | 0 5 OK y= x+a; 0 5 OK x= y+b; 8 9 OK x=a y=b
-      lost update        | cycle        | 0 5 OK x= x+a; 0 5 OK x= x+b; 8 9 OK x=b
-      lost write         | cycle        | 0 1 OK x+a; 8 9 OK x=
-      long fork          | cycle        | 0 5 OK x+a; 0 5 OK y+b; 0 5 OK x=a y=; 0 5 OK x= y=b
-      stale read         | cycle        | 0 1 OK x+a; 2 3 OK x=; 8 9 OK x=a
-      causal reverse     | cycle        | 0 1 OK x+a; 2 3 OK y+b; 0 5 OK x= y=b; 8 9 OK x=a y=b
-      one key first      | cycle        | 0 7 OK x+a y+a; 1 2 OK x=a; 3 4 OK y=; 8 9 OK x=a y=a
-      read of own write  | cycle        | 0 1 OK x=a x+a; 8 9 OK x=a
-      half a transaction | cycle        | 0 1 UNKNOWN x+a y+a; 8 9 OK x=a y=
-      both branches      | aborted read | 0 1 UNKNOWN x+a / y+b; 8 9 OK x=a y=b
-      applied twice      | duplicate    | 0 1 OK x+a; 8 9 OK x=aa
-      split brain        | incompatible | 0 5 OK x+a; 0 5 OK x+b; 0 5 OK x=a; 8 9 OK x=ba
-      needless else      | wrong branch | 0 1 OK x! y!; 8 9 OK x= y=
-      early else         | cycle        | 0 1 OK x! y!; 2 3 OK x+a; 8 9 OK x=a y=
-      """)
+          write cycle        | cycle        | 0 5 OK x+a y+a; 0 5 OK x+b y+b; 8 9 OK x=ab y=ba
+          aborted read       | aborted read | 0 1 FAIL x+a; 8 9 OK x=a
+          circular flow      | cycle        | 0 5 OK x+a y=b; 0 5 OK y+b x=a; 8 9 OK x=a y=b
+          read skew          | cycle        | 0 5 OK x+a y+a; 0 5 OK x=a y=; 8 9 OK x=a y=a
+          write skew         | cycle        | 0 5 OK y= x+a; 0 5 OK x= y+b; 8 9 OK x=a y=b
+          lost update        | cycle        | 0 5 OK x= x+a; 0 5 OK x= x+b; 8 9 OK x=b
+          lost write         | cycle        | 0 1 OK x+a; 8 9 OK x=
+          long fork          | cycle        | 0 5 OK x+a; 0 5 OK y+b; 0 5 OK x=a y=; 0 5 OK x= y=b
+          stale read         | cycle        | 0 1 OK x+a; 2 3 OK x=; 8 9 OK x=a
+          causal reverse     | cycle        | 0 1 OK x+a; 2 3 OK y+b; 0 5 OK x= y=b; 8 9 OK x=a y=b
+          one key first      | cycle        | 0 7 OK x+a y+a; 1 2 OK x=a; 3 4 OK y=; 8 9 OK x=a y=a
+          read of own write  | cycle        | 0 1 OK x=a x+a; 8 9 OK x=a
+          half a transaction | cycle        | 0 1 UNKNOWN x+a y+a; 8 9 OK x=a y=
+          both branches      | aborted read | 0 1 UNKNOWN x+a / y+b; 8 9 OK x=a y=b
+          applied twice      | duplicate    | 0 1 OK x+a; 8 9 OK x=aa
+          split brain        | incompatible | 0 5 OK x+a; 0 5 OK x+b; 0 5 OK x=a; 8 9 OK x=ba
+          needless else      | wrong branch | 0 1 OK x! y!; 8 9 OK x= y=
+          early else         | cycle        | 0 1 OK x! y!; 2 3 OK x+a; 8 9 OK x=a y=
+          """)
   void findsKnownAnomaly(String name, String kind, String history) {
     assertThat(SerializabilityChecker.anomaly(parse(history)).orElse("none")).startsWith(kind);
   }
@@ -172,11 +172,9 @@ final class SerializabilityCheckerTest {
   private static List<Effect.Read> steps(String text, char sign) {
     return Stream.of(text.split(" "))
         .filter(step -> step.indexOf(sign) == 1)
-        .map(
-            step ->
-                new Effect.Read(
-                    step.substring(0, 1),
-                    step.chars().skip(2).mapToObj(Character::toString).toList()))
+        .map(step ->
+            new Effect.Read(
+                step.substring(0, 1), step.chars().skip(2).mapToObj(Character::toString).toList()))
         .toList();
   }
 }

@@ -61,14 +61,13 @@ public final class EventsCommand extends ListingCommand {
       if (isAll) {
         Table table = new Table("time", "level", "kind", "seen_by", "text");
         Await.end(monitor.events(reports(monitor)))
-            .forEach(
-                (event, nodes) ->
-                    table.row(
-                        Event.timestamp(event.time()),
-                        event.level().name(),
-                        event.kind().label(),
-                        nodes,
-                        event.text()));
+            .forEach((event, nodes) ->
+                table.row(
+                    Event.timestamp(event.time()),
+                    event.level().name(),
+                    event.kind().label(),
+                    nodes,
+                    event.text()));
         print(table);
       } else {
         listDrastic(monitor);
@@ -109,14 +108,13 @@ public final class EventsCommand extends ListingCommand {
     }
     reports
         .byNode()
-        .forEach(
-            (node, report) -> {
-              boolean holdsData =
-                  report.getReplicasList().stream().anyMatch(replica -> replica.getGid() != 0);
-              if (holdsData && !journals.containsKey(node)) {
-                shell().warn("node " + node + " keeps no such list, so counts may be too low");
-              }
-            });
+        .forEach((node, report) -> {
+          boolean holdsData =
+              report.getReplicasList().stream().anyMatch(replica -> replica.getGid() != 0);
+          if (holdsData && !journals.containsKey(node)) {
+            shell().warn("node " + node + " keeps no such list, so counts may be too low");
+          }
+        });
     List<JournalPart> parts =
         journals.values().stream().flatMap(list -> list.getPartsList().stream()).toList();
     return JournalEntry.of(parts, journals::containsKey).stream()

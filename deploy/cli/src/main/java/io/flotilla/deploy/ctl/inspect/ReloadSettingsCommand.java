@@ -68,14 +68,13 @@ final class ReloadSettingsCommand extends ListingCommand {
       drained.stream()
           .filter(NodeStatus::getReachable)
           .forEach(node -> silent.put(node.getNode().getNode(), node.getNode().getClient()));
-      results.forEach(
-          (node, result) -> {
-            Set<Integer> process = reports.processOf(node);
-            result.response().ifPresent(table::reloaded);
-            result.response().ifPresent(done -> done.getNodesList().forEach(silent::remove));
-            result.failure().ifPresent(failure -> table.failed(process, failure));
-            process.forEach(silent::remove);
-          });
+      results.forEach((node, result) -> {
+        Set<Integer> process = reports.processOf(node);
+        result.response().ifPresent(table::reloaded);
+        result.response().ifPresent(done -> done.getNodesList().forEach(silent::remove));
+        result.failure().ifPresent(failure -> table.failed(process, failure));
+        process.forEach(silent::remove);
+      });
       silent.forEach(table::unreachable);
       print(table.rows());
       Problem.of(Condition.START_FAULT, serving)
@@ -104,11 +103,10 @@ final class ReloadSettingsCommand extends ListingCommand {
     Map<String, CompletableFuture<Optional<NodeHealth>>> asked = new TreeMap<>();
     drained.forEach(node -> asked.computeIfAbsent(node.getNode().getClient(), monitor::report));
     Map<String, NodeHealth> all = new TreeMap<>(serving.byAddress());
-    asked.forEach(
-        (address, answer) ->
-            Await.end(answer)
-                .filter(report -> report.getCluster().equals(serving.cluster()))
-                .ifPresent(report -> all.put(address, report)));
+    asked.forEach((address, answer) ->
+        Await.end(answer)
+            .filter(report -> report.getCluster().equals(serving.cluster()))
+            .ifPresent(report -> all.put(address, report)));
     return new NodeReports(all);
   }
 

@@ -38,11 +38,10 @@ final class NodeCompaction {
     return Caller.direct(rpc)
         .whenConnected()
         .ask(node.getClient(), InternalApi.Node.COMPACT, request, timeout.toNanos())
-        .thenAccept(
-            answer -> {
-              answer.response().ifPresent(this::answered);
-              answer.failure().ifPresent(this::failed);
-            });
+        .thenAccept(answer -> {
+          answer.response().ifPresent(this::answered);
+          answer.failure().ifPresent(this::failed);
+        });
   }
 
   boolean isRunning() {

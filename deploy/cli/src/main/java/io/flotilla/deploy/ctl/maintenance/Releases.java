@@ -32,11 +32,10 @@ public record Releases(SortedMap<Integer, String> byNode, List<Integer> unknown)
         .map(NodeStatus::getNode)
         .forEach(node -> reports.put(node.getNode(), monitor.report(node.getClient())));
     SortedMap<Integer, String> byNode = new TreeMap<>();
-    reports.forEach(
-        (node, report) ->
-            Await.end(report)
-                .filter(found -> found.getNode() == node)
-                .ifPresent(found -> byNode.put(node, Printable.of(found.getRelease()))));
+    reports.forEach((node, report) ->
+        Await.end(report)
+            .filter(found -> found.getNode() == node)
+            .ifPresent(found -> byNode.put(node, Printable.of(found.getRelease()))));
     return new Releases(
         byNode,
         nodes.getNodesList().stream()

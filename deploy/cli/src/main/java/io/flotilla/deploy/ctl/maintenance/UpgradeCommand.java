@@ -81,17 +81,15 @@ public final class UpgradeCommand extends ClientCommand {
       return CompletableFuture.completedFuture(List.of());
     }
     return ReservedStatus.ask(client, status)
-        .thenApply(
-            reserved ->
-                SiteStatus.of(below, reserved, Instant.now()).stream()
-                    .filter(SiteStatus::isStandby)
-                    .map(
-                        site ->
-                            site.name()
-                                + " does not use feature level "
-                                + level
-                                + " yet; finish its upgrade first")
-                    .toList());
+        .thenApply(reserved ->
+            SiteStatus.of(below, reserved, Instant.now()).stream()
+                .filter(SiteStatus::isStandby)
+                .map(site ->
+                    site.name()
+                        + " does not use feature level "
+                        + level
+                        + " yet; finish its upgrade first")
+                .toList());
   }
 
   /** Closes {@code rpc}. */

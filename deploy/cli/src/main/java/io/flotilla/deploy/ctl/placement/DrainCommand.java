@@ -179,9 +179,8 @@ public final class DrainCommand extends WaitingCommand {
   private long left(FlotillaClient client) {
     drained =
         await(client.admin().nodes()).getNodesList().stream()
-            .filter(
-                each ->
-                    nodes.contains(each.getNode().getNode()) || nodes.contains(each.getProcess()))
+            .filter(each ->
+                nodes.contains(each.getNode().getNode()) || nodes.contains(each.getProcess()))
             .toList();
     if (!drained.stream().allMatch(NodeStatus::getDrained)) {
       throw CommandFailure.of(Exit.NO, "the drain was undone; keep the nodes running");

@@ -104,9 +104,8 @@ public final class LocateCommand extends ListingCommand {
     }
     return ByteEscapes.unescaped(bytesOf(typed.replaceFirst("(?s)^\"(.*)\"$", "$1")))
         .filter(ByteString::isValidUtf8)
-        .orElseThrow(
-            () ->
-                CommandFailure.usage("the text of a tag must be UTF-8; write \\\\ for a backslash"))
+        .orElseThrow(() ->
+            CommandFailure.usage("the text of a tag must be UTF-8; write \\\\ for a backslash"))
         .toStringUtf8();
   }
 

@@ -162,14 +162,13 @@ public final class RecoverControllerCommand extends EndpointsCommand {
     Table table = new Table("group", "nodes", "majority", "shards", "unfinished_moves");
     ShardMap map = plan.state().map();
     map.groups()
-        .forEach(
-            (gid, group) ->
-                table.row(
-                    gid,
-                    group.nodeIds(),
-                    !plan.lostGroups().contains(gid),
-                    map.shards().stream().filter(shard -> shard.owner() == gid).count(),
-                    plan.state().moves().stream().filter(move -> move.involves(gid)).count()));
+        .forEach((gid, group) ->
+            table.row(
+                gid,
+                group.nodeIds(),
+                !plan.lostGroups().contains(gid),
+                map.shards().stream().filter(shard -> shard.owner() == gid).count(),
+                plan.state().moves().stream().filter(move -> move.involves(gid)).count()));
     return table;
   }
 

@@ -296,10 +296,9 @@ public final class UserCommand extends FlotillaCommand {
         change.setRevokeToken(
             revoked
                 .filter(id -> id.matches("[0-9a-f]{8}"))
-                .orElseThrow(
-                    () ->
-                        CommandFailure.usage(
-                            "--revoke takes an id of 8 hex digits from 'ctl user list'")));
+                .orElseThrow(() ->
+                    CommandFailure.usage(
+                        "--revoke takes an id of 8 hex digits from 'ctl user list'")));
         return "revoked the token of " + name;
       }
       if (lifetime.toSeconds() < 1) {

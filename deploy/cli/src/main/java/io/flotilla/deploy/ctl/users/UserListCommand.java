@@ -31,13 +31,12 @@ final class UserListCommand extends ListingCommand {
     print(table(users));
     users.stream()
         .filter(UserRecord::getBarsCertificates)
-        .forEach(
-            user ->
-                shell()
-                    .say(
-                        "user %s cannot log in with a certificate, because a removed user"
-                            + " had this name",
-                        user.getName()));
+        .forEach(user ->
+            shell()
+                .say(
+                    "user %s cannot log in with a certificate, because a removed user"
+                        + " had this name",
+                    user.getName()));
     if (users.isEmpty()) {
       shell().warn("there are no users, so every caller that a node accepts has full access");
     }

@@ -52,13 +52,12 @@ final class ForeignExports {
     return SHAPES.stream()
         .filter(shape -> shape.mark().matcher(start).find())
         .findFirst()
-        .map(
-            shape ->
-                "this looks like "
-                    + shape.name()
-                    + "; convert it to jsonl with jq -c '.. | "
-                    + shape.filter()
-                    + "'");
+        .map(shape ->
+            "this looks like "
+                + shape.name()
+                + "; convert it to jsonl with jq -c '.. | "
+                + shape.filter()
+                + "'");
   }
 
   /** Redis cannot load a file of Valkey 9, nor Valkey one of Redis 7.4, nor either a newer one. */

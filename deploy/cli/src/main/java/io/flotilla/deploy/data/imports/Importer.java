@@ -117,11 +117,8 @@ public final class Importer {
     CompletableFuture<?> call =
         deadlines
             .adjust(found.change())
-            .thenCompose(
-                change ->
-                    change
-                        .map(writer::write)
-                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+            .thenCompose(change ->
+                change.map(writer::write).orElseGet(() -> CompletableFuture.completedFuture(null)));
     int bytes = found.key().size() + found.value().size();
     bytesInFlight += bytes;
     inFlight.add(new Sent(line, found.key(), bytes, call, bytesInFlight, System.nanoTime()));

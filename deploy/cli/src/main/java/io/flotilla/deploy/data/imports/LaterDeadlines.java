@@ -37,10 +37,9 @@ final class LaterDeadlines {
     }
     GetRequest get = GetRequest.newBuilder().setKey(record.key()).setOmitValue(true).build();
     return repeats
-        .call(
-            () ->
-                client.call(
-                    record.key(), () -> Operation.newBuilder().setGet(get), live -> live.getGet()))
+        .call(() ->
+            client.call(
+                record.key(), () -> Operation.newBuilder().setGet(get), live -> live.getGet()))
         .thenApply(live -> adjusted(record, live));
   }
 

@@ -85,10 +85,9 @@ record LostWritesInput(Optional<LostLine.Header> header, List<LostLine.Write> wr
         header,
         writes.stream()
             .filter(write -> clock.isAlive(write.change()))
-            .map(
-                write ->
-                    new LostLine.Write(
-                        moved(write.change(), prefix), write.time(), absent, false, false))
+            .map(write ->
+                new LostLine.Write(
+                    moved(write.change(), prefix), write.time(), absent, false, false))
             .toList());
   }
 
@@ -121,16 +120,15 @@ record LostWritesInput(Optional<LostLine.Header> header, List<LostLine.Write> wr
   /** Says where the writes come from. */
   String origin() {
     return header
-        .map(
-            known ->
-                Printable.of(
-                    "writes of the cluster "
-                        + known.cluster()
-                        + " after "
-                        + known.since()
-                        + ", which its successor "
-                        + known.successor()
-                        + " lacked"))
+        .map(known ->
+            Printable.of(
+                "writes of the cluster "
+                    + known.cluster()
+                    + " after "
+                    + known.since()
+                    + ", which its successor "
+                    + known.successor()
+                    + " lacked"))
         .orElse("lost writes without a first line; a key without 'expect' counts as a conflict");
   }
 }

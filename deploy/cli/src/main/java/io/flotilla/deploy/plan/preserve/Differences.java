@@ -49,12 +49,11 @@ final class Differences {
   /** For example {@code 2 missing ('a', 'b'), 1 added ('c')}. */
   String summary() {
     List<String> parts = new ArrayList<>();
-    named.forEach(
-        (kind, keys) -> {
-          long count = counts.getOrDefault(kind, 0L);
-          String names = String.join(", ", keys) + (count > keys.size() ? ", ..." : "");
-          parts.add(count + " " + kind.words + " (" + names + ")");
-        });
+    named.forEach((kind, keys) -> {
+      long count = counts.getOrDefault(kind, 0L);
+      String names = String.join(", ", keys) + (count > keys.size() ? ", ..." : "");
+      parts.add(count + " " + kind.words + " (" + names + ")");
+    });
     return String.join(", ", parts);
   }
 }

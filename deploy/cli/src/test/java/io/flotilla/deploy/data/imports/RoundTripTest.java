@@ -149,10 +149,9 @@ final class RoundTripTest {
           }
         };
 
-    assertThatThrownBy(
-            () ->
-                new Importer(doomed, "file", new LaterDeadlines(doomed, false))
-                    .run(records, done -> {}))
+    assertThatThrownBy(() ->
+            new Importer(doomed, "file", new LaterDeadlines(doomed, false))
+                .run(records, done -> {}))
         .hasMessageContainingAll("not imported", "all " + stored + " records before")
         .isInstanceOfSatisfying(
             CommandFailure.class, failure -> assertThat(failure.exit()).isEqualTo(exit));

@@ -47,16 +47,13 @@ public final class MergedMetrics implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     Map<String, Map<Integer, MetricSnapshot>> byName = new TreeMap<>();
-    nodes.forEach(
-        (node, registry) ->
-            registry
-                .scrape()
-                .forEach(
-                    metric ->
-                        byName
-                            .computeIfAbsent(
-                                metric.getMetadata().getName(), name -> new TreeMap<>())
-                            .put(node, metric)));
+    nodes.forEach((node, registry) ->
+        registry
+            .scrape()
+            .forEach(metric ->
+                byName
+                    .computeIfAbsent(metric.getMetadata().getName(), name -> new TreeMap<>())
+                    .put(node, metric)));
     return new MetricSnapshots(byName.values().stream().map(MergedMetrics::merge).toList());
   }
 
@@ -100,15 +97,12 @@ public final class MergedMetrics implements MultiCollector {
   private static <P extends DataPointSnapshot> List<P> labelled(
       Map<Integer, MetricSnapshot> byNode, Class<P> type, BiFunction<P, Labels, P> copy) {
     List<P> points = new ArrayList<>();
-    byNode.forEach(
-        (node, metric) ->
-            metric
-                .getDataPoints()
-                .forEach(
-                    point ->
-                        points.add(
-                            copy.apply(
-                                type.cast(point), point.getLabels().add(LABEL, node.toString())))));
+    byNode.forEach((node, metric) ->
+        metric
+            .getDataPoints()
+            .forEach(point ->
+                points.add(
+                    copy.apply(type.cast(point), point.getLabels().add(LABEL, node.toString())))));
     return points;
   }
 }

@@ -67,13 +67,12 @@ public final class AdminLogin {
             ? decide(originOf(exchange), audience)
             : CompletableFuture.completedFuture(Optional.empty());
     var unused =
-        verdict.thenAccept(
-            refusal -> {
-              if (refusal.isEmpty()) {
-                exchange.connection().loggedIn();
-              }
-              next.accept(refusal.map(AdminLogin::refusing).orElse(route));
-            });
+        verdict.thenAccept(refusal -> {
+          if (refusal.isEmpty()) {
+            exchange.connection().loggedIn();
+          }
+          next.accept(refusal.map(AdminLogin::refusing).orElse(route));
+        });
   }
 
   /** Completes with the refusal, if any. */
@@ -90,11 +89,10 @@ public final class AdminLogin {
     return isCurrent
         .get()
         .completeOnTimeout(false, STALLED_AFTER_SECONDS, TimeUnit.SECONDS)
-        .thenCompose(
-            canCheck ->
-                canCheck
-                    ? logIn(origin, audience, key)
-                    : CompletableFuture.completedFuture(Optional.empty()));
+        .thenCompose(canCheck ->
+            canCheck
+                ? logIn(origin, audience, key)
+                : CompletableFuture.completedFuture(Optional.empty()));
   }
 
   private CompletableFuture<Optional<RpcFailure>> logIn(

@@ -18,10 +18,9 @@ enum Kind {
   /** The kind of a command such as {@code punsubscribe}. */
   static Kind of(String command) {
     return Stream.of(values())
-        .filter(
-            kind ->
-                command.equals(kind.letter + "subscribe")
-                    || command.equals(kind.letter + "unsubscribe"))
+        .filter(kind ->
+            command.equals(kind.letter + "subscribe")
+                || command.equals(kind.letter + "unsubscribe"))
         .findFirst()
         .orElseThrow();
   }

@@ -183,14 +183,13 @@ final class Members {
         results -> {
           Map<Integer, String> named = new TreeMap<>();
           Caller.Result.responses(results)
-              .forEach(
-                  (node, welcome) -> {
-                    named.putAll(welcome.getMembersMap());
-                    if (welcome.getIsMember()) {
-                      heard(node, Objects.requireNonNull(nodes.get(node)), true);
-                      inbox.skipTo(welcome.getLife(), welcome.getFirst());
-                    }
-                  });
+              .forEach((node, welcome) -> {
+                named.putAll(welcome.getMembersMap());
+                if (welcome.getIsMember()) {
+                  heard(node, Objects.requireNonNull(nodes.get(node)), true);
+                  inbox.skipTo(welcome.getLife(), welcome.getFirst());
+                }
+              });
           greet(named, greeted);
         });
   }

@@ -25,10 +25,8 @@ public final class Expiries {
     LongSupplier now = rows.time(request.word(1));
     Optional<Rows.Entry> entry =
         rows.get(request.word(1))
-            .filter(
-                old ->
-                    conditions.stream()
-                        .allMatch(each -> holds(each, old.deadline(), deadline, now)));
+            .filter(old ->
+                conditions.stream().allMatch(each -> holds(each, old.deadline(), deadline, now)));
     entry.ifPresent(old -> rows.put(request.word(1), old.until(deadline)));
     return Reply.truth(entry.isPresent());
   }

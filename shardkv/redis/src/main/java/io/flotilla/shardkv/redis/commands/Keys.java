@@ -131,11 +131,10 @@ public final class Keys {
   static Reply version(Request request, Rows rows) {
     return Reply.of(
         rows.version(request.word(1))
-            .orElseThrow(
-                () ->
-                    CommandError.of(
-                        Refusal.OTHER,
-                        "a key that MULTI or a script has written has no version before that ends")));
+            .orElseThrow(() ->
+                CommandError.of(
+                    Refusal.OTHER,
+                    "a key that MULTI or a script has written has no version before that ends")));
   }
 
   static Reply rename(Request request, Rows rows) {

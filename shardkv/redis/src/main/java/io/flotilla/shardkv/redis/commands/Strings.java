@@ -61,13 +61,12 @@ final class Strings {
 
   static Reply mset(Request request, Rows rows) {
     checkPairs(request);
-    return rows.together(
-        () -> {
-          for (int i = 1; i < request.size(); i += 2) {
-            rows.put(request.word(i), request.word(i + 1), Deadline.NEVER);
-          }
-          return Reply.OK;
-        });
+    return rows.together(() -> {
+      for (int i = 1; i < request.size(); i += 2) {
+        rows.put(request.word(i), request.word(i + 1), Deadline.NEVER);
+      }
+      return Reply.OK;
+    });
   }
 
   /** Also serves SETNX. */

@@ -173,15 +173,14 @@ final class CommitEnd {
     LongConsumer over = setAside();
     job.caller()
         .memory()
-        .await(
-            () -> {
-              if (job.caller().memory().isClosed()) {
-                job.fail(HeldValues.noRoom());
-                over.accept(job.deadlineNanos());
-              } else {
-                Commit.alone(store, job.extendedTo(store.newDeadlineNanos()), over).start();
-              }
-            });
+        .await(() -> {
+          if (job.caller().memory().isClosed()) {
+            job.fail(HeldValues.noRoom());
+            over.accept(job.deadlineNanos());
+          } else {
+            Commit.alone(store, job.extendedTo(store.newDeadlineNanos()), over).start();
+          }
+        });
   }
 
   /** Leaves the first job to the caller, as {@link CommitListener#setAside} describes. */

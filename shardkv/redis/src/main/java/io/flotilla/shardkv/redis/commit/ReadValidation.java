@@ -27,11 +27,9 @@ final class ReadValidation {
     List<CompletableFuture<Long>> before =
         keys.stream().map(key -> firstMark(store, key, stored)).toList();
     return Futures.all(before)
-        .thenCompose(
-            first ->
-                Futures.all(
-                        keys.stream().map(key -> mark(store, key, isFound(key, stored))).toList())
-                    .thenApply(second -> differing(keys, first, second)));
+        .thenCompose(first ->
+            Futures.all(keys.stream().map(key -> mark(store, key, isFound(key, stored))).toList())
+                .thenApply(second -> differing(keys, first, second)));
   }
 
   /** An absent key has no version, so it needs one more look. */

@@ -154,11 +154,10 @@ final class ScriptRuns {
   private Stream<ByteString> takeGuesses(ScriptAttempt attempt) {
     guessed += attempt.guesses().size();
     return attempt.guesses().stream()
-        .filter(
-            use ->
-                jobs.all.size() == 1
-                    ? caller.access().check(use.role(), use.key()).isEmpty()
-                    : scope.sharedPrefixes().stream().anyMatch(use.key()::startsWith))
+        .filter(use ->
+            jobs.all.size() == 1
+                ? caller.access().check(use.role(), use.key()).isEmpty()
+                : scope.sharedPrefixes().stream().anyMatch(use.key()::startsWith))
         .map(ScriptAttempt.Use::key);
   }
 

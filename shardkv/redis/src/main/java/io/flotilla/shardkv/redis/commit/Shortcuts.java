@@ -88,9 +88,8 @@ final class Shortcuts {
         store
             .client()
             .increment(jobs.get(0).keys().get(0), total)
-            .thenApply(
-                last ->
-                    Arrays.stream(sums).mapToObj(part -> Reply.of(last - total + part)).toList()));
+            .thenApply(last ->
+                Arrays.stream(sums).mapToObj(part -> Reply.of(last - total + part)).toList()));
   }
 
   private static Optional<CompletableFuture<Reply>> single(Store store, Job job, HeldValues held) {
@@ -120,17 +119,16 @@ final class Shortcuts {
             Transaction.always().read(job.keys()),
             bytes -> bytes <= TransactionLimits.BYTES_MAX && held.raiseTo(2 * bytes),
             FlotillaException.Code.INVALID_ARGUMENT)
-        .thenApply(
-            result -> {
-              if (result.rows().stream().anyMatch(KeyValue::getCollection)) {
-                throw new FlotillaException(
-                    FlotillaException.Code.INVALID_ARGUMENT, "a key may hold a large string");
-              }
-              Map<ByteString, Reply> values = new TreeMap<>(KeyOrder.UNSIGNED);
-              result.rows().forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
-              Stream<ByteString> keys = job.request().words().stream().skip(1);
-              return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
-            });
+        .thenApply(result -> {
+          if (result.rows().stream().anyMatch(KeyValue::getCollection)) {
+            throw new FlotillaException(
+                FlotillaException.Code.INVALID_ARGUMENT, "a key may hold a large string");
+          }
+          Map<ByteString, Reply> values = new TreeMap<>(KeyOrder.UNSIGNED);
+          result.rows().forEach(row -> values.put(row.getKey(), Reply.of(row.getValue())));
+          Stream<ByteString> keys = job.request().words().stream().skip(1);
+          return new Reply.Array(keys.map(key -> values.getOrDefault(key, Reply.NIL)).toList());
+        });
   }
 
   private static Optional<CompletableFuture<Reply>> touch(Store store, Request request) {

@@ -75,11 +75,10 @@ final class StagedWrites {
     compares.add(Transaction.version(guard, guardVersion));
     return writer
         .apply(Transaction.when(compares).then(writes))
-        .thenCompose(
-            result ->
-                result.succeeded()
-                    ? next(writesGuard ? result.reports().get(0).getVersion() : guardVersion)
-                    : completedFuture(Result.GUARD_LOST));
+        .thenCompose(result ->
+            result.succeeded()
+                ? next(writesGuard ? result.reports().get(0).getVersion() : guardVersion)
+                : completedFuture(Result.GUARD_LOST));
   }
 
   private CompletableFuture<Result> next(long guardVersion) {

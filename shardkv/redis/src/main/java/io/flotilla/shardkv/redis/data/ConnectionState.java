@@ -154,29 +154,27 @@ final class ConnectionState implements DataConnection {
   }
 
   private void addAlone(ReplyRoom room, Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
-    order.addAlone(
-        over ->
-            attempt(
-                room,
-                work,
-                reply -> {
-                  over.run();
-                  done.accept(reply);
-                }));
+    order.addAlone(over ->
+        attempt(
+            room,
+            work,
+            reply -> {
+              over.run();
+              done.accept(reply);
+            }));
   }
 
   /** A command that runs alone and lacks room has had no effect, so it can run twice. */
   private static void attempt(
       ReplyRoom room, Consumer<Consumer<Reply>> work, Consumer<Reply> done) {
-    work.accept(
-        reply -> {
-          boolean hasRoom = !reply.equals(NO_ROOM) && room.admit(ReplyWriter.bytesMax(reply));
-          if (hasRoom || !room.mayWait()) {
-            done.accept(reply);
-          } else {
-            room.await(() -> work.accept(done));
-          }
-        });
+    work.accept(reply -> {
+      boolean hasRoom = !reply.equals(NO_ROOM) && room.admit(ReplyWriter.bytesMax(reply));
+      if (hasRoom || !room.mayWait()) {
+        done.accept(reply);
+      } else {
+        room.await(() -> work.accept(done));
+      }
+    });
   }
 
   private Reply begin() {

@@ -91,11 +91,10 @@ final class PipelineOrder implements CommandOrder {
     if (first instanceof Alone alone) {
       alone
           .task()
-          .start(
-              () -> {
-                progressDeadlineNanos = store.newDeadlineNanos();
-                goOn();
-              });
+          .start(() -> {
+            progressDeadlineNanos = store.newDeadlineNanos();
+            goOn();
+          });
       return;
     }
     Job job = ((Batched) first).job();

@@ -71,11 +71,10 @@ final class Link implements RpcStream.Listener {
 
   @Override
   public void onFrame(ByteString frame, Runnable taken) {
-    loop.execute(
-        () -> {
-          taken.run();
-          RedisCommits.FORWARD.requestIn(frame).ifPresentOrElse(this::take, this::close);
-        });
+    loop.execute(() -> {
+      taken.run();
+      RedisCommits.FORWARD.requestIn(frame).ifPresentOrElse(this::take, this::close);
+    });
   }
 
   private void take(ForwardFrame frame) {

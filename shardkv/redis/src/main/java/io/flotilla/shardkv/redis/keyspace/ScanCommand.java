@@ -193,10 +193,9 @@ final class ScanCommand {
     return store
         .call(row.getKey(), Requests.get(row.getKey(), ReadLevel.LINEARIZABLE))
         .thenApply(Outcome::getGet)
-        .thenApply(
-            head ->
-                head.getCollection()
-                    ? Head.kindOf(head.getValue()).map(Kind::typeName).equals(type)
-                    : wantsString);
+        .thenApply(head ->
+            head.getCollection()
+                ? Head.kindOf(head.getValue()).map(Kind::typeName).equals(type)
+                : wantsString);
   }
 }

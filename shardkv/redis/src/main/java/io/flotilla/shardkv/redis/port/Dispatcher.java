@@ -84,11 +84,10 @@ final class Dispatcher {
     this.subscriptions = new Subscriptions(port, login, connection, replies, onQuit);
 
     isWaiting = true;
-    login.reset(
-        () -> {
-          isWaiting = false;
-          onResumed.run();
-        });
+    login.reset(() -> {
+      isWaiting = false;
+      onResumed.run();
+    });
   }
 
   /** A web page can make a browser send HTTP to a loopback port, with commands in its body. */
@@ -143,11 +142,9 @@ final class Dispatcher {
     count(request, known.isPresent());
     if (known.isEmpty()) {
       CommandTable.missingRead(request)
-          .ifPresent(
-              read ->
-                  place.names(
-                      part ->
-                          part.apply(read, Databases.place(read, request, connection.database()))));
+          .ifPresent(read ->
+              place.names(
+                  part -> part.apply(read, Databases.place(read, request, connection.database()))));
       refuse(DataCommands.unknown(request, data.isQueuing()), place);
       return;
     }
@@ -191,14 +188,13 @@ final class Dispatcher {
 
   private void await(Consumer<Runnable> question, Runnable then) {
     isWaiting = true;
-    question.accept(
-        () -> {
-          isWaiting = false;
-          if (!isClosed) {
-            then.run();
-            onResumed.run();
-          }
-        });
+    question.accept(() -> {
+      isWaiting = false;
+      if (!isClosed) {
+        then.run();
+        onResumed.run();
+      }
+    });
   }
 
   private void admit(Call call, boolean hasRoom) {

@@ -99,9 +99,8 @@ final class Login {
         failure ->
             done.accept(
                 failure
-                    .map(
-                        reason ->
-                            reason.isDenial() ? new Reply.Failure(WRONG) : Failures.of(reason))
+                    .map(reason ->
+                        reason.isDenial() ? new Reply.Failure(WRONG) : Failures.of(reason))
                     .orElse(Reply.OK)));
   }
 

@@ -243,11 +243,10 @@ public final class RedisRole implements NodeRole {
   }
 
   private void drained() {
-    onDrained.ifPresent(
-        then -> {
-          onDrained = Optional.of(() -> {});
-          then.run();
-        });
+    onDrained.ifPresent(then -> {
+      onDrained = Optional.of(() -> {});
+      then.run();
+    });
   }
 
   private record Refused(ByteStream stream) implements ByteStream.Listener {

@@ -21,11 +21,10 @@ final class Refusals {
 
   void count(Refusal reason) {
     adviceOn(reason)
-        .ifPresent(
-            what -> {
-              meter.count(METRIC, reason.name(), 1);
-              warn(what);
-            });
+        .ifPresent(what -> {
+          meter.count(METRIC, reason.name(), 1);
+          warn(what);
+        });
   }
 
   /** An error may quote its client, so the log gets only these words. */

@@ -87,11 +87,10 @@ final class ScriptSources {
       LongSupplier distance,
       Warnings warnings) {
     this.loaded =
-        newCache(
-            sha -> {
-              lost.put(sha, DROPPED);
-              warnings.warn(EVICTED);
-            });
+        newCache(sha -> {
+          lost.put(sha, DROPPED);
+          warnings.warn(EVICTED);
+        });
     this.distance = distance;
     this.loop = seams.loop();
     this.caller = Caller.on(loop, seams.rpc());
@@ -104,12 +103,11 @@ final class ScriptSources {
         .concurrencyLevel(1)
         .maximumWeight(CACHE_BYTES_MAX)
         .weigher((String sha, ByteString source) -> ENTRY_BYTES + source.size())
-        .removalListener(
-            removed -> {
-              if (removed.wasEvicted()) {
-                onEvicted.accept(Objects.requireNonNull(removed.getKey()));
-              }
-            })
+        .removalListener(removed -> {
+          if (removed.wasEvicted()) {
+            onEvicted.accept(Objects.requireNonNull(removed.getKey()));
+          }
+        })
         .build()
         .asMap();
   }

@@ -106,9 +106,8 @@ final class ServerCommands {
     } else if (subcommand.equals("info") && request.size() <= WORDS_MAX) {
       return new Reply.Array(
           keywords(request, 2).stream()
-              .map(
-                  name ->
-                      PortCommands.command(name).map(ServerCommands::describe).orElse(Reply.NIL))
+              .map(name ->
+                  PortCommands.command(name).map(ServerCommands::describe).orElse(Reply.NIL))
               .toList());
     } else if (subcommand.equals("count") && request.size() == 2) {
       return Reply.of(PortCommands.all().count());

@@ -125,16 +125,15 @@ final class Topology {
   void beginScan(Consumer<Share> then) {
     beginning.add(then);
     if (beginning.size() == 1) {
-      loop.execute(
-          () -> {
-            List<Consumer<Share>> scans = takeAll(beginning);
-            survey(
-                true,
-                survey -> {
-                  Share share = share(survey);
-                  scans.forEach(scan -> scan.accept(share));
-                });
-          });
+      loop.execute(() -> {
+        List<Consumer<Share>> scans = takeAll(beginning);
+        survey(
+            true,
+            survey -> {
+              Share share = share(survey);
+              scans.forEach(scan -> scan.accept(share));
+            });
+      });
     }
   }
 
@@ -274,26 +273,24 @@ final class Topology {
       starts.putIfAbsent(shard * step, masters.get(shard));
     }
     List<Range> ranges = new ArrayList<>();
-    starts.forEach(
-        (slot, master) -> {
-          boolean continues = slot > 0 && ranges.get(ranges.size() - 1).master.getNode() == master;
-          int first = continues ? ranges.remove(ranges.size() - 1).first : slot;
-          int end = Objects.requireNonNullElse(starts.higherKey(slot), KeySlot.SLOTS);
-          ranges.add(new Range(first, end - 1, Objects.requireNonNull(nodes.get(master))));
-        });
+    starts.forEach((slot, master) -> {
+      boolean continues = slot > 0 && ranges.get(ranges.size() - 1).master.getNode() == master;
+      int first = continues ? ranges.remove(ranges.size() - 1).first : slot;
+      int end = Objects.requireNonNullElse(starts.higherKey(slot), KeySlot.SLOTS);
+      ranges.add(new Range(first, end - 1, Objects.requireNonNull(nodes.get(master))));
+    });
     return ranges;
   }
 
   /** All nodes choose the same substitute for a missing leader. */
   private RedisNode masterOf(int gid) {
     return leaderOf(gid)
-        .or(
-            () ->
-                nodeState.members(gid).stream()
-                    .flatMap(group -> group.nodeIds().stream())
-                    .map(nodes::get)
-                    .filter(Objects::nonNull)
-                    .findFirst())
+        .or(() ->
+            nodeState.members(gid).stream()
+                .flatMap(group -> group.nodeIds().stream())
+                .map(nodes::get)
+                .filter(Objects::nonNull)
+                .findFirst())
         .orElseGet(() -> nodes.firstEntry().getValue());
   }
 

@@ -16,18 +16,17 @@ record HeadChange(ByteString key, Optional<Head> stored, Optional<Unsaved> unsav
   static List<HeadChange> allOf(Rows rows) {
     List<HeadChange> changes = new ArrayList<>();
     rows.written()
-        .forEach(
-            (key, entry) -> {
-              Optional<Unsaved> unsaved = entry.flatMap(Rows.Entry::unsaved);
-              // SAFETY redis-new-deadlines-keep-pages: EXPIRE would delete the elements
-              if (unsaved.isEmpty() && entry.filter(Rows.Entry::isCollection).isPresent()) {
-                return;
-              }
-              Optional<Head> stored = rows.comparedHead(key).filter(Head::hasPages);
-              if (stored.isPresent() || unsaved.isPresent()) {
-                changes.add(new HeadChange(key, stored, unsaved));
-              }
-            });
+        .forEach((key, entry) -> {
+          Optional<Unsaved> unsaved = entry.flatMap(Rows.Entry::unsaved);
+          // SAFETY redis-new-deadlines-keep-pages: EXPIRE would delete the elements
+          if (unsaved.isEmpty() && entry.filter(Rows.Entry::isCollection).isPresent()) {
+            return;
+          }
+          Optional<Head> stored = rows.comparedHead(key).filter(Head::hasPages);
+          if (stored.isPresent() || unsaved.isPresent()) {
+            changes.add(new HeadChange(key, stored, unsaved));
+          }
+        });
     return changes;
   }
 

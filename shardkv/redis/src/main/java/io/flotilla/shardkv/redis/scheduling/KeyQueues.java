@@ -223,18 +223,14 @@ public final class KeyQueues {
     /** Connections do not wait for each other here, so that the host has all their jobs at once. */
     private void forward(Hosts.Host host) {
       Map<Object, List<Job>> batches = new LinkedHashMap<>();
-      waiting.forEach(
-          job ->
-              batches
-                  .computeIfAbsent(job.caller().connection(), any -> new ArrayList<>(1))
-                  .add(job));
-      batches.forEach(
-          (connection, jobs) -> {
-            if (contention.covers(jobs.get(0).keys())
-                && OutboundJobs.send(store, host, key, jobs, rest -> cameBack(connection, rest))) {
-              parked.put(connection, new ArrayDeque<>(1));
-            }
-          });
+      waiting.forEach(job ->
+          batches.computeIfAbsent(job.caller().connection(), any -> new ArrayList<>(1)).add(job));
+      batches.forEach((connection, jobs) -> {
+        if (contention.covers(jobs.get(0).keys())
+            && OutboundJobs.send(store, host, key, jobs, rest -> cameBack(connection, rest))) {
+          parked.put(connection, new ArrayDeque<>(1));
+        }
+      });
       waiting.removeIf(job -> parked.containsKey(job.caller().connection()));
     }
 

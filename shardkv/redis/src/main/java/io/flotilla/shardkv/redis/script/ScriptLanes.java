@@ -77,13 +77,12 @@ public final class ScriptLanes {
 
     /** Any thread. */
     void add(Sender sender, Runnable run) {
-      thread.execute(
-          () -> {
-            if (waiting.first().isEmpty()) {
-              thread.execute(this::runFirst);
-            }
-            waiting.add(sender, new Script(sender, run), 1);
-          });
+      thread.execute(() -> {
+        if (waiting.first().isEmpty()) {
+          thread.execute(this::runFirst);
+        }
+        waiting.add(sender, new Script(sender, run), 1);
+      });
     }
 
     /** Each script is a task, so those that have come meanwhile are added before the next one. */

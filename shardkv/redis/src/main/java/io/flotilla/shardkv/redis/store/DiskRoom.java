@@ -25,9 +25,8 @@ public record DiskRoom(Supplier<Optional<ShardMap>> map, IntPredicate hasRoom) {
       return false;
     }
     Map<Integer, Long> byNode = new TreeMap<>();
-    gains.forEach(
-        (key, bytes) ->
-            nodesOf(key, known.get()).forEach(node -> byNode.merge(node, bytes, Long::sum)));
+    gains.forEach((key, bytes) ->
+        nodesOf(key, known.get()).forEach(node -> byNode.merge(node, bytes, Long::sum)));
     return byNode.entrySet().stream()
         .allMatch(gain -> gain.getValue() <= 0 || hasRoom.test(gain.getKey()));
   }

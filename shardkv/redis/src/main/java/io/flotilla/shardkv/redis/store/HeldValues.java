@@ -56,25 +56,23 @@ public final class HeldValues {
     List<CompletableFuture<Outcome>> counted = new ArrayList<>(gets.size());
     for (CompletableFuture<Outcome> get : gets) {
       counted.add(
-          get.thenApply(
-              outcome -> {
-                readBytes += outcome.getGet().getValue().size();
-                if (!raiseTo(readBytes)) {
-                  gets.forEach(other -> other.cancel(false));
-                }
-                return outcome;
-              }));
+          get.thenApply(outcome -> {
+            readBytes += outcome.getGet().getValue().size();
+            if (!raiseTo(readBytes)) {
+              gets.forEach(other -> other.cancel(false));
+            }
+            return outcome;
+          }));
     }
     return Futures.all(counted)
-        .handle(
-            (outcomes, failure) -> {
-              if (isRefused || isExceeded) {
-                throw refusal();
-              } else if (failure != null) {
-                throw new CompletionException(failure);
-              }
-              return outcomes;
-            });
+        .handle((outcomes, failure) -> {
+          if (isRefused || isExceeded) {
+            throw refusal();
+          } else if (failure != null) {
+            throw new CompletionException(failure);
+          }
+          return outcomes;
+        });
   }
 
   /** Counts at least so many bytes in all, and returns whether there is room. */

@@ -95,14 +95,13 @@ public final class WatchedKeys {
   public static CompletableFuture<Long> mark(Store store, ByteString key) {
     return store
         .call(key, Operation.newBuilder().setLook(lookAt(key)))
-        .thenCompose(
-            outcome ->
-                outcome.getLook().hasVote()
-                    ? CompletableFuture.completedFuture(outcome.getLook().getMarks(0))
-                    // A transaction is writing the key. A get waits for it, but has no counter.
-                    : store
-                        .call(key, Requests.exists(key))
-                        .thenApply(got -> got.getGet().getVersion()));
+        .thenCompose(outcome ->
+            outcome.getLook().hasVote()
+                ? CompletableFuture.completedFuture(outcome.getLook().getMarks(0))
+                // A transaction is writing the key. A get waits for it, but has no counter.
+                : store
+                    .call(key, Requests.exists(key))
+                    .thenApply(got -> got.getGet().getVersion()));
   }
 
   static LookRequest.Builder lookAt(ByteString key) {
@@ -124,20 +123,18 @@ public final class WatchedKeys {
    */
   public CompletableFuture<Boolean> haveStayedAbsent(Store inTime) {
     List<CompletableFuture<Boolean>> checks = new ArrayList<>();
-    marks.forEach(
-        (key, before) -> {
-          if (before < 0) {
-            checks.add(
-                mark(inTime, neighbourOf(key))
-                    .thenCompose(now -> hasStayedAbsent(inTime, key, before, now)));
-          }
-        });
+    marks.forEach((key, before) -> {
+      if (before < 0) {
+        checks.add(
+            mark(inTime, neighbourOf(key))
+                .thenCompose(now -> hasStayedAbsent(inTime, key, before, now)));
+      }
+    });
     return Futures.all(checks)
-        .handle(
-            (results, failure) -> {
-              isSpoiled |= failure != null || results.contains(false);
-              return !isSpoiled;
-            });
+        .handle((results, failure) -> {
+          isSpoiled |= failure != null || results.contains(false);
+          return !isSpoiled;
+        });
   }
 
   /**
@@ -161,10 +158,9 @@ public final class WatchedKeys {
   public boolean areUnchangedIn(Rows rows) {
     return !isSpoiled
         && marks.entrySet().stream()
-            .allMatch(
-                each ->
-                    each.getValue() != UNKNOWN
-                        && rows.version(each.getKey())
-                            .equals(OptionalLong.of(Math.max(0, each.getValue()))));
+            .allMatch(each ->
+                each.getValue() != UNKNOWN
+                    && rows.version(each.getKey())
+                        .equals(OptionalLong.of(Math.max(0, each.getValue()))));
   }
 }

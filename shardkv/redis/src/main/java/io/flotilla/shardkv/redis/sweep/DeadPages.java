@@ -86,12 +86,11 @@ public record DeadPages(FlotillaClient client, List<PageKey> pages) {
   private CompletableFuture<Head> read(ByteString key) {
     return client
         .call(key, () -> Requests.get(key, ReadLevel.LINEARIZABLE), Outcome::getGet)
-        .thenApply(
-            got ->
-                new Head(
-                    key,
-                    got.getVersion(),
-                    got.getCollection() ? CollectionRows.idOf(got.getValue()) : 0));
+        .thenApply(got ->
+            new Head(
+                key,
+                got.getVersion(),
+                got.getCollection() ? CollectionRows.idOf(got.getValue()) : 0));
   }
 
   private CompletableFuture<Optional<List<PageKey>>> removeUnlessNamed(

@@ -32,21 +32,19 @@ public final class OrphanNotes {
     var unused =
         client
             .getVersioned(note.bytes())
-            .thenCompose(
-                row ->
-                    row.isEmpty()
-                        ? CompletableFuture.completedFuture(false)
-                        : step(client, note, row.get()))
-            .whenComplete(
-                (goesOn, failure) -> {
-                  if (failure != null) {
-                    done.completeExceptionally(failure);
-                  } else if (goesOn) {
-                    next(client, note, done);
-                  } else {
-                    done.complete(true);
-                  }
-                });
+            .thenCompose(row ->
+                row.isEmpty()
+                    ? CompletableFuture.completedFuture(false)
+                    : step(client, note, row.get()))
+            .whenComplete((goesOn, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (goesOn) {
+                next(client, note, done);
+              } else {
+                done.complete(true);
+              }
+            });
   }
 
   /** Only the last item can be a tree that is opened, so a note grows by one page of each level. */
@@ -59,17 +57,16 @@ public final class OrphanNotes {
                 .getVersioned(keyOf(note, rest.get(rest.size() - 1)).bytes())
                 .thenApply(page -> page.map(VersionedValue::storedBytes))
             : CompletableFuture.completedFuture(Optional.empty());
-    return tree.thenCompose(
-        top -> {
-          List<Write> writes = takeWrites(note, rest, top);
-          List<Compare> proof = new ArrayList<>();
-          // SAFETY redis-notes-are-compared: their writer may have named the pages meanwhile
-          proof.add(Transaction.version(note.bytes(), row.version()));
-          return client
-              .addingNothing()
-              .transact(Transaction.when(proof).then(writes))
-              .thenApply(result -> result.succeeded() && !rest.isEmpty());
-        });
+    return tree.thenCompose(top -> {
+      List<Write> writes = takeWrites(note, rest, top);
+      List<Compare> proof = new ArrayList<>();
+      // SAFETY redis-notes-are-compared: their writer may have named the pages meanwhile
+      proof.add(Transaction.version(note.bytes(), row.version()));
+      return client
+          .addingNothing()
+          .transact(Transaction.when(proof).then(writes))
+          .thenApply(result -> result.succeeded() && !rest.isEmpty());
+    });
   }
 
   /**

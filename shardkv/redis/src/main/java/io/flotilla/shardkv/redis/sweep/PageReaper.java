@@ -158,14 +158,13 @@ final class PageReaper implements KeyListener {
   private CompletableFuture<Found> read(Cursor cursor) {
     return new LocalShard(group, cursor.shard())
         .read(new PageQuery(cursor.rest(), cursor.rows(), cursor.rows() * KEY_BYTES_PER_ROW, 0))
-        .thenApply(
-            page -> {
-              List<PageKey> pages =
-                  page.map(ScanPage::rows).orElse(List.of()).stream()
-                      .flatMap(row -> PageKey.parse(row.key()).stream())
-                      .toList();
-              return new Found(cursor, pages, !pages.isEmpty() && page.orElseThrow().more());
-            });
+        .thenApply(page -> {
+          List<PageKey> pages =
+              page.map(ScanPage::rows).orElse(List.of()).stream()
+                  .flatMap(row -> PageKey.parse(row.key()).stream())
+                  .toList();
+          return new Found(cursor, pages, !pages.isEmpty() && page.orElseThrow().more());
+        });
   }
 
   private void remove(List<Cursor> taken, List<Found> found) {

@@ -99,10 +99,9 @@ final class ShardSweep {
         rows -> {
           if (rows.stream()
               .map(PageRow::row)
-              .noneMatch(
-                  row ->
-                      row.lifetime().isCollection()
-                          && CollectionRows.idOf(row.value()) == first.id())) {
+              .noneMatch(row ->
+                  row.lifetime().isCollection()
+                      && CollectionRows.idOf(row.value()) == first.id())) {
             remove(first);
           } else if (OrphanPages.isPage(first.number())) {
             lookLater(first.end());
@@ -145,10 +144,9 @@ final class ShardSweep {
     var unused =
         shard
             .read(query)
-            .thenAccept(
-                page ->
-                    scope.schedule(
-                        0, () -> page.map(ScanPage::rows).ifPresentOrElse(then, this::giveUp)));
+            .thenAccept(page ->
+                scope.schedule(
+                    0, () -> page.map(ScanPage::rows).ifPresentOrElse(then, this::giveUp)));
   }
 
   private void giveUp() {

@@ -79,13 +79,12 @@ public final class Sweeper implements NodeRole {
 
     void start() {
       Backlog backlog = new Backlog(seams.meter());
-      node.onOpened(
-          group -> {
-            PageReaper reaper =
-                new PageReaper(scope, seams, client, group, backlog, pauseNanos / GATHER_SHARE);
-            reapers.put(group.gid(), reaper);
-            group.machine().listeners().onKey(reaper);
-          });
+      node.onOpened(group -> {
+        PageReaper reaper =
+            new PageReaper(scope, seams, client, group, backlog, pauseNanos / GATHER_SHARE);
+        reapers.put(group.gid(), reaper);
+        group.machine().listeners().onKey(reaper);
+      });
       next();
     }
 

@@ -101,10 +101,9 @@ public final class MemoryPort {
     return (int)
         stored.keySet().stream()
             .flatMap(key -> PageKey.parse(key).stream())
-            .filter(
-                page ->
-                    row(page.head()).getCollection()
-                        && CollectionRows.idOf(row(page.head()).getValue()) == page.id())
+            .filter(page ->
+                row(page.head()).getCollection()
+                    && CollectionRows.idOf(row(page.head()).getValue()) == page.id())
             .count();
   }
 
@@ -134,10 +133,9 @@ public final class MemoryPort {
     Transaction last = Transaction.when(draft.compares()).then(draft.writes());
     Optional<String> problem =
         TransactionLimits.problemOf(last.request())
-            .or(
-                () ->
-                    Optional.of("conflict")
-                        .filter(any -> !draft.compares().stream().allMatch(this::holds)));
+            .or(() ->
+                Optional.of("conflict")
+                    .filter(any -> !draft.compares().stream().allMatch(this::holds)));
     if (problem.isEmpty() && last.request().getThenCount() > 0) {
       apply(last);
     }
@@ -204,9 +202,8 @@ public final class MemoryPort {
       Optional<ByteString> top =
           Optional.of(rest.get(rest.size() - 1))
               .filter(Loose::isTree)
-              .map(
-                  tree ->
-                      row(new PageKey(note.head(), note.id(), tree.number()).bytes()).getValue());
+              .map(tree ->
+                  row(new PageKey(note.head(), note.id(), tree.number()).bytes()).getValue());
       OrphanNotes.takeWrites(note, rest, top).forEach(this::write);
     }
   }

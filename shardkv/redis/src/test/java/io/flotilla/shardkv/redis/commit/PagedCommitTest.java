@@ -181,23 +181,23 @@ class PagedCommitTest {
       delimiter = '|',
       textBlock =
           """
-      GET k                               | -WRONGTYPE
-      APPEND k x                          | -WRONGTYPE
-      INCR k                              | -WRONGTYPE
-      GETEX k PERSIST                     | -WRONGTYPE
-      GETDEL k                            | -WRONGTYPE
-      SET k v GET                         | -WRONGTYPE
-      SETRANGE k 0 x                      | -WRONGTYPE
-      BITCOUNT k                          | -WRONGTYPE
-      LCS k l                             | -ERR The specified keys must contain string values
-      MGET k                              | *1 $-1
-      SET k v NX; TYPE k                  | +list
-      SET k v XX; TYPE k                  | +string
-      EXPIRE k 9; SET k v KEEPTTL; TTL k  | :9
-      EXPIRE k 9; RENAME k l; TTL l       | :9
-      RENAME k l; EXISTS k l              | :1
-      COPY k l; TYPE l                    | +list
-      """)
+          GET k                               | -WRONGTYPE
+          APPEND k x                          | -WRONGTYPE
+          INCR k                              | -WRONGTYPE
+          GETEX k PERSIST                     | -WRONGTYPE
+          GETDEL k                            | -WRONGTYPE
+          SET k v GET                         | -WRONGTYPE
+          SETRANGE k 0 x                      | -WRONGTYPE
+          BITCOUNT k                          | -WRONGTYPE
+          LCS k l                             | -ERR The specified keys must contain string values
+          MGET k                              | *1 $-1
+          SET k v NX; TYPE k                  | +list
+          SET k v XX; TYPE k                  | +string
+          EXPIRE k 9; SET k v KEEPTTL; TTL k  | :9
+          EXPIRE k 9; RENAME k l; TTL l       | :9
+          RENAME k l; EXISTS k l              | :1
+          COPY k l; TYPE l                    | +list
+          """)
   void commandsOfStringsAndKeysAnswerAsInRedis(String commands, String expected) {
     push(10, 3_000);
 

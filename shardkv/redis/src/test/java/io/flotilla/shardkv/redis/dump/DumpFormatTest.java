@@ -67,14 +67,13 @@ class DumpFormatTest {
     assertThat(samples())
         .filteredOn(sample -> sample.type.equals("stream"))
         .hasSize(5)
-        .allSatisfy(
-            sample -> {
-              assertThat(restore(port, sample.payload)).isEqualTo(Reply.OK);
-              assertThat(words(port.call("XRANGE", "k", "-", "+")))
-                  .containsExactlyElementsOf(sample.words);
-              assertThat(port.call("XADD", "k", "*", "a", "1"))
-                  .isEqualTo(Reply.of("18446744073709551615-10"));
-            });
+        .allSatisfy(sample -> {
+          assertThat(restore(port, sample.payload)).isEqualTo(Reply.OK);
+          assertThat(words(port.call("XRANGE", "k", "-", "+")))
+              .containsExactlyElementsOf(sample.words);
+          assertThat(port.call("XADD", "k", "*", "a", "1"))
+              .isEqualTo(Reply.of("18446744073709551615-10"));
+        });
   }
 
   /** A set with one member twice, an empty list, a score that is NaN, and a field without value. */
@@ -170,13 +169,12 @@ class DumpFormatTest {
           .lines()
           .filter(line -> !line.startsWith("#"))
           .map(line -> line.split("\\|"))
-          .map(
-              parts ->
-                  new Sample(
-                      parts[0],
-                      parts[1],
-                      Stream.of(parts[2].split(" ")).map(DumpFormatTest::expanded).toList(),
-                      HexFormat.of().parseHex(parts[3])))
+          .map(parts ->
+              new Sample(
+                  parts[0],
+                  parts[1],
+                  Stream.of(parts[2].split(" ")).map(DumpFormatTest::expanded).toList(),
+                  HexFormat.of().parseHex(parts[3])))
           .toList();
     }
   }

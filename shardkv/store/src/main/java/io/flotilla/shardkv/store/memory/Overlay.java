@@ -232,14 +232,13 @@ public final class Overlay {
   /** The next, empty overlay. Tables scanned in this one are expected to be scanned there too. */
   Overlay next() {
     Overlay next = new Overlay(memory);
-    namespaces.forEach(
-        (namespace, tables) -> {
-          for (RowKind kind : KINDS) {
-            if (tables.of(kind).isWalked()) {
-              next.walked(kind).add(namespace);
-            }
-          }
-        });
+    namespaces.forEach((namespace, tables) -> {
+      for (RowKind kind : KINDS) {
+        if (tables.of(kind).isWalked()) {
+          next.walked(kind).add(namespace);
+        }
+      }
+    });
     return next;
   }
 
@@ -327,15 +326,11 @@ public final class Overlay {
   void absorb(Overlay newer) {
     newer.dropped.forEach(this::drop);
     RowPages from = newer.pages;
-    newer.namespaces.forEach(
-        (namespace, tables) -> {
-          for (RowKind kind : KINDS) {
-            tables
-                .of(kind)
-                .records()
-                .forEach(at -> put(namespace, kind, from.key(at), from.slot(at)));
-          }
-        });
+    newer.namespaces.forEach((namespace, tables) -> {
+      for (RowKind kind : KINDS) {
+        tables.of(kind).records().forEach(at -> put(namespace, kind, from.key(at), from.slot(at)));
+      }
+    });
   }
 
   /** Returns the memory to the pool. No loop may use this overlay, or its keys, afterwards. */

@@ -155,14 +155,13 @@ final class BlockRecords implements Records {
   private List<byte[]> startsIn(int page) {
     List<byte[]> starts = new ArrayList<>();
     try {
-      file.guarded(
-          () -> {
-            int nodes = Math.min(search.nodes(page), TableFile.PAGE_BYTES / Long.BYTES);
-            for (int node = 0; node < nodes; node++) {
-              starts.add(search.key(page, node));
-            }
-            return starts;
-          });
+      file.guarded(() -> {
+        int nodes = Math.min(search.nodes(page), TableFile.PAGE_BYTES / Long.BYTES);
+        for (int node = 0; node < nodes; node++) {
+          starts.add(search.key(page, node));
+        }
+        return starts;
+      });
     } catch (StoreDamage damaged) {
       // The other blocks of the page are left out.
     }
@@ -218,11 +217,10 @@ final class BlockRecords implements Records {
 
   private void announce(int offset, int length) throws StoreDamage {
     Care care = cache.cold.next();
-    file.guarded(
-        () -> {
-          cache.cold.before(care, file.bytes(), offset, length);
-          return care;
-        });
+    file.guarded(() -> {
+      cache.cold.before(care, file.bytes(), offset, length);
+      return care;
+    });
   }
 
   /** Reads the block that its stages have found, and searches for it if they have not. */

@@ -27,10 +27,9 @@ final class PairRecords implements Records {
   PairRecords(MappedFile file, TableEntry entry) throws StoreDamage {
     this.file = file;
     this.map =
-        file.guarded(
-            () ->
-                SortedTableMap.open(
-                    new BufferVolume(file.bytes()), BytesSerializer.BYTES, BytesSerializer.BYTES));
+        file.guarded(() ->
+            SortedTableMap.open(
+                new BufferVolume(file.bytes()), BytesSerializer.BYTES, BytesSerializer.BYTES));
     long keys = file.guarded(map::sizeLong);
     if (keys != entry.keys()) {
       throw file.damage("knows " + keys + " keys, not " + entry.keys());
@@ -67,11 +66,10 @@ final class PairRecords implements Records {
   @Override
   public Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage {
     return new Walk(
-        file.guarded(
-            () ->
-                direction == Direction.FORWARD
-                    ? map.entryIterator(from, true, to, false)
-                    : backward(from, to)));
+        file.guarded(() ->
+            direction == Direction.FORWARD
+                ? map.entryIterator(from, true, to, false)
+                : backward(from, to)));
   }
 
   @Override

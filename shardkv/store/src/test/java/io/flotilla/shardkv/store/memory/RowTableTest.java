@@ -196,10 +196,9 @@ final class RowTableTest {
     assertThat(table.liveBytes())
         .isEqualTo(
             model.entrySet().stream()
-                .mapToLong(
-                    entry ->
-                        entry.getKey().size()
-                            + entry.getValue().row().map(RowTableTest::storedBytes).orElse(0))
+                .mapToLong(entry ->
+                    entry.getKey().size()
+                        + entry.getValue().row().map(RowTableTest::storedBytes).orElse(0))
                 .sum());
   }
 

@@ -96,15 +96,13 @@ public final class Backups implements Activity {
     run.then(
         client.backupView(),
         opened ->
-            opened.ifPresent(
-                backup -> {
-                  var unused = readView(client, begin, backup);
-                  run.simulation.at(
-                      againNanos,
-                      "view is read again",
-                      () ->
-                          run.then(readView(client, begin, backup), done -> backup.view().close()));
-                }));
+            opened.ifPresent(backup -> {
+              var unused = readView(client, begin, backup);
+              run.simulation.at(
+                  againNanos,
+                  "view is read again",
+                  () -> run.then(readView(client, begin, backup), done -> backup.view().close()));
+            }));
   }
 
   private CompletableFuture<?> readView(FlotillaClient client, Moment begin, BackupView backup) {
@@ -148,11 +146,10 @@ public final class Backups implements Activity {
     Moment begin = run.applied.ledger().now();
     return client
         .openBackup(groups.get(random.nextInt(groups.size())))
-        .thenCompose(
-            backup ->
-                read(client, begin, backup, Optional.empty())
-                    .handle((done, failure) -> backup)
-                    .thenCompose(client::closeBackup));
+        .thenCompose(backup ->
+            read(client, begin, backup, Optional.empty())
+                .handle((done, failure) -> backup)
+                .thenCompose(client::closeBackup));
   }
 
   /** The rows of a shard fit in one page. */
@@ -160,11 +157,10 @@ public final class Backups implements Activity {
       ReplicaClient client, Moment begin, GroupBackup backup, Optional<Cut> cut) {
     CompletableFuture<?>[] pages =
         backup.rows().keySet().stream()
-            .map(
-                shard ->
-                    client
-                        .changes(backup, shard, ByteString.EMPTY, 0)
-                        .thenAccept(page -> saved.add(new Saved(begin, backup, shard, page, cut))))
+            .map(shard ->
+                client
+                    .changes(backup, shard, ByteString.EMPTY, 0)
+                    .thenAccept(page -> saved.add(new Saved(begin, backup, shard, page, cut))))
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(pages);
   }
@@ -205,14 +201,13 @@ public final class Backups implements Activity {
         (one.range().request().getReverse() ? rows.descendingMap() : rows)
             .entrySet().stream()
                 .limit(one.page().next().isPresent() ? found.size() : rows.size())
-                .map(
-                    row ->
-                        new ScanPage.Row(
-                            row.getKey(),
-                            new VersionedValue(
-                                row.getValue().value(),
-                                row.getValue().counter(),
-                                row.getValue().lifetime().isCollection())))
+                .map(row ->
+                    new ScanPage.Row(
+                        row.getKey(),
+                        new VersionedValue(
+                            row.getValue().value(),
+                            row.getValue().counter(),
+                            row.getValue().lifetime().isCollection())))
                 .toList();
     Check.that(
         found.equals(expected) && rows.size() == one.count(),

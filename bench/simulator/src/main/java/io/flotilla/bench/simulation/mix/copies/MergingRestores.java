@@ -32,36 +32,33 @@ final class MergingRestores {
    */
   MergingRestores(Restore.Options options, SortedMap<ByteString, Row> originals, CopiedRows rows) {
     before = byKey(rows);
-    originals.forEach(
-        (key, row) -> {
-          if (key.startsWith(options.prefix()) && !Ledger.isHidden(key)) {
-            ByteString target = options.into().concat(key.substring(options.prefix().size()));
-            wanted.put(target, row);
-            if (row.lifetime().isLimited()) {
-              leftOut.add(target);
-            }
-          }
-        });
-    wanted.forEach(
-        (key, row) -> {
-          KeyValue live = before.get(key);
-          if (live == null) {
-            effects.put(key, Effect.ADD);
-          } else if (!contentsOf(live).equals(contentsOf(row))
-              && options.mode() != Restore.Mode.ONLY_MISSING) {
-            effects.put(key, Effect.CHANGE);
-          }
-        });
-    before.forEach(
-        (key, live) -> {
-          if (live.getExpiresAtMs() != 0 || Ledger.isHidden(key)) {
-            leftOut.add(key);
-          } else if (options.mode() == Restore.Mode.REPLACE
-              && key.startsWith(options.prefix())
-              && !wanted.containsKey(key)) {
-            effects.put(key, Effect.DELETE);
-          }
-        });
+    originals.forEach((key, row) -> {
+      if (key.startsWith(options.prefix()) && !Ledger.isHidden(key)) {
+        ByteString target = options.into().concat(key.substring(options.prefix().size()));
+        wanted.put(target, row);
+        if (row.lifetime().isLimited()) {
+          leftOut.add(target);
+        }
+      }
+    });
+    wanted.forEach((key, row) -> {
+      KeyValue live = before.get(key);
+      if (live == null) {
+        effects.put(key, Effect.ADD);
+      } else if (!contentsOf(live).equals(contentsOf(row))
+          && options.mode() != Restore.Mode.ONLY_MISSING) {
+        effects.put(key, Effect.CHANGE);
+      }
+    });
+    before.forEach((key, live) -> {
+      if (live.getExpiresAtMs() != 0 || Ledger.isHidden(key)) {
+        leftOut.add(key);
+      } else if (options.mode() == Restore.Mode.REPLACE
+          && key.startsWith(options.prefix())
+          && !wanted.containsKey(key)) {
+        effects.put(key, Effect.DELETE);
+      }
+    });
     effects.keySet().removeAll(leftOut);
   }
 

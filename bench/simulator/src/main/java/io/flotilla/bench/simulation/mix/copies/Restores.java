@@ -243,9 +243,8 @@ final class Restores {
         "dry run",
         (command, place) -> {
           Restore restore = new Restore(target.client(command.name(), TIMEOUT), command, options);
-          restore.preview(
-              (effect, key) ->
-                  Check.that(shown.put(key, effect) == null, "dry run: %s twice", key));
+          restore.preview((effect, key) ->
+              Check.that(shown.put(key, effect) == null, "dry run: %s twice", key));
           restore.to(moment, place);
         });
     merging.requirePreview(shown, CopiedRows.read(run, target));

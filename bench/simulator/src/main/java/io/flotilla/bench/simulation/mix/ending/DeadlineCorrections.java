@@ -65,9 +65,8 @@ final class DeadlineCorrections {
   void deleteRange() {
     writeInDispute();
     HeldOperations held = new HeldOperations();
-    held.hold(
-        operation ->
-            !operation.getDeleteRange().getStep().getIfUnchanged() && operation.hasDeleteRange());
+    held.hold(operation ->
+        !operation.getDeleteRange().getStep().getIfUnchanged() && operation.hasDeleteRange());
     FlotillaClient deleter =
         site.cluster.client(
             "forked-deleter",

@@ -77,15 +77,13 @@ final class EndedLeases {
     mayCutHolderOff();
     HeldOperations held = new HeldOperations();
     List<Integer> begun = new ArrayList<>();
-    held.hold(
-        step -> {
-          boolean isLater =
-              step.getReservedStep().hasEndLeases() && begun.contains(step.getShard());
-          if (step.getReservedStep().hasEndLeases()) {
-            begun.add(step.getShard());
-          }
-          return isLater;
-        });
+    held.hold(step -> {
+      boolean isLater = step.getReservedStep().hasEndLeases() && begun.contains(step.getShard());
+      if (step.getReservedStep().hasEndLeases()) {
+        begun.add(step.getShard());
+      }
+      return isLater;
+    });
     CompletableFuture<?> demotion =
         commands.intercepted(held, () -> commands.demote(site.cluster)).end();
     site.until("the demotion has ended some leases", held::hasAny);

@@ -76,10 +76,8 @@ final class ForkReaders {
     private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
       var unused =
           call.thenAccept(next)
-              .whenComplete(
-                  (done, thrown) ->
-                      failure =
-                          failure.or(() -> Optional.ofNullable(thrown).map(Futures::causeOf)));
+              .whenComplete((done, thrown) ->
+                  failure = failure.or(() -> Optional.ofNullable(thrown).map(Futures::causeOf)));
     }
   }
 

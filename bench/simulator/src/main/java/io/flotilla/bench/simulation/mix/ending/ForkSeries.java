@@ -54,12 +54,9 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     Cut now = site.cut();
     archived = Optional.empty();
     SimProcess running =
-        archiver.orElseGet(
-            () ->
-                start(
-                    (command, place) ->
-                        new ArchiveJob(job(command), place, site.cluster.id(), INTERVAL, this)
-                            .run()));
+        archiver.orElseGet(() ->
+            start((command, place) ->
+                new ArchiveJob(job(command), place, site.cluster.id(), INTERVAL, this).run()));
     archiver = Optional.of(running);
     site.until(
         "the archive has all changes",
@@ -94,10 +91,9 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     Restore.Options options =
         new Restore.Options(
             Restore.Mode.REPLACE, EnumSet.of(RestoreRisk.EMPTY_BACKUP), /* withUsers= */ false);
-    complete(
-        (command, place) ->
-            new Restore(target.client(command.name(), ForkedCluster.TIMEOUT), command, options)
-                .to(moment, place));
+    complete((command, place) ->
+        new Restore(target.client(command.name(), ForkedCluster.TIMEOUT), command, options)
+            .to(moment, place));
     site.requireRows("the restore to " + moment.time(), target, rows);
   }
 
@@ -111,14 +107,13 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     Restore.Options options =
         new Restore.Options(mode, EnumSet.of(RestoreRisk.EMPTY_BACKUP), /* withUsers= */ false);
     SimProcess dryRun =
-        start(
-            (command, place) -> {
-              Restore restore =
-                  new Restore(
-                      site.cluster.client(command.name(), ForkedCluster.TIMEOUT), command, options);
-              restore.preview((effect, key) -> {});
-              restore.to(moment, place);
-            });
+        start((command, place) -> {
+          Restore restore =
+              new Restore(
+                  site.cluster.client(command.name(), ForkedCluster.TIMEOUT), command, options);
+          restore.preview((effect, key) -> {});
+          restore.to(moment, place);
+        });
     site.until("a dry run ends", () -> !dryRun.isRunning());
     Check.that(
         dryRun.failure().stream().allMatch(failure -> failure.toString().contains("went back")),

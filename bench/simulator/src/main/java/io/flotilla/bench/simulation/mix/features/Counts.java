@@ -139,10 +139,9 @@ final class Counts implements Activity {
     map.groups().keySet().stream()
         .filter(gid -> gid != map.shard(shard).owner())
         .findFirst()
-        .ifPresent(
-            gid ->
-                run.await(
-                    "a move is ordered", run.cluster.operator().admin().move(shard, gid)::isDone));
+        .ifPresent(gid ->
+            run.await(
+                "a move is ordered", run.cluster.operator().admin().move(shard, gid)::isDone));
     run.liveness.await(Run.WAIT_NANOS_MAX);
   }
 

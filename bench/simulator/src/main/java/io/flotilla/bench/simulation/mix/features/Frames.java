@@ -15,9 +15,8 @@ record Frames(RandomGenerator random) implements Activity {
     Port[] all = Port.values();
     run.cluster
         .frames()
-        .turnOn(
-            () ->
-                random.nextInt(FOREIGN_SHARE) > 0 ? Port.FRAMES : all[random.nextInt(all.length)]);
+        .turnOn(() ->
+            random.nextInt(FOREIGN_SHARE) > 0 ? Port.FRAMES : all[random.nextInt(all.length)]);
   }
 
   @Override

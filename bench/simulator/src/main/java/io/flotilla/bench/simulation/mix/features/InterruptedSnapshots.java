@@ -71,14 +71,13 @@ final class InterruptedSnapshots implements Activity {
         .filter(voter -> voter != item.from() && voter != item.to())
         .findFirst()
         .filter(voter -> random.nextBoolean())
-        .ifPresent(
-            voter -> {
-              var unused =
-                  run.cluster
-                      .operator()
-                      .admin()
-                      .transferLeader(item.group().gid(), ReplicaNumber.node(voter));
-            });
+        .ifPresent(voter -> {
+          var unused =
+              run.cluster
+                  .operator()
+                  .admin()
+                  .transferLeader(item.group().gid(), ReplicaNumber.node(voter));
+        });
     kill(run, run.cluster.nodes().get(ReplicaNumber.node(item.to()) - 1));
   }
 

@@ -30,10 +30,9 @@ final class Leases implements Activity {
 
   @Override
   public void prepare(Run run) {
-    run.load.keys.offer(
-        tag ->
-            Optional.ofNullable(newest.get(tag))
-                .map(lease -> Expiry.newBuilder().setLease(lease).build()));
+    run.load.keys.offer(tag ->
+        Optional.ofNullable(newest.get(tag))
+            .map(lease -> Expiry.newBuilder().setLease(lease).build()));
     run.load.offer(4, new TimedRequests(run.load.keys, random));
     run.load.offer(3, (key, number) -> request(MixedKeys.tagOf(key)));
     run.load.listen(this::ended);

@@ -75,15 +75,14 @@ public final class Placement implements Activity {
   @Override
   public void prepare(Run run) {
     sibling(run)
-        .ifPresent(
-            node ->
-                run.await(
-                    "the sibling has registered",
-                    () ->
-                        run.truth
-                            .controller()
-                            .filter(state -> state.processOf(node.id()) == 1)
-                            .isPresent()));
+        .ifPresent(node ->
+            run.await(
+                "the sibling has registered",
+                () ->
+                    run.truth
+                        .controller()
+                        .filter(state -> state.processOf(node.id()) == 1)
+                        .isPresent()));
     run.await(enable(run, true));
     if (hasBusyTags) {
       placeUntilBalanced(run);
@@ -120,11 +119,10 @@ public final class Placement implements Activity {
     run.then(
         run.cluster.operator().admin().placement(),
         answer ->
-            answer.ifPresent(
-                seen -> {
-                  countWarmUps(run, seen);
-                  check.saw(seen, askedNanos);
-                }));
+            answer.ifPresent(seen -> {
+              countWarmUps(run, seen);
+              check.saw(seen, askedNanos);
+            }));
   }
 
   private static void countWarmUps(Run run, PlacementResponse placement) {
@@ -207,11 +205,10 @@ public final class Placement implements Activity {
   private static void requireApart(ControllerState state, int sibling) {
     Stream.concat(state.group(0).stream(), state.map().groups().values().stream())
         .filter(group -> !state.replacements().live().containsKey(group.gid()))
-        .forEach(
-            group ->
-                Check.that(
-                    !group.isOn(1) || !group.isOn(sibling),
-                    "placement: group %d has two replicas in one process",
-                    group.gid()));
+        .forEach(group ->
+            Check.that(
+                !group.isOn(1) || !group.isOn(sibling),
+                "placement: group %d has two replicas in one process",
+                group.gid()));
   }
 }

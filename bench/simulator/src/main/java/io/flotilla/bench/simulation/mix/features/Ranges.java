@@ -71,11 +71,10 @@ record Ranges(RandomGenerator random) implements Activity {
     List<ScanPage.Row> rows =
         keys.rows(MixedKeys.tagOf(key)).entrySet().stream()
             .filter(row -> RangeRequests.selects(range.request(), row.getKey()))
-            .map(
-                row ->
-                    new ScanPage.Row(
-                        row.getKey(),
-                        new VersionedValue(row.getValue().value(), row.getValue().counter())))
+            .map(row ->
+                new ScanPage.Row(
+                    row.getKey(),
+                    new VersionedValue(row.getValue().value(), row.getValue().counter())))
             .toList();
     return Transaction.unchanged(range, new ScanPage(rows, Optional.empty()));
   }

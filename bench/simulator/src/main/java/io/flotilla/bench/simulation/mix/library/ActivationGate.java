@@ -54,12 +54,11 @@ final class ActivationGate {
         return;
       }
       int life = process.lives();
-      held.add(
-          () -> {
-            if (process.isAlive() && process.lives() == life) {
-              handler.handle(call, reply);
-            }
-          });
+      held.add(() -> {
+        if (process.isAlive() && process.lives() == life) {
+          handler.handle(call, reply);
+        }
+      });
     };
   }
 

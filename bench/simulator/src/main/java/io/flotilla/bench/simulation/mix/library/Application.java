@@ -58,12 +58,11 @@ public final class Application implements Activity {
   static void requireSuccess(SimProcess program) {
     program
         .failure()
-        .ifPresent(
-            failure -> {
-              throw failure instanceof AssertionError broken
-                  ? broken
-                  : new AssertionError("a client got an unexpected failure: " + failure, failure);
-            });
+        .ifPresent(failure -> {
+          throw failure instanceof AssertionError broken
+              ? broken
+              : new AssertionError("a client got an unexpected failure: " + failure, failure);
+        });
   }
 
   /** Throws unless faults can cause this failure. */

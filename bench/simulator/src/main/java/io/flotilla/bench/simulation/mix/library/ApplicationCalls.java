@@ -232,13 +232,12 @@ final class ApplicationCalls {
     changed.append(other.bytes(), value);
     List<Tuple> wanted = List.of(other, key(), key);
     List<List<String>> seen =
-        store.atomically(
-            tx -> {
-              tx.put(key, value, PutOptions.keepLifetime());
-              tx.runAtomically(inner -> inner.delete(other));
-              tx.append(other, value);
-              return List.of(lines(tx.getAll(wanted)), lines(tx.scan(range.scan())));
-            });
+        store.atomically(tx -> {
+          tx.put(key, value, PutOptions.keepLifetime());
+          tx.runAtomically(inner -> inner.delete(other));
+          tx.append(other, value);
+          return List.of(lines(tx.getAll(wanted)), lines(tx.scan(range.scan())));
+        });
     model.commit(changed);
     require("a transaction", seen, List.of(model.lines(bytes(wanted)), range.lines(model)));
   }

@@ -81,14 +81,12 @@ interface FunctionStep {
     public CompletableFuture<Boolean> run(Context outer) {
       return outer
           .tx()
-          .atomically(
-              tx ->
-                  body.run(usesOuterTx ? outer : new Context(tx, outer.seen(), outer.committed())))
-          .exceptionallyCompose(
-              failure ->
-                  Abandoned.is(failure)
-                      ? CompletableFuture.completedFuture(true)
-                      : CompletableFuture.failedFuture(failure));
+          .atomically(tx ->
+              body.run(usesOuterTx ? outer : new Context(tx, outer.seen(), outer.committed())))
+          .exceptionallyCompose(failure ->
+              Abandoned.is(failure)
+                  ? CompletableFuture.completedFuture(true)
+                  : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -118,11 +116,10 @@ interface FunctionStep {
       return context
           .tx()
           .expiresAt(key)
-          .thenApply(
-              end ->
-                  context
-                      .seen()
-                      .add("until " + end.map(Instant::toEpochMilli).orElse(ModelKeys.FOREVER)));
+          .thenApply(end ->
+              context
+                  .seen()
+                  .add("until " + end.map(Instant::toEpochMilli).orElse(ModelKeys.FOREVER)));
     }
 
     @Override
@@ -137,17 +134,14 @@ interface FunctionStep {
       return context
           .tx()
           .getAll(wanted)
-          .thenApply(
-              found ->
-                  context
-                      .seen()
-                      .add(
-                          found.entrySet().stream()
-                              .map(
-                                  row ->
-                                      ModelKeys.line(row.getKey(), row.getValue().toStringUtf8()))
-                              .toList()
-                              .toString()));
+          .thenApply(found ->
+              context
+                  .seen()
+                  .add(
+                      found.entrySet().stream()
+                          .map(row -> ModelKeys.line(row.getKey(), row.getValue().toStringUtf8()))
+                          .toList()
+                          .toString()));
     }
 
     @Override
@@ -168,20 +162,15 @@ interface FunctionStep {
       return context
           .tx()
           .scan(rest)
-          .thenCompose(
-              page -> {
-                page.rows()
-                    .forEach(
-                        row ->
-                            lines.add(
-                                ModelKeys.line(row.key(), row.value().value().toStringUtf8())));
-                return page.next()
-                    .map(last -> read(context, rest.after(last), lines))
-                    .orElseGet(
-                        () ->
-                            CompletableFuture.completedFuture(
-                                context.seen().add(lines.toString())));
-              });
+          .thenCompose(page -> {
+            page.rows()
+                .forEach(row ->
+                    lines.add(ModelKeys.line(row.key(), row.value().value().toStringUtf8())));
+            return page.next()
+                .map(last -> read(context, rest.after(last), lines))
+                .orElseGet(
+                    () -> CompletableFuture.completedFuture(context.seen().add(lines.toString())));
+          });
     }
 
     @Override

@@ -145,14 +145,13 @@ public final class Functions implements Activity {
     CompletableFuture<Boolean> result =
         store
             .withConsistentReads(call.hasConsistentReads)
-            .atomically(
-                tx -> {
-                  call.runs.add(new ArrayList<>());
-                  if (writes) {
-                    tx.put(receipt, number);
-                  }
-                  return call.body.run(new FunctionStep.Context(tx, call.seen(), call.committed));
-                });
+            .atomically(tx -> {
+              call.runs.add(new ArrayList<>());
+              if (writes) {
+                tx.put(receipt, number);
+              }
+              return call.body.run(new FunctionStep.Context(tx, call.seen(), call.committed));
+            });
     run.then(
         result.handle((done, failure) -> Optional.ofNullable(failure)),
         failure -> {
@@ -264,12 +263,11 @@ public final class Functions implements Activity {
         states.put(receipt.entry() + 1, keys);
       }
     }
-    open.forEach(
-        call ->
-            Check.that(
-                !call.isAnswered || !call.writes || call.body.isAbandoned(),
-                "functions: no commit of %s",
-                call));
+    open.forEach(call ->
+        Check.that(
+            !call.isAnswered || !call.writes || call.body.isAbandoned(),
+            "functions: no commit of %s",
+            call));
     return states;
   }
 
@@ -279,14 +277,11 @@ public final class Functions implements Activity {
     List<Optional<Held>> found =
         changes(
             run.changesOf(key).stream()
-                .map(
-                    change ->
-                        change
-                            .row()
-                            .map(
-                                row ->
-                                    new Held(
-                                        row.value().toStringUtf8(), row.lifetime().expiresAt()))));
+                .map(change ->
+                    change
+                        .row()
+                        .map(row ->
+                            new Held(row.value().toStringUtf8(), row.lifetime().expiresAt()))));
     Check.that(
         found.equals(expected),
         "functions: %s has held %s, and not %s",
@@ -298,12 +293,11 @@ public final class Functions implements Activity {
   /** Leaves out the writes that change nothing. */
   private static List<Optional<Held>> changes(Stream<Optional<Held>> states) {
     List<Optional<Held>> changes = new ArrayList<>(List.of(Optional.empty()));
-    states.forEachOrdered(
-        state -> {
-          if (!state.equals(changes.get(changes.size() - 1))) {
-            changes.add(state);
-          }
-        });
+    states.forEachOrdered(state -> {
+      if (!state.equals(changes.get(changes.size() - 1))) {
+        changes.add(state);
+      }
+    });
     return changes;
   }
 

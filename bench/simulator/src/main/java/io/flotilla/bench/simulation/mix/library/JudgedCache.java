@@ -127,13 +127,12 @@ final class JudgedCache {
 
   private void judge(PrefixCache opened, ByteString key) {
     Optional.ofNullable(opened.rows().get(key))
-        .ifPresent(
-            row ->
-                Check.that(
-                    newest.merge(key, row.version(), Math::max) == row.version(),
-                    "caches: %s has gone back to version %d",
-                    key.toStringUtf8(),
-                    row.version()));
+        .ifPresent(row ->
+            Check.that(
+                newest.merge(key, row.version(), Math::max) == row.version(),
+                "caches: %s has gone back to version %d",
+                key.toStringUtf8(),
+                row.version()));
     run.reached("change cached", 1);
   }
 }

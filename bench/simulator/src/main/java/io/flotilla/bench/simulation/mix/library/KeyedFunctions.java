@@ -141,12 +141,11 @@ final class KeyedFunctions {
     IntStream.range(0, job.isWide ? WIDE_KEYS : 1)
         .forEach(i -> keys.add(copyFromUtf8(PREFIX + tags.get(1) + i)));
     return tx.getAll(keys)
-        .thenCompose(
-            any -> {
-              CompletableFuture<String> later = new CompletableFuture<>();
-              run.simulation.at(SLOW_NANOS, "slow function", () -> later.complete(result));
-              return later;
-            });
+        .thenCompose(any -> {
+          CompletableFuture<String> later = new CompletableFuture<>();
+          run.simulation.at(SLOW_NANOS, "slow function", () -> later.complete(result));
+          return later;
+        });
   }
 
   private void write(Run run) {

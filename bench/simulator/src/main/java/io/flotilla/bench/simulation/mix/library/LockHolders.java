@@ -58,12 +58,11 @@ public final class LockHolders implements Activity {
     cache = Optional.of(new JudgedCache(run, random, endNanos));
     run.applied
         .ledger()
-        .listen(
-            change -> {
-              if (Ledger.isOfLock(change.key()) && change.row().isEmpty()) {
-                run.simulation.at(0, "a key of a lock is gone", () -> requireLost(change.key()));
-              }
-            });
+        .listen(change -> {
+          if (Ledger.isOfLock(change.key()) && change.row().isEmpty()) {
+            run.simulation.at(0, "a key of a lock is gone", () -> requireLost(change.key()));
+          }
+        });
   }
 
   private void requireLost(ByteString key) {

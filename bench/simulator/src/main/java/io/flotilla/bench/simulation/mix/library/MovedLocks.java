@@ -67,12 +67,11 @@ public final class MovedLocks implements Activity {
   @Override
   public void install(Run run) {
     gate.install(run.cluster);
-    run.simulation.afterEveryEvent(
-        () -> {
-          if (!reached.isDone() && awaited.getAsBoolean()) {
-            reached.complete(true);
-          }
-        });
+    run.simulation.afterEveryEvent(() -> {
+      if (!reached.isDone() && awaited.getAsBoolean()) {
+        reached.complete(true);
+      }
+    });
   }
 
   @Override

@@ -125,12 +125,11 @@ final class TableUser {
         model.remove(key);
       }
       case 1 -> {
-        table.atomically(
-            tx -> {
-              tx.delete(other);
-              tx.put(key, value, PutOptions.keepLifetime());
-              return true;
-            });
+        table.atomically(tx -> {
+          tx.delete(other);
+          tx.put(key, value, PutOptions.keepLifetime());
+          return true;
+        });
         model.remove(other);
         model.put(key, value);
       }

@@ -72,10 +72,8 @@ public final class Tables implements Activity {
     if (!isCalm) {
       SimProcess current =
           last.filter(SimProcess::isRunning)
-              .orElseGet(
-                  () ->
-                      launch(
-                          run, "table-operator", (process, store) -> change(run, process, store)));
+              .orElseGet(() ->
+                  launch(run, "table-operator", (process, store) -> change(run, process, store)));
       long nanos = Duration.ofMillis(random.nextInt(15 * THINK_MILLIS_MAX)).toNanos();
       run.simulation.at(nanos, "an operator of a table", () -> operate(run, Optional.of(current)));
     }

@@ -140,10 +140,9 @@ public final class TroubledClient implements Activity {
   }
 
   private static CompletableFuture<?> appendInFunction(FlotillaClient client, ByteString text) {
-    return client.atomically(
-        tx ->
-            tx.get(LEDGER)
-                .thenAccept(old -> tx.put(LEDGER, old.orElse(ByteString.EMPTY).concat(text))));
+    return client.atomically(tx ->
+        tx.get(LEDGER)
+            .thenAccept(old -> tx.put(LEDGER, old.orElse(ByteString.EMPTY).concat(text))));
   }
 
   private static Effect effectOf(Optional<Throwable> failure) {
@@ -169,16 +168,15 @@ public final class TroubledClient implements Activity {
             .reduce((earlier, later) -> later)
             .map(last -> List.of(last.row().orElseThrow().value().toStringUtf8().split(" ")))
             .orElse(List.of());
-    effects.forEach(
-        (entry, effect) -> {
-          int times = Collections.frequency(entries, entry);
-          Check.that(
-              times >= effect.least() && times <= effect.most(),
-              "client: write %s has taken effect %d times, and its answer says %s",
-              entry,
-              times,
-              effect);
-        });
+    effects.forEach((entry, effect) -> {
+      int times = Collections.frequency(entries, entry);
+      Check.that(
+          times >= effect.least() && times <= effect.most(),
+          "client: write %s has taken effect %d times, and its answer says %s",
+          entry,
+          times,
+          effect);
+    });
   }
 
   /** docs/use/clients.md: "Held locks, leases, watches and caches go on". */
@@ -223,10 +221,9 @@ public final class TroubledClient implements Activity {
     run.then(
         watch.next(),
         next ->
-            next.ifPresent(
-                changes -> {
-                  seen.addAll(changes);
-                  collect(run, watch, seen);
-                }));
+            next.ifPresent(changes -> {
+              seen.addAll(changes);
+              collect(run, watch, seen);
+            }));
   }
 }

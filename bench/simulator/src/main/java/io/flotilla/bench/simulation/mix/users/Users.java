@@ -159,11 +159,9 @@ public final class Users implements Activity {
     run.then(
         run.cluster.operator().admin().changeUser(change),
         answer ->
-            answer.ifPresent(
-                done ->
-                    revokedMillis =
-                        run.cluster.trueMillis()
-                            + (done.getWarningsCount() > 0 ? STALE_MILLIS : 0)));
+            answer.ifPresent(done ->
+                revokedMillis =
+                    run.cluster.trueMillis() + (done.getWarningsCount() > 0 ? STALE_MILLIS : 0)));
   }
 
   @Override

@@ -183,12 +183,11 @@ final class JudgedFeed {
   /** Continues in an event of its own, because a future would swallow a failed check. */
   private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              if (!isOver) {
-                run.simulation.at(
-                    0, "feed", failure == null ? () -> next.accept(result) : () -> failed(failure));
-              }
-            });
+        call.whenComplete((result, failure) -> {
+          if (!isOver) {
+            run.simulation.at(
+                0, "feed", failure == null ? () -> next.accept(result) : () -> failed(failure));
+          }
+        });
   }
 }

@@ -137,11 +137,10 @@ public final class JudgedWatcher {
   private Optional<Change> expected(int shard) {
     List<Change> changes = applied.ledger().of(shard);
     return changes.subList((int) seen[shard], changes.size()).stream()
-        .filter(
-            change ->
-                spec.isPrefix()
-                    ? change.key().startsWith(spec.key()) && !change.isHidden()
-                    : change.key().equals(spec.key()))
+        .filter(change ->
+            spec.isPrefix()
+                ? change.key().startsWith(spec.key()) && !change.isHidden()
+                : change.key().equals(spec.key()))
         .findFirst();
   }
 
@@ -242,14 +241,13 @@ public final class JudgedWatcher {
   /** Continues in an event of its own, because a future would swallow a failed check. */
   private <T> void then(CompletableFuture<T> call, Consumer<Throwable> failed, Consumer<T> next) {
     var unused =
-        call.whenComplete(
-            (result, failure) -> {
-              if (!isOver) {
-                simulation.at(
-                    0,
-                    "watcher",
-                    failure == null ? () -> next.accept(result) : () -> failed.accept(failure));
-              }
-            });
+        call.whenComplete((result, failure) -> {
+          if (!isOver) {
+            simulation.at(
+                0,
+                "watcher",
+                failure == null ? () -> next.accept(result) : () -> failed.accept(failure));
+          }
+        });
   }
 }

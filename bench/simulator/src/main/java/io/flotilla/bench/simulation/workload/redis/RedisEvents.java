@@ -159,18 +159,17 @@ final class RedisEvents {
     Check.that(read.found.floor(read.after) == null, "redis: %s returns older events", read);
     events
         .tailMap(read.after, false)
-        .forEach(
-            (id, event) -> {
-              boolean isDue = event.seen < read.call.begin() || read.found.higher(id) != null;
-              if (isDue && !read.found.contains(id)) {
-                Check.that(
-                    read.found.size() >= KEPT && id < read.found.first(),
-                    "redis: %s misses %s",
-                    read,
-                    event);
-                reach.accept("redis stream trimmed");
-              }
-            });
+        .forEach((id, event) -> {
+          boolean isDue = event.seen < read.call.begin() || read.found.higher(id) != null;
+          if (isDue && !read.found.contains(id)) {
+            Check.that(
+                read.found.size() >= KEPT && id < read.found.first(),
+                "redis: %s misses %s",
+                read,
+                event);
+            reach.accept("redis stream trimmed");
+          }
+        });
   }
 
   private static long id(String text) {

@@ -88,20 +88,18 @@ final class RedisImports {
         new LiveWriter(client, random.nextLong(), simulation::now, random.nextInt(4) == 0);
     return writer
         .write(rowsOf(elements))
-        .thenCompose(
-            any -> {
-              if (isStopped) {
-                return CompletableFuture.failedFuture(new CancellationException());
-              }
-              offered.add(elements);
-              return writer.finish();
-            })
+        .thenCompose(any -> {
+          if (isStopped) {
+            return CompletableFuture.failedFuture(new CancellationException());
+          }
+          offered.add(elements);
+          return writer.finish();
+        })
         .thenAccept(written -> hasSucceeded = true)
-        .exceptionallyCompose(
-            failure -> {
-              reach.accept(HALFWAY, true);
-              return writer.abandon().thenRun(() -> {});
-            })
+        .exceptionallyCompose(failure -> {
+          reach.accept(HALFWAY, true);
+          return writer.abandon().thenRun(() -> {});
+        })
         .handle((done, failure) -> true);
   }
 

@@ -68,9 +68,8 @@ final class RedisInbox {
   /** The messages that it must get, unless it loses its connection. */
   List<String> missing() {
     return published.stream()
-        .filter(
-            each ->
-                each.isCounted || (each.status == OpStatus.OK && each.isRemembered.getAsBoolean()))
+        .filter(each ->
+            each.isCounted || (each.status == OpStatus.OK && each.isRemembered.getAsBoolean()))
         .map(each -> each.text)
         .filter(text -> !received.contains(text))
         .toList();

@@ -72,10 +72,8 @@ final class RedisPages {
     // A group that lacks the shard finds nothing, but only a get makes the library look elsewhere.
     return await(
         get(head)
-            .thenCompose(
-                any ->
-                    library.call(
-                        head, () -> Operation.newBuilder().setScan(scan), Outcome::getScan))
+            .thenCompose(any ->
+                library.call(head, () -> Operation.newBuilder().setScan(scan), Outcome::getScan))
             .exceptionally(failure -> ScanResponse.getDefaultInstance()));
   }
 

@@ -485,11 +485,10 @@ public final class RedisWorkload {
           library
               .append(ByteString.copyFromUtf8(append.key()), ListKeys.encode(append.element()))
               .handle((none, failure) -> failure == null ? Reply.OK : Failures.of(failure))
-              .thenAccept(
-                  reply -> {
-                    history.add(name, begin, RedisHistory.statusOf(reply), effect);
-                    simulation.at(0, "call ends", this::done);
-                  });
+              .thenAccept(reply -> {
+                history.add(name, begin, RedisHistory.statusOf(reply), effect);
+                simulation.at(0, "call ends", this::done);
+              });
     }
   }
 }

@@ -46,17 +46,14 @@ final class AtomicallyTest {
     KeyValueStore store = client.withDeadline(Duration.ofSeconds(10));
     List<CompletableFuture<Integer>> calls =
         IntStream.range(0, 64)
-            .mapToObj(
-                call ->
-                    store.atomically(
-                        tx ->
-                            tx.get("a")
-                                .thenApply(
-                                    old -> {
-                                      tx.put("a", old.orElse("") + "x");
-                                      tx.append(bytes("b"), bytes("x"));
-                                      return old.orElse("").length();
-                                    })))
+            .mapToObj(call ->
+                store.atomically(tx ->
+                    tx.get("a")
+                        .thenApply(old -> {
+                          tx.put("a", old.orElse("") + "x");
+                          tx.append(bytes("b"), bytes("x"));
+                          return old.orElse("").length();
+                        })))
             .toList();
 
     assertThat(calls.stream().map(call -> lab.scene().await(call)).toList())
@@ -70,16 +67,15 @@ final class AtomicallyTest {
     CompletableFuture<Void> scanned = new CompletableFuture<>();
     CompletableFuture<Void> changed = new CompletableFuture<>();
     CompletableFuture<Void> call =
-        client.atomically(
-            tx -> {
-              assertThat(runs.incrementAndGet()).isLessThan(3);
-              return tx.scan(Range.prefix("{t}b"))
-                  .thenAccept(page -> tx.put(bytes("copy"), page.rows().get(0).value().value()))
-                  .thenRun(() -> scanned.complete(null))
-                  .thenCompose(any -> changed)
-                  .thenCompose(any -> tx.scan(Range.prefix("{t}")))
-                  .thenAccept(page -> assertThat(page.rows()).hasSize(1));
-            });
+        client.atomically(tx -> {
+          assertThat(runs.incrementAndGet()).isLessThan(3);
+          return tx.scan(Range.prefix("{t}b"))
+              .thenAccept(page -> tx.put(bytes("copy"), page.rows().get(0).value().value()))
+              .thenRun(() -> scanned.complete(null))
+              .thenCompose(any -> changed)
+              .thenCompose(any -> tx.scan(Range.prefix("{t}")))
+              .thenAccept(page -> assertThat(page.rows()).hasSize(1));
+        });
     lab.scene().await(scanned);
     lab.put("{t}b", "new");
     changed.complete(null);
@@ -95,16 +91,15 @@ final class AtomicallyTest {
     List<CompletableFuture<Optional<String>>> seen = new ArrayList<>();
     lab.scene()
         .await(
-            client.atomically(
-                tx -> {
-                  tx.append(bytes("a"), bytes("1"));
-                  tx.put("b", "new");
-                  tx.delete("c");
-                  keys.forEach(key -> tx.append(bytes(key), bytes("2")));
-                  tx.delete("d");
-                  keys.forEach(key -> seen.add(tx.get(key)));
-                  return seen.get(0);
-                }));
+            client.atomically(tx -> {
+              tx.append(bytes("a"), bytes("1"));
+              tx.put("b", "new");
+              tx.delete("c");
+              keys.forEach(key -> tx.append(bytes(key), bytes("2")));
+              tx.delete("d");
+              keys.forEach(key -> seen.add(tx.get(key)));
+              return seen.get(0);
+            }));
 
     assertThat(seen.stream().map(read -> read.join().orElse("absent")))
         .containsExactly("old12", "new2", "2", "absent");
@@ -115,24 +110,21 @@ final class AtomicallyTest {
   @Test
   void aTimeoutOnAStageNeitherHandlesItsFailureNorLeavesItUnhandled() {
     CompletableFuture<String> handled =
-        client.atomically(
-            tx ->
-                required(tx, "a")
-                    .exceptionally(failure -> "default")
-                    .thenApply(
-                        value -> {
-                          tx.put("b", value);
-                          return value;
-                        }));
+        client.atomically(tx ->
+            required(tx, "a")
+                .exceptionally(failure -> "default")
+                .thenApply(value -> {
+                  tx.put("b", value);
+                  return value;
+                }));
     assertThat(lab.scene().await(handled)).isEqualTo("default");
 
     CompletableFuture<Optional<String>> unhandled =
-        client.atomically(
-            tx -> {
-              var unused = required(tx, "a");
-              tx.put("b", "partial");
-              return tx.get("b");
-            });
+        client.atomically(tx -> {
+          var unused = required(tx, "a");
+          tx.put("b", "partial");
+          return tx.get("b");
+        });
     lab.scene().pass(Duration.ofSeconds(1).toNanos());
     assertThat(unhandled).isCompletedExceptionally();
     assertThat(lab.get("b")).isEqualTo("default");
@@ -147,14 +139,13 @@ final class AtomicallyTest {
     PutOptions ttl = PutOptions.ttl(Duration.ofSeconds(5));
     lab.scene()
         .await(
-            client.atomically(
-                tx -> {
-                  tx.put("a", "1", ttl);
-                  tx.append(bytes("a"), bytes("2"));
-                  tx.put("b", "1", ttl);
-                  tx.put("b", "2");
-                  return tx.get("a");
-                }));
+            client.atomically(tx -> {
+              tx.put("a", "1", ttl);
+              tx.append(bytes("a"), bytes("2"));
+              tx.put("b", "1", ttl);
+              tx.put("b", "2");
+              return tx.get("a");
+            }));
     assertThat(lab.get("a")).isEqualTo("12");
 
     lab.scene().pass(Duration.ofSeconds(6).toNanos());
@@ -172,20 +163,17 @@ final class AtomicallyTest {
     CompletableFuture<Boolean> equal =
         client
             .withConsistentReads(false)
-            .atomically(
-                tx ->
-                    tx.get("a")
-                        .thenCompose(
-                            a ->
-                                CurrentRun.apart(() -> client.transact(both))
-                                    .thenCompose(done -> tx.get("b"))
-                                    .thenApply(
-                                        b -> {
-                                          runs.incrementAndGet();
-                                          return throwsOnSkew
-                                              ? a.orElseThrow().equals(b.orElseThrow())
-                                              : a.equals(b);
-                                        })));
+            .atomically(tx ->
+                tx.get("a")
+                    .thenCompose(a ->
+                        CurrentRun.apart(() -> client.transact(both))
+                            .thenCompose(done -> tx.get("b"))
+                            .thenApply(b -> {
+                              runs.incrementAndGet();
+                              return throwsOnSkew
+                                  ? a.orElseThrow().equals(b.orElseThrow())
+                                  : a.equals(b);
+                            })));
 
     assertThat(lab.scene().await(equal)).isTrue();
     assertThat(runs).hasValue(2);
@@ -196,11 +184,10 @@ final class AtomicallyTest {
     RuntimeException own = new IllegalArgumentException("own");
     assertThat(
             failureOf(
-                client.atomically(
-                    tx -> {
-                      tx.put("a", "1");
-                      throw own;
-                    })))
+                client.atomically(tx -> {
+                  tx.put("a", "1");
+                  throw own;
+                })))
         .isSameAs(own);
     assertThat(lab.scene().await(client.get("a"))).isEmpty();
   }
@@ -244,12 +231,11 @@ final class AtomicallyTest {
   }
 
   private CompletableFuture<Void> alwaysInConflict(KeyValueStore store) {
-    return store.atomically(
-        tx -> {
-          runs.incrementAndGet();
-          tx.put("b", "1");
-          return tx.get("a").thenCompose(read -> CurrentRun.apart(() -> store.put("a", "changed")));
-        });
+    return store.atomically(tx -> {
+      runs.incrementAndGet();
+      tx.put("b", "1");
+      return tx.get("a").thenCompose(read -> CurrentRun.apart(() -> store.put("a", "changed")));
+    });
   }
 
   private Throwable failureOf(CompletableFuture<?> call) {

@@ -86,13 +86,10 @@ final class ConsistentReadsTest {
   void theKeysOfOneGetAllAgree() {
     held.hold(operation -> operation.getGet().getKey().equals(B));
     var call =
-        client.atomically(
-            tx ->
-                tx.getAll(List.of(A, B))
-                    .thenAccept(
-                        rows ->
-                            seen.add(
-                                rows.get(A).toStringUtf8() + " " + rows.get(B).toStringUtf8())));
+        client.atomically(tx ->
+            tx.getAll(List.of(A, B))
+                .thenAccept(rows ->
+                    seen.add(rows.get(A).toStringUtf8() + " " + rows.get(B).toStringUtf8())));
     scene.pass(SECOND / 10);
     setBoth(NEW);
     held.release();
@@ -125,13 +122,12 @@ final class ConsistentReadsTest {
     CompletableFuture<Void> between = new CompletableFuture<>();
     CompletableFuture<Void> caught = new CompletableFuture<>();
     var call =
-        client.atomically(
-            tx ->
-                text(tx, C)
-                    .thenCompose(first -> between)
-                    .thenCompose(any -> text(tx, B))
-                    .exceptionallyCompose(failure -> caught.thenApply(any -> "fallback"))
-                    .thenAccept(value -> tx.put(D, bytes(value))));
+        client.atomically(tx ->
+            text(tx, C)
+                .thenCompose(first -> between)
+                .thenCompose(any -> text(tx, B))
+                .exceptionallyCompose(failure -> caught.thenApply(any -> "fallback"))
+                .thenAccept(value -> tx.put(D, bytes(value))));
     scene.pass(SECOND / 10);
     world.run(always().then(put(C, NEW)));
     between.complete(null);
@@ -172,16 +168,15 @@ final class ConsistentReadsTest {
     int keys = 12;
     IntStream.range(0, keys).forEach(i -> keepWriting(key(i)));
     CompletableFuture<?> call =
-        client.atomically(
-            tx -> {
-              runs++;
-              CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
-              for (int i = 0; i < keys; i++) {
-                ByteString key = key(i);
-                chain = chain.thenCompose(any -> tx.get(key));
-              }
-              return chain.thenRun(() -> tx.put(D, NEW));
-            });
+        client.atomically(tx -> {
+          runs++;
+          CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
+          for (int i = 0; i < keys; i++) {
+            ByteString key = key(i);
+            chain = chain.thenCompose(any -> tx.get(key));
+          }
+          return chain.thenRun(() -> tx.put(D, NEW));
+        });
     scene.await(call);
     isStopped = true;
 
@@ -221,14 +216,12 @@ final class ConsistentReadsTest {
       FlotillaClient reader,
       CompletableFuture<Void> between,
       Function<TransactionScope, CompletableFuture<String>> second) {
-    return reader.atomically(
-        tx ->
-            text(tx, A)
-                .thenCompose(
-                    first ->
-                        between
-                            .thenCompose(any -> second.apply(tx))
-                            .thenAccept(next -> seen.add(first + " " + next))));
+    return reader.atomically(tx ->
+        text(tx, A)
+            .thenCompose(first ->
+                between
+                    .thenCompose(any -> second.apply(tx))
+                    .thenAccept(next -> seen.add(first + " " + next))));
   }
 
   private void setBoth(ByteString value) {

@@ -107,15 +107,14 @@ final class QuietKeysTest {
     set(keys, OLD);
 
     scene.await(
-        client.atomically(
-            tx -> {
-              CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
-              for (int i = 0; i < keys.size(); i += 10) {
-                List<ByteString> batch = keys.subList(i, i + 10);
-                chain = chain.thenCompose(any -> tx.getAll(batch));
-              }
-              return chain;
-            }));
+        client.atomically(tx -> {
+          CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
+          for (int i = 0; i < keys.size(); i += 10) {
+            List<ByteString> batch = keys.subList(i, i + 10);
+            chain = chain.thenCompose(any -> tx.getAll(batch));
+          }
+          return chain;
+        }));
 
     assertThat(keysAsked()).isBetween(1_000, 1_040);
   }
@@ -150,13 +149,12 @@ final class QuietKeysTest {
     CompletableFuture<Void> misled = new CompletableFuture<>();
     List<ByteString> ofC = List.of(WARM_UP.get(2), WARM_UP.get(6), C);
     CompletableFuture<?> call =
-        client.atomically(
-            tx ->
-                chain(tx, ofC)
-                    .thenCompose(any -> replaced)
-                    .thenCompose(any -> chain(tx, List.of(B, C.concat(bytes("absent")))))
-                    .thenCompose(any -> misled)
-                    .thenCompose(any -> seeAAndB(tx)));
+        client.atomically(tx ->
+            chain(tx, ofC)
+                .thenCompose(any -> replaced)
+                .thenCompose(any -> chain(tx, List.of(B, C.concat(bytes("absent")))))
+                .thenCompose(any -> misled)
+                .thenCompose(any -> seeAAndB(tx)));
     scene.pass(SECOND / 10);
     int deposed = scene.leader(LEFT).orElseThrow();
     // Its clock nearly stands still, so that it does not step down.
@@ -217,23 +215,21 @@ final class QuietKeysTest {
 
   private CompletableFuture<?> keepReadingPairs(List<ByteString> keys) {
     return client
-        .atomically(
-            tx -> {
-              List<String> values = new ArrayList<>();
-              CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
-              for (ByteString key : keys) {
-                chain =
-                    chain
-                        .thenCompose(any -> text(tx, key))
-                        .thenAccept(value -> notePair(values, value, keys.size()));
-              }
-              return chain;
-            })
-        .thenCompose(
-            any ->
-                isStopped
-                    ? CompletableFuture.completedFuture(0)
-                    : keepReadingPairs(keys).thenApply(end -> 0));
+        .atomically(tx -> {
+          List<String> values = new ArrayList<>();
+          CompletableFuture<?> chain = CompletableFuture.completedFuture(0);
+          for (ByteString key : keys) {
+            chain =
+                chain
+                    .thenCompose(any -> text(tx, key))
+                    .thenAccept(value -> notePair(values, value, keys.size()));
+          }
+          return chain;
+        })
+        .thenCompose(any ->
+            isStopped
+                ? CompletableFuture.completedFuture(0)
+                : keepReadingPairs(keys).thenApply(end -> 0));
   }
 
   private void notePair(List<String> values, String value, int count) {
@@ -252,12 +248,11 @@ final class QuietKeysTest {
     seen.clear();
     CompletableFuture<Void> changed = new CompletableFuture<>();
     CompletableFuture<?> call =
-        client.atomically(
-            tx ->
-                chain(tx, WARM_UP)
-                    .thenCompose(any -> tx.get(A))
-                    .thenCompose(any -> changed)
-                    .thenCompose(any -> seeAAndB(tx)));
+        client.atomically(tx ->
+            chain(tx, WARM_UP)
+                .thenCompose(any -> tx.get(A))
+                .thenCompose(any -> changed)
+                .thenCompose(any -> seeAAndB(tx)));
     scene.pass(SECOND / 2);
     change.run();
     changed.complete(null);

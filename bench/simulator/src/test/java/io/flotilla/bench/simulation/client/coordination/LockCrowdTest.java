@@ -152,12 +152,11 @@ final class LockCrowdTest {
   private long bytesOfAHandover(List<FlotillaClient> crowd, int waiters) {
     while (callers.size() < waiters) {
       FlotillaClient own = crowd.get(callers.size() % crowd.size());
-      repeat(
-          () ->
-              own.coordination()
-                  .withTtl(Duration.ofHours(1))
-                  .campaign(LOCK, "candidate")
-                  .thenApply(lock -> Optional.of(Turn.of(lock))));
+      repeat(() ->
+          own.coordination()
+              .withTtl(Duration.ofHours(1))
+              .campaign(LOCK, "candidate")
+              .thenApply(lock -> Optional.of(Turn.of(lock))));
     }
     // Those that came in the same instant have to sort themselves out.
     awaitTurns(waiters);
@@ -194,21 +193,19 @@ final class LockCrowdTest {
    */
   private CompletableFuture<Optional<Turn>> lockByWholeQueue(FlotillaClient own) {
     return own.grantLease(QUEUE, Duration.ofHours(1))
-        .thenCompose(
-            lease ->
-                own.put(LockKeys.keyOf(QUEUE, lease.id()), QUEUE, PutOptions.lease(lease))
-                    .thenCompose(put -> awaitLowest(own, lease, put.version())));
+        .thenCompose(lease ->
+            own.put(LockKeys.keyOf(QUEUE, lease.id()), QUEUE, PutOptions.lease(lease))
+                .thenCompose(put -> awaitLowest(own, lease, put.version())));
   }
 
   private CompletableFuture<Optional<Turn>> awaitLowest(
       FlotillaClient own, Lease lease, long version) {
     return own.scan(Range.prefix(QUEUE))
-        .thenCompose(
-            page ->
-                page.rows().stream().allMatch(row -> row.value().version() >= version)
-                    ? CompletableFuture.completedFuture(
-                        Optional.of(new Turn(version, () -> own.revoke(lease))))
-                    : pause(20 * MILLI).thenCompose(any -> awaitLowest(own, lease, version)));
+        .thenCompose(page ->
+            page.rows().stream().allMatch(row -> row.value().version() >= version)
+                ? CompletableFuture.completedFuture(
+                    Optional.of(new Turn(version, () -> own.revoke(lease))))
+                : pause(20 * MILLI).thenCompose(any -> awaitLowest(own, lease, version)));
   }
 
   private void repeat(Supplier<CompletableFuture<Optional<Turn>>> contend) {
@@ -226,11 +223,10 @@ final class LockCrowdTest {
     assertThat(++holders).as("holders").isOne();
     tokens.add(turn.token());
     return pause(MILLI)
-        .thenCompose(
-            any -> {
-              holders--;
-              return turn.release().get().thenApply(released -> null);
-            });
+        .thenCompose(any -> {
+          holders--;
+          return turn.release().get().thenApply(released -> null);
+        });
   }
 
   private CompletableFuture<Void> pause(long nanos) {

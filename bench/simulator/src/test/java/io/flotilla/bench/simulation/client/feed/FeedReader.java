@@ -44,20 +44,19 @@ final class FeedReader {
   private void read(Feed feed) {
     var unused =
         feed.next()
-            .whenComplete(
-                (event, thrown) -> {
-                  failure = Optional.ofNullable(thrown);
-                  if (event instanceof FeedEvent.Changes batch) {
-                    changes.addAll(batch.changes());
-                  } else if (event instanceof FeedEvent.Resolved resolved) {
-                    cuts.add(resolved.cut());
-                    changesAtCut.add(changes.size());
-                  } else if (event instanceof FeedEvent.Delayed delayed) {
-                    delays.add(delayed.reason());
-                  }
-                  if (thrown == null) {
-                    read(feed);
-                  }
-                });
+            .whenComplete((event, thrown) -> {
+              failure = Optional.ofNullable(thrown);
+              if (event instanceof FeedEvent.Changes batch) {
+                changes.addAll(batch.changes());
+              } else if (event instanceof FeedEvent.Resolved resolved) {
+                cuts.add(resolved.cut());
+                changesAtCut.add(changes.size());
+              } else if (event instanceof FeedEvent.Delayed delayed) {
+                delays.add(delayed.reason());
+              }
+              if (thrown == null) {
+                read(feed);
+              }
+            });
   }
 }

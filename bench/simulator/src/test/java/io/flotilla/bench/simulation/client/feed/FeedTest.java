@@ -102,11 +102,8 @@ final class FeedTest extends WatchScene {
     reader.awaitFreshCut(scene);
 
     assertThat(reader.changes)
-        .map(
-            change ->
-                change
-                    .deadline()
-                    .map(due -> Duration.between(now.minusSeconds(10), due).toMinutes()))
+        .map(change ->
+            change.deadline().map(due -> Duration.between(now.minusSeconds(10), due).toMinutes()))
         .containsExactly(Optional.of(60L), Optional.of(120L), Optional.empty(), Optional.empty());
     assertThat(reader.values()).endsWith("plain", "deleted");
   }

@@ -76,15 +76,13 @@ final class ContendedCostTest {
       return observed.increment(A, 1, limit);
     }
     return observed
-        .atomically(
-            tx -> {
-              tx.increment(A, 1, limit);
-              tx.put(A.concat(bytes("file" + reports.size())), A);
-              return CompletableFuture.completedFuture(tx.written(A));
-            })
-        .handle(
-            (written, failure) ->
-                failure == null ? OptionalLong.of(written.sum()) : OptionalLong.empty());
+        .atomically(tx -> {
+          tx.increment(A, 1, limit);
+          tx.put(A.concat(bytes("file" + reports.size())), A);
+          return CompletableFuture.completedFuture(tx.written(A));
+        })
+        .handle((written, failure) ->
+            failure == null ? OptionalLong.of(written.sum()) : OptionalLong.empty());
   }
 
   /** Each of three runs reads and commits, and one request takes the priority. */
@@ -95,17 +93,13 @@ final class ContendedCostTest {
     keepWriting(A);
 
     scene.await(
-        observed.atomically(
-            tx ->
-                tx.get(A)
-                    .thenCompose(any -> after(10 * MILLI))
-                    .thenRun(
-                        () ->
-                            IntStream.range(0, 500)
-                                .forEach(
-                                    i ->
-                                        tx.put(
-                                            tags.get(i % tags.size()).concat(bytes("" + i)), A)))));
+        observed.atomically(tx ->
+            tx.get(A)
+                .thenCompose(any -> after(10 * MILLI))
+                .thenRun(() ->
+                    IntStream.range(0, 500)
+                        .forEach(
+                            i -> tx.put(tags.get(i % tags.size()).concat(bytes("" + i)), A)))));
 
     isStopped = true;
     assertThat(reports)
@@ -142,11 +136,8 @@ final class ContendedCostTest {
         client
             .withListener(reports::add)
             .withConsistentReads(false)
-            .atomically(
-                tx ->
-                    tx.getAll(keys)
-                        .thenCompose(any -> after(10 * MILLI))
-                        .thenRun(() -> tx.put(A, A))));
+            .atomically(tx ->
+                tx.getAll(keys).thenCompose(any -> after(10 * MILLI)).thenRun(() -> tx.put(A, A))));
 
     isStopped = true;
     assertThat(reports).singleElement().returns(3, CallReport::runs);
@@ -163,11 +154,10 @@ final class ContendedCostTest {
         observed
             .withDeadline(Duration.ofSeconds(6))
             .withConsistentReads(false)
-            .atomically(
-                tx ->
-                    tx.getAll(List.of(A, B, hot, C, D))
-                        .thenCompose(any -> after(4_100 * MILLI))
-                        .thenRun(() -> tx.put(B, A)));
+            .atomically(tx ->
+                tx.getAll(List.of(A, B, hot, C, D))
+                    .thenCompose(any -> after(4_100 * MILLI))
+                    .thenRun(() -> tx.put(B, A)));
     scene.until("the call has ended", call::isDone);
 
     isStopped = true;

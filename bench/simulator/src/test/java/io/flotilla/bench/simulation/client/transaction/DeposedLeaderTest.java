@@ -92,9 +92,8 @@ final class DeposedLeaderTest {
 
   @Test
   void aPageIsConfirmed() {
-    run(
-        tx ->
-            tx.scan(Range.prefix(KEY)).thenAccept(page -> see(page.rows().get(0).value().value())));
+    run(tx ->
+        tx.scan(Range.prefix(KEY)).thenAccept(page -> see(page.rows().get(0).value().value())));
     assertThat(seen).containsExactly("old", "new");
   }
 
@@ -114,11 +113,10 @@ final class DeposedLeaderTest {
   @Test
   void consistentReadsInAJoinedFunctionCheckWhatItsCallerHasRead() {
     FlotillaClient careful = client.withConsistentReads(true);
-    run(
-        tx ->
-            tx.get(KEY)
-                .thenCompose(any -> careful.atomically(inner -> inner.get(bytes(KEY))))
-                .thenAccept(value -> see(value.orElseThrow())));
+    run(tx ->
+        tx.get(KEY)
+            .thenCompose(any -> careful.atomically(inner -> inner.get(bytes(KEY))))
+            .thenAccept(value -> see(value.orElseThrow())));
     assertThat(seen).containsExactly("new");
   }
 

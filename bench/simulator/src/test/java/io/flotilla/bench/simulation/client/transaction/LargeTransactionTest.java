@@ -46,12 +46,11 @@ final class LargeTransactionTest {
     FlotillaClient client = world.client("client");
     TransactionRows rows = world.groups().get(0).machine().transactions();
     int[] locks = {0};
-    world.simulation.afterEveryEvent(
-        () -> {
-          // A lock has 64 KiB, and a follower may learn of two entries at once.
-          Check.that(Math.abs(rows.locks().size() - locks[0]) <= 32, "a step was too large");
-          locks[0] = rows.locks().size();
-        });
+    world.simulation.afterEveryEvent(() -> {
+      // A lock has 64 KiB, and a follower may learn of two entries at once.
+      Check.that(Math.abs(rows.locks().size() - locks[0]) <= 32, "a step was too large");
+      locks[0] = rows.locks().size();
+    });
     world.await(client.transact(LARGEST));
     assertThat(valuesOf(world, client, TOTAL_KEYS_MAX)).isEqualTo(Map.of(KIB, 16_384L));
   }
@@ -152,10 +151,9 @@ final class LargeTransactionTest {
             puts(0, 2, KIB).then(halves(14)),
             "reports and an operation id",
             new Transaction(reporting.build()))
-        .forEach(
-            (reason, refused) ->
-                assertThatThrownBy(() -> world.await(client.transact(refused)))
-                    .hasMessageContaining(reason));
+        .forEach((reason, refused) ->
+            assertThatThrownBy(() -> world.await(client.transact(refused)))
+                .hasMessageContaining(reason));
     assertThat(valuesOf(world, client, 100)).isEmpty();
 
     // These values exceed the answer of a group, and then that of a transaction.

@@ -115,12 +115,11 @@ final class ReusedIdTest {
 
     List<String> answers =
         Stream.of(1, 1, 2, 2)
-            .map(
-                seq ->
-                    ask(
-                        Kv.TRANSACT,
-                        sale.setOp(id(seq)).build(),
-                        response -> response.getSucceeded() + " " + response.hasFailed()))
+            .map(seq ->
+                ask(
+                    Kv.TRANSACT,
+                    sale.setOp(id(seq)).build(),
+                    response -> response.getSucceeded() + " " + response.hasFailed()))
             .toList();
 
     assertThat(answers).containsExactly("true false", "true false", "false true", "false false");

@@ -75,11 +75,10 @@ final class SlowFunctionTest {
     every(5 * MILLI, () -> writer.increment(A, 1));
 
     scene.await(
-        world.client.atomically(
-            tx ->
-                tx.get(A)
-                    .thenCompose(any -> after((runs.incrementAndGet() < 3 ? 10 : 1_500) * MILLI))
-                    .thenRun(() -> tx.put(B, B))));
+        world.client.atomically(tx ->
+            tx.get(A)
+                .thenCompose(any -> after((runs.incrementAndGet() < 3 ? 10 : 1_500) * MILLI))
+                .thenRun(() -> tx.put(B, B))));
 
     stop();
     assertThat(runs).hasValue(4);
@@ -101,14 +100,13 @@ final class SlowFunctionTest {
         world
             .client
             .withConsistentReads(isConsistent)
-            .atomically(
-                tx -> {
-                  runs.incrementAndGet();
-                  return tx.getAll(keys)
-                      .thenRun(wholeRuns::incrementAndGet)
-                      .thenCompose(any -> after(300 * MILLI))
-                      .thenRun(() -> keys.forEach(key -> tx.put(key, bytes("1"))));
-                }));
+            .atomically(tx -> {
+              runs.incrementAndGet();
+              return tx.getAll(keys)
+                  .thenRun(wholeRuns::incrementAndGet)
+                  .thenCompose(any -> after(300 * MILLI))
+                  .thenRun(() -> keys.forEach(key -> tx.put(key, bytes("1"))));
+            }));
 
     stop();
     // After two runs that ended early, the third is the first to show how long the function takes.
@@ -185,12 +183,11 @@ final class SlowFunctionTest {
       CompletableFuture<?> refresh =
           kind == 0
               ? writer.touch(A, ttl)
-              : writer.atomically(
-                  tx -> {
-                    tx.put(A, A, ttl);
-                    tx.put(other, A);
-                    return CompletableFuture.completedFuture(A);
-                  });
+              : writer.atomically(tx -> {
+                tx.put(A, A, ttl);
+                tx.put(other, A);
+                return CompletableFuture.completedFuture(A);
+              });
       scene.await(refresh);
       assertThat(world.simulation.now() - began).isLessThan(ttlMillis * 6 / 10 * MILLI);
       assertThat(scene.await(writer.exists(A))).isTrue();
@@ -248,12 +245,11 @@ final class SlowFunctionTest {
     var unused =
         world
             .client("hangs")
-            .atomically(
-                tx ->
-                    tx.get(A)
-                        .thenCompose(
-                            any -> after((runs.incrementAndGet() < 3 ? 1_500 : 60_000) * MILLI))
-                        .thenRun(() -> tx.put(B, B)));
+            .atomically(tx ->
+                tx.get(A)
+                    .thenCompose(
+                        any -> after((runs.incrementAndGet() < 3 ? 1_500 : 60_000) * MILLI))
+                    .thenRun(() -> tx.put(B, B)));
     scene.until("the third run has begun", () -> runs.get() == 3);
     if (dies) {
       scene.pass(1_200 * MILLI);
@@ -354,14 +350,13 @@ final class SlowFunctionTest {
       Function<TransactionScope, CompletableFuture<?>> read,
       ByteString tag) {
     ByteString own = tag.concat(bytes("of " + functions++));
-    return client.atomically(
-        tx -> {
-          runs.incrementAndGet();
-          return read.apply(tx)
-              .thenRun(wholeRuns::incrementAndGet)
-              .thenCompose(any -> after(millis * MILLI))
-              .thenRun(() -> tx.put(own, own));
-        });
+    return client.atomically(tx -> {
+      runs.incrementAndGet();
+      return read.apply(tx)
+          .thenRun(wholeRuns::incrementAndGet)
+          .thenCompose(any -> after(millis * MILLI))
+          .thenRun(() -> tx.put(own, own));
+    });
   }
 
   private CompletableFuture<Void> after(long nanos) {
@@ -380,14 +375,13 @@ final class SlowFunctionTest {
     var unused =
         write
             .get()
-            .whenComplete(
-                (result, failure) -> {
-                  writes--;
-                  longestWriteNanos = Math.max(longestWriteNanos, world.simulation.now() - began);
-                  if (failure != null) {
-                    failures.add(failure);
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              writes--;
+              longestWriteNanos = Math.max(longestWriteNanos, world.simulation.now() - began);
+              if (failure != null) {
+                failures.add(failure);
+              }
+            });
     world.simulation.at(nanos, "the next write", () -> every(nanos, write));
   }
 

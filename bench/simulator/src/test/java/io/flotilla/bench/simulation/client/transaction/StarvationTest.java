@@ -73,17 +73,15 @@ final class StarvationTest {
     List<ByteString> keys = List.of(A, B, C, D);
     for (FlotillaClient client : clients(12)) {
       int first = loops;
-      repeat(
-          () -> {
-            AtomicInteger runs = new AtomicInteger();
-            return client.atomically(
-                tx -> {
-                  mostRuns = Math.max(mostRuns, runs.incrementAndGet());
-                  tx.increment(keys.get((first + 1) % 4), -1);
-                  tx.increment(keys.get((first + 2) % 4), -1);
-                  return add(tx, keys.get(first % 4));
-                });
-          });
+      repeat(() -> {
+        AtomicInteger runs = new AtomicInteger();
+        return client.atomically(tx -> {
+          mostRuns = Math.max(mostRuns, runs.incrementAndGet());
+          tx.increment(keys.get((first + 1) % 4), -1);
+          tx.increment(keys.get((first + 2) % 4), -1);
+          return add(tx, keys.get(first % 4));
+        });
+      });
     }
     scene.pass(SECOND / 4);
     stop();
@@ -97,13 +95,12 @@ final class StarvationTest {
     clients(4).forEach(client -> repeat(() -> client.increment(A, 1)));
     AtomicInteger runs = new AtomicInteger();
     scene.await(
-        world.client.atomically(
-            tx -> {
-              runs.incrementAndGet();
-              return tx.get(A)
-                  .thenCompose(old -> after(150 * MILLI))
-                  .thenRun(() -> tx.put(B, bytes("done")));
-            }));
+        world.client.atomically(tx -> {
+          runs.incrementAndGet();
+          return tx.get(A)
+              .thenCompose(old -> after(150 * MILLI))
+              .thenRun(() -> tx.put(B, bytes("done")));
+        }));
     stop();
 
     assertThat(runs).hasValue(3);
@@ -115,21 +112,18 @@ final class StarvationTest {
   void aSlowScanCommitsBesideWritersOfNewKeys(int layout) {
     for (FlotillaClient client : clients(2)) {
       repeat(() -> client.put(A.concat(bytes("new" + commits % 50)), A));
-      repeat(
-          () ->
-              client.transact(
-                  Transaction.always()
-                      .then(Transaction.increment(A, 1), Transaction.increment(D, 1))));
+      repeat(() ->
+          client.transact(
+              Transaction.always().then(Transaction.increment(A, 1), Transaction.increment(D, 1))));
     }
     AtomicInteger runs = new AtomicInteger();
     scene.await(
-        world.client.atomically(
-            tx -> {
-              runs.incrementAndGet();
-              return tx.scan(Range.prefix(A))
-                  .thenCompose(page -> after(10 * MILLI))
-                  .thenRun(() -> tx.put(List.of(A.concat(bytes("sum")), C, B).get(layout), A));
-            }));
+        world.client.atomically(tx -> {
+          runs.incrementAndGet();
+          return tx.scan(Range.prefix(A))
+              .thenCompose(page -> after(10 * MILLI))
+              .thenRun(() -> tx.put(List.of(A.concat(bytes("sum")), C, B).get(layout), A));
+        }));
     stop();
 
     assertThat(runs).hasValue(3);
@@ -141,17 +135,15 @@ final class StarvationTest {
   void clientsThatScanOneRangeNeedAtMostThreeRuns() {
     for (FlotillaClient client : clients(8)) {
       ByteString own = A.concat(bytes("" + loops));
-      repeat(
-          () -> {
-            AtomicInteger runs = new AtomicInteger();
-            return client.atomically(
-                tx -> {
-                  mostRuns = Math.max(mostRuns, runs.incrementAndGet());
-                  return tx.scan(Range.prefix(A))
-                      .thenCompose(page -> add(tx, B))
-                      .thenRun(() -> tx.put(own, own));
-                });
-          });
+      repeat(() -> {
+        AtomicInteger runs = new AtomicInteger();
+        return client.atomically(tx -> {
+          mostRuns = Math.max(mostRuns, runs.incrementAndGet());
+          return tx.scan(Range.prefix(A))
+              .thenCompose(page -> add(tx, B))
+              .thenRun(() -> tx.put(own, own));
+        });
+      });
     }
     scene.pass(SECOND / 4);
     stop();
@@ -168,13 +160,10 @@ final class StarvationTest {
     var unused =
         world
             .client("stalls")
-            .atomically(
-                tx ->
-                    runs.incrementAndGet() == 3
-                        ? new CompletableFuture<Void>()
-                        : tx.get(A)
-                            .thenCompose(old -> after(5 * MILLI))
-                            .thenRun(() -> tx.delete(B)));
+            .atomically(tx ->
+                runs.incrementAndGet() == 3
+                    ? new CompletableFuture<Void>()
+                    : tx.get(A).thenCompose(old -> after(5 * MILLI)).thenRun(() -> tx.delete(B)));
     scene.pass(SECOND / 2);
     stop();
 
@@ -187,11 +176,10 @@ final class StarvationTest {
     clients(4).forEach(client -> repeat(() -> client.increment(A, 1)));
     AtomicInteger runs = new AtomicInteger();
     scene.await(
-        world.client.atomically(
-            tx -> {
-              runs.incrementAndGet();
-              return tx.get(A).thenCompose(old -> after(10 * MILLI)).thenCompose(any -> tx.get(B));
-            }));
+        world.client.atomically(tx -> {
+          runs.incrementAndGet();
+          return tx.get(A).thenCompose(old -> after(10 * MILLI)).thenCompose(any -> tx.get(B));
+        }));
     stop();
 
     assertThat(runs).hasValue(3);
@@ -230,11 +218,10 @@ final class StarvationTest {
   private CompletableFuture<Void> addToBoth(
       FlotillaClient client, ByteString first, ByteString second) {
     AtomicInteger runs = new AtomicInteger();
-    return client.atomically(
-        tx -> {
-          mostRuns = Math.max(mostRuns, runs.incrementAndGet());
-          return CompletableFuture.allOf(add(tx, first), add(tx, second));
-        });
+    return client.atomically(tx -> {
+      mostRuns = Math.max(mostRuns, runs.incrementAndGet());
+      return CompletableFuture.allOf(add(tx, first), add(tx, second));
+    });
   }
 
   private static CompletableFuture<Void> add(TransactionScope tx, ByteString key) {
@@ -253,17 +240,16 @@ final class StarvationTest {
     long began = world.simulation.now();
     var unused =
         call.get()
-            .whenComplete(
-                (result, failure) -> {
-                  loops--;
-                  longestNanos = Math.max(longestNanos, world.simulation.now() - began);
-                  commits++;
-                  if (failure != null) {
-                    failures.add(failure);
-                  } else if (!isStopped) {
-                    repeat(call);
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              loops--;
+              longestNanos = Math.max(longestNanos, world.simulation.now() - began);
+              commits++;
+              if (failure != null) {
+                failures.add(failure);
+              } else if (!isStopped) {
+                repeat(call);
+              }
+            });
   }
 
   private void stop() {

@@ -141,11 +141,8 @@ final class TransactOnceTest {
             "Transact",
             transaction.request().toBuilder().setOp(id).build(),
             TransactionScene::bytes)
-        .thenApply(
-            answer ->
-                answer.equals(then)
-                    ? "then"
-                    : answer.isEmpty() ? "otherwise" : answer.toStringUtf8());
+        .thenApply(answer ->
+            answer.equals(then) ? "then" : answer.isEmpty() ? "otherwise" : answer.toStringUtf8());
   }
 
   private CompletableFuture<ByteString> ask(

@@ -50,12 +50,11 @@ final class TransactionCostTest {
   @Test
   void aBusyGroupForgetsItsDecisionsSoon() {
     int[] most = {0};
-    simulation.afterEveryEvent(
-        () -> {
-          for (OpenGroup group : cluster.nodes().get(0).state().orElseThrow().groups()) {
-            most[0] = Math.max(most[0], group.machine().transactions().decisions().size());
-          }
-        });
+    simulation.afterEveryEvent(() -> {
+      for (OpenGroup group : cluster.nodes().get(0).state().orElseThrow().groups()) {
+        most[0] = Math.max(most[0], group.machine().transactions().decisions().size());
+      }
+    });
     run(200, 64, this::putInTwoGroups);
     simulation.runFor(SECOND / 10);
     most[0] = 0;
@@ -137,27 +136,24 @@ final class TransactionCostTest {
   }
 
   private CompletableFuture<?> transfer(ByteString from, ByteString to) {
-    return client.atomically(
-        tx ->
-            tx.get(from)
-                .thenAcceptBoth(
-                    tx.get(to),
-                    (source, destination) -> {
-                      tx.put(from, bytes("-1"));
-                      tx.put(to, bytes("1"));
-                    }));
+    return client.atomically(tx ->
+        tx.get(from)
+            .thenAcceptBoth(
+                tx.get(to),
+                (source, destination) -> {
+                  tx.put(from, bytes("-1"));
+                  tx.put(to, bytes("1"));
+                }));
   }
 
   private CompletableFuture<?> countAnOrder() {
     ByteString order = bytes("order-" + begun);
-    return client.atomically(
-        tx ->
-            tx.get(order)
-                .thenAccept(
-                    absent -> {
-                      tx.put(order, VALUE);
-                      tx.increment("n", 1);
-                    }));
+    return client.atomically(tx ->
+        tx.get(order)
+            .thenAccept(absent -> {
+              tx.put(order, VALUE);
+              tx.increment("n", 1);
+            }));
   }
 
   private ByteString key(int keys) {
@@ -209,11 +205,10 @@ final class TransactionCostTest {
       var unused =
           operation
               .get()
-              .thenRun(
-                  () -> {
-                    answered++;
-                    next(end, operation);
-                  });
+              .thenRun(() -> {
+                answered++;
+                next(end, operation);
+              });
     }
   }
 

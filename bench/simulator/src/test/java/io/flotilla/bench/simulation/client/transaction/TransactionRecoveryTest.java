@@ -161,9 +161,8 @@ final class TransactionRecoveryTest {
     scene.await(world.client.admin().transferLeader(RIGHT, 5));
     scene
         .nodes(1, 3)
-        .forEach(
-            left ->
-                scene.nodes(5, 6).forEach(right -> world.simulation.network().oneWay(left, right)));
+        .forEach(left ->
+            scene.nodes(5, 6).forEach(right -> world.simulation.network().oneWay(left, right)));
     moveShardOfA();
     world.simulation.network().heal();
     world.run(appendTo("x", A, B));

@@ -34,10 +34,8 @@ final class WrappedStoreTest {
           if (method.getName().equals("getVersioned")) {
             return store
                 .getVersioned((ByteString) arguments[0])
-                .thenApply(
-                    found ->
-                        found.map(
-                            row -> new VersionedValue(row.value().substring(1), row.version())));
+                .thenApply(found ->
+                    found.map(row -> new VersionedValue(row.value().substring(1), row.version())));
           }
           return method.isDefault()
               ? InvocationHandler.invokeDefault(self, method, arguments)

@@ -247,13 +247,12 @@ final class CollectionCopiesTest {
     scene.backUp();
     scene.backUp();
 
-    scene.run(
-        (job, series) -> {
-          List<SavedBackup> kept = BackupSeries.good(series);
-          assertThat(kept).map(SavedBackup::notedBroken).containsExactly(List.of(LIST), List.of());
-          new Restore(job.client(), job.seams(), options(Mode.REPLACE, "p/list", "p/list"))
-              .run(kept.get(1), Restore.Sequel.NONE);
-        });
+    scene.run((job, series) -> {
+      List<SavedBackup> kept = BackupSeries.good(series);
+      assertThat(kept).map(SavedBackup::notedBroken).containsExactly(List.of(LIST), List.of());
+      new Restore(job.client(), job.seams(), options(Mode.REPLACE, "p/list", "p/list"))
+          .run(kept.get(1), Restore.Sequel.NONE);
+    });
     assertThat(moving.stepIn(live, "p/")).isEqualTo(moving.step());
     scene.backUp();
     scene.run((job, series) -> assertThat(BackupSeries.good(series)).hasSize(1));
@@ -284,10 +283,9 @@ final class CollectionCopiesTest {
     archiver.kill();
     write(page);
 
-    scene.run(
-        (job, series) ->
-            assertThat(ArchivedCollections.brokenAt(RestorePoint.LATEST, series))
-                .containsExactly(LIST));
+    scene.run((job, series) ->
+        assertThat(ArchivedCollections.brokenAt(RestorePoint.LATEST, series))
+            .containsExactly(LIST));
     assertLiveListIsSpared(Optional.of(RestorePoint.LATEST));
   }
 
@@ -359,9 +357,8 @@ final class CollectionCopiesTest {
             cuts.add(cut.time());
           }
         };
-    return scene.start(
-        (job, series) ->
-            new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), listener).run());
+    return scene.start((job, series) ->
+        new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), listener).run());
   }
 
   private static Restore.Options options(
@@ -380,14 +377,13 @@ final class CollectionCopiesTest {
   private SimProcess start(
       SimCluster target, Restore.Options options, Optional<RestorePoint> moment) {
     FlotillaClient client = target.client("restorer-" + ++restores, Duration.ofSeconds(10));
-    return scene.start(
-        (job, series) -> {
-          Restore restore = new Restore(client, job.seams(), options);
-          if (moment.isPresent()) {
-            restore.to(moment.get(), series);
-          } else {
-            restore.run(BackupSeries.choose(series), Restore.Sequel.NONE);
-          }
-        });
+    return scene.start((job, series) -> {
+      Restore restore = new Restore(client, job.seams(), options);
+      if (moment.isPresent()) {
+        restore.to(moment.get(), series);
+      } else {
+        restore.run(BackupSeries.choose(series), Restore.Sequel.NONE);
+      }
+    });
   }
 }

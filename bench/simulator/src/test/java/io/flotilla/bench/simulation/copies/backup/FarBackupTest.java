@@ -43,10 +43,9 @@ final class FarBackupTest {
 
     began = scene.simulation.now();
     Restore.Options options = new Restore.Options(mode, Set.of(), false);
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options)
+            .run(BackupSeries.choose(series), Restore.Sequel.NONE));
 
     assertThat((scene.simulation.now() - began) / TRIP).isLessThan(restoreTripsMax);
     assertThat(scene.await(scene.client.count(Range.all()))).isEqualTo(rows);

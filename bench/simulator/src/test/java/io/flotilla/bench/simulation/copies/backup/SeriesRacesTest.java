@@ -66,19 +66,18 @@ final class SeriesRacesTest {
     List<SavedBackup> chosen = new ArrayList<>();
     List<Long> records = new ArrayList<>();
     SimProcess verification =
-        scene.start(
-            (job, series) -> {
-              BackupVerifier verifier = new BackupVerifier(job.seams());
-              BackupVerifier.Reading<Long> slowly =
-                  () -> {
-                    SavedBackup backup = BackupSeries.choose(series);
-                    chosen.add(backup);
-                    job.seams().pause(Duration.ofSeconds(20));
-                    backup.check(job.seams(), "bytes");
-                    return verifier.read(backup).records();
-                  };
-              records.add(verifier.besideRetention(series, slowly));
-            });
+        scene.start((job, series) -> {
+          BackupVerifier verifier = new BackupVerifier(job.seams());
+          BackupVerifier.Reading<Long> slowly =
+              () -> {
+                SavedBackup backup = BackupSeries.choose(series);
+                chosen.add(backup);
+                job.seams().pause(Duration.ofSeconds(20));
+                backup.check(job.seams(), "bytes");
+                return verifier.read(backup).records();
+              };
+          records.add(verifier.besideRetention(series, slowly));
+        });
     scene.until("it has chosen a backup", () -> !chosen.isEmpty());
     scene.put("first", "changed");
     scene.put("second", "2");
@@ -155,9 +154,8 @@ final class SeriesRacesTest {
   }
 
   private SimProcess startArchiver(Reports reports) {
-    return scene.start(
-        (job, series) ->
-            new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports).run());
+    return scene.start((job, series) ->
+        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports).run());
   }
 
   private Stream<String> writtenWith(String part) {
@@ -167,12 +165,11 @@ final class SeriesRacesTest {
   /** Reads every good backup, from the highest number down, and counts the records of each. */
   private List<Long> recordsOfBackups() {
     List<Long> records = new ArrayList<>();
-    scene.run(
-        (job, series) -> {
-          for (SavedBackup backup : BackupSeries.good(series)) {
-            records.add(new BackupVerifier(job.seams()).read(backup).records());
-          }
-        });
+    scene.run((job, series) -> {
+      for (SavedBackup backup : BackupSeries.good(series)) {
+        records.add(new BackupVerifier(job.seams()).read(backup).records());
+      }
+    });
     return records;
   }
 

@@ -51,10 +51,9 @@ final class StandbyCopiesTest {
     scene.await(mirror.release(0));
     Restore.Options options = new Restore.Options(Restore.Mode.CLUSTER, Set.of(), true);
     SimProcess restore =
-        scene.start(
-            (job, series) ->
-                new Restore(job.client(), job.seams(), options)
-                    .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+        scene.start((job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
     scene.finish(restore);
 
     assertThat(restore.printed()).anyMatch(line -> line.endsWith(" of " + moment));
@@ -104,8 +103,7 @@ final class StandbyCopiesTest {
             reported.add(cut.time());
           }
         };
-    return scene.start(
-        (job, series) ->
-            new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), listener).run());
+    return scene.start((job, series) ->
+        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), listener).run());
   }
 }

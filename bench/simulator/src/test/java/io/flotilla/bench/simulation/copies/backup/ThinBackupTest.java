@@ -45,10 +45,9 @@ final class ThinBackupTest {
         Futures.all(
             IntStream.range(0, ROWS).mapToObj(i -> scene.client.delete("doc/" + i)).toList()));
     Restore.Options options = new Restore.Options(mode, Set.of(), false);
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options)
+            .run(BackupSeries.choose(series), Restore.Sequel.NONE));
 
     assertThat(List.of(ofBackup, link.bytes() - ofBackup))
         .allSatisfy(bytes -> assertThat(bytes).isBetween(DATA_BYTES, DATA_BYTES * 13 / 10));

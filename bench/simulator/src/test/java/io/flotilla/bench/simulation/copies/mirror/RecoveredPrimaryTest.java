@@ -109,13 +109,12 @@ final class RecoveredPrimaryTest extends TwoSites {
   void theHistorySinceARecoverySeparatesWritesFromWhatItHasLost() {
     // A shard that never changed keeps no record of its recovery.
     IntStream.range(0, 100).forEach(key -> put(east, "z" + key, "first"));
-    leaveTheSurvivorBehind(
-        () -> {
-          for (int key = 0; key < KEYS; key++) {
-            await(east.operator().delete("k" + key));
-            put(east, "n" + key, "newer");
-          }
-        });
+    leaveTheSurvivorBehind(() -> {
+      for (int key = 0; key < KEYS; key++) {
+        await(east.operator().delete("k" + key));
+        put(east, "n" + key, "newer");
+      }
+    });
     promoteWithout(east, west);
     recover();
     String revived = older().get(0);

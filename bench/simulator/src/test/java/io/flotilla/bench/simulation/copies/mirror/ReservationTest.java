@@ -280,12 +280,11 @@ final class ReservationTest {
     scene.await(
         Futures.all(
             IntStream.range(0, 400)
-                .mapToObj(
-                    at ->
-                        client.put(
-                            A.concat(bytes("" + at)),
-                            bytes("held"),
-                            PutOptions.lease(leases.get(at % 300))))
+                .mapToObj(at ->
+                    client.put(
+                        A.concat(bytes("" + at)),
+                        bytes("held"),
+                        PutOptions.lease(leases.get(at % 300))))
                 .toList()));
     ScanRequest all = ScanRequest.newBuilder().setLimit(1_000).build();
     List<KeyValue> before = scene.await(client.scan(all)).getRowsList();
@@ -317,11 +316,10 @@ final class ReservationTest {
       int node, Method<Q, ?> method, Q request) {
     assertThat(ask(node, method, request).failure())
         .as(method.name())
-        .hasValueSatisfying(
-            failure -> {
-              assertThat(failure.code()).isEqualTo(RpcFailure.Code.RESERVED);
-              assertThat(failure.message()).contains("successor at there:1");
-            });
+        .hasValueSatisfying(failure -> {
+          assertThat(failure.code()).isEqualTo(RpcFailure.Code.RESERVED);
+          assertThat(failure.message()).contains("successor at there:1");
+        });
   }
 
   private Outcome execute(Operation.Builder operation) {

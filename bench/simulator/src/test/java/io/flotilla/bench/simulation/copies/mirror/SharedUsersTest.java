@@ -106,11 +106,10 @@ final class SharedUsersTest {
     SimProcess mirror = new SimProcess(scene.cluster().simulation(), "mirror");
 
     scene.await(
-        mirror.call(
-            () -> {
-              SharedUsers.warnOfDifferences(client, mirror, shared, successor, warnings::add);
-              return true;
-            }));
+        mirror.call(() -> {
+          SharedUsers.warnOfDifferences(client, mirror, shared, successor, warnings::add);
+          return true;
+        }));
 
     assertThat(warnings).singleElement().asString().contains("users [changed, removed] differ");
   }

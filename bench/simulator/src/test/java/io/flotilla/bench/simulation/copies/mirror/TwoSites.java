@@ -183,11 +183,10 @@ abstract class TwoSites implements MirrorListener, LostWriteSink {
   /** The notes of a cluster about others. */
   List<String> notes(SimCluster cluster) {
     return await(cluster.operator().admin().sites()).stream()
-        .map(
-            note ->
-                (note.getLapseValue() == 0 ? note.getRelation() : note.getLapse())
-                    + " "
-                    + note.getCluster())
+        .map(note ->
+            (note.getLapseValue() == 0 ? note.getRelation() : note.getLapse())
+                + " "
+                + note.getCluster())
         .toList();
   }
 

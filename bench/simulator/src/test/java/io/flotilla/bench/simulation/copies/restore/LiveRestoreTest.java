@@ -92,19 +92,18 @@ final class LiveRestoreTest {
     Restore.Options options =
         new Restore.Options(Restore.Mode.ONLY_MISSING, prefix, prefix, Set.of(), false);
 
-    scene.run(
-        (job, series) -> {
-          Instant tomorrow = job.seams().now().plus(Duration.ofDays(1));
-          CopySeams ahead =
-              Reflection.newProxy(
-                  CopySeams.class,
-                  (proxy, method, arguments) ->
-                      method.getName().equals("now")
-                          ? tomorrow
-                          : method.invoke(job.seams(), arguments));
-          new Restore(job.client(), ahead, options)
-              .run(BackupSeries.choose(series), Restore.Sequel.NONE);
-        });
+    scene.run((job, series) -> {
+      Instant tomorrow = job.seams().now().plus(Duration.ofDays(1));
+      CopySeams ahead =
+          Reflection.newProxy(
+              CopySeams.class,
+              (proxy, method, arguments) ->
+                  method.getName().equals("now")
+                      ? tomorrow
+                      : method.invoke(job.seams(), arguments));
+      new Restore(job.client(), ahead, options)
+          .run(BackupSeries.choose(series), Restore.Sequel.NONE);
+    });
 
     assertThat(get("p/session")).contains("saved");
   }
@@ -121,13 +120,12 @@ final class LiveRestoreTest {
     Restore.Sequel changes = sink -> deleteInArchive(sink, "p/changed-too");
     List<ByteString> shown = new ArrayList<>();
 
-    scene.run(
-        (job, series) -> {
-          Restore dryRun = new Restore(job.client(), job.seams(), options);
-          dryRun.preview((effect, touched) -> shown.add(touched));
-          dryRun.run(BackupSeries.choose(series), changes);
-          new Restore(job.client(), job.seams(), options).run(BackupSeries.choose(series), changes);
-        });
+    scene.run((job, series) -> {
+      Restore dryRun = new Restore(job.client(), job.seams(), options);
+      dryRun.preview((effect, touched) -> shown.add(touched));
+      dryRun.run(BackupSeries.choose(series), changes);
+      new Restore(job.client(), job.seams(), options).run(BackupSeries.choose(series), changes);
+    });
 
     assertThat(shown).containsExactly(key);
     assertThat(keys).map(each -> get(each).orElseThrow()).containsExactly("later", "last", "last");
@@ -185,10 +183,8 @@ final class LiveRestoreTest {
     scene.put("p/changed", "later");
     long before = version("p/changed");
 
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), changes));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options).run(BackupSeries.choose(series), changes));
 
     assertThat(get("p/changed")).contains("later");
     assertThat(version("p/changed")).isEqualTo(before + 1);
@@ -212,12 +208,11 @@ final class LiveRestoreTest {
         };
     List<Long> counts = new ArrayList<>();
 
-    scene.run(
-        (job, series) -> {
-          Restore restore = new Restore(job.client(), job.seams(), options);
-          restore.observe(keys -> keys.ifPresent(counts::add));
-          restore.run(BackupSeries.choose(series), changes);
-        });
+    scene.run((job, series) -> {
+      Restore restore = new Restore(job.client(), job.seams(), options);
+      restore.observe(keys -> keys.ifPresent(counts::add));
+      restore.run(BackupSeries.choose(series), changes);
+    });
 
     assertThat(counts).containsExactly(touched);
   }
@@ -302,10 +297,9 @@ final class LiveRestoreTest {
     Restore.Options options =
         new Restore.Options(Restore.Mode.CLUSTER, Set.of(RestoreRisk.OVERWRITE), false);
 
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options)
+            .run(BackupSeries.choose(series), Restore.Sequel.NONE));
 
     assertThat(get("p/deleted")).contains("saved");
     assertThat(get("p/changed")).contains("leased");
@@ -328,10 +322,9 @@ final class LiveRestoreTest {
       scene.await(live.put("p/renewed", "later", PutOptions.ttl(Duration.ofHours(1))));
       scene.await(live.put("p/permanent", "later"));
 
-      scene.run(
-          (job, series) ->
-              new Restore(live, job.seams(), options)
-                  .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+      scene.run((job, series) ->
+          new Restore(live, job.seams(), options)
+              .run(BackupSeries.choose(series), Restore.Sequel.NONE));
 
       assertThat(scene.await(live.get("p/renewed"))).contains("saved");
       assertThat(scene.await(live.get("p/permanent"))).contains("later");
@@ -394,24 +387,21 @@ final class LiveRestoreTest {
         new Restore.Options(
             mode, copyFromUtf8(prefix), copyFromUtf8(into), Set.of(RestoreRisk.OVERWRITE), false);
     SimProcess first =
-        scene.start(
-            (job, series) ->
-                new Restore(job.client(), job.seams(), options)
-                    .run(
-                        BackupSeries.choose(series),
-                        sink -> {
-                          if (job.seams().await(job.client().exists(live + "deleted"))) {
-                            throw new IOException("the bucket is gone");
-                          }
-                          expiring.write(sink);
-                        }));
+        scene.start((job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(
+                    BackupSeries.choose(series),
+                    sink -> {
+                      if (job.seams().await(job.client().exists(live + "deleted"))) {
+                        throw new IOException("the bucket is gone");
+                      }
+                      expiring.write(sink);
+                    }));
     scene.until("the restore ends", () -> !first.isRunning());
     assertThat(first.failure().orElseThrow()).hasMessageContaining("run the command again");
 
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options)
-                .run(BackupSeries.choose(series), expiring));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options).run(BackupSeries.choose(series), expiring));
 
     assertThat(List.of(get(live + "shortened"), get(live + "renewed")))
         .containsExactly(Optional.empty(), Optional.of("last"));
@@ -472,10 +462,9 @@ final class LiveRestoreTest {
     Restore.Options options =
         new Restore.Options(mode, copyFromUtf8("p/"), copyFromUtf8(into), Set.of(), false);
     SimProcess restore =
-        scene.start(
-            (job, series) ->
-                new Restore(job.client(), job.seams(), options)
-                    .run(BackupSeries.choose(series), sequel));
+        scene.start((job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), sequel));
     scene.until("the restore ends", () -> !restore.isRunning());
     return restore.failure().orElseThrow().toString();
   }
@@ -484,10 +473,9 @@ final class LiveRestoreTest {
     ByteString into = copyFromUtf8(mode == Restore.Mode.BESIDE ? "q/" : "p/");
     Restore.Options options = new Restore.Options(mode, copyFromUtf8("p/"), into, Set.of(), false);
     SimProcess restore =
-        scene.start(
-            (job, series) ->
-                new Restore(job.client(), job.seams(), options)
-                    .run(BackupSeries.choose(series), sequel));
+        scene.start((job, series) ->
+            new Restore(job.client(), job.seams(), options)
+                .run(BackupSeries.choose(series), sequel));
     scene.finish(restore);
     return restore;
   }

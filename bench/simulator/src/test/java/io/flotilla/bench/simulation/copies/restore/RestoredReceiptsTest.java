@@ -94,13 +94,11 @@ final class RestoredReceiptsTest {
   @Test
   void aDryRunListsTheReceiptAndLeavesIt() {
     List<String> listed = new ArrayList<>();
-    scene.run(
-        (job, series) -> {
-          Restore dryRun =
-              new Restore(job.client(), job.seams(), options(Restore.Mode.REPLACE, "p/"));
-          dryRun.preview((effect, key) -> listed.add(effect + " " + key.toStringUtf8()));
-          dryRun.run(BackupSeries.choose(series), Restore.Sequel.NONE);
-        });
+    scene.run((job, series) -> {
+      Restore dryRun = new Restore(job.client(), job.seams(), options(Restore.Mode.REPLACE, "p/"));
+      dryRun.preview((effect, key) -> listed.add(effect + " " + key.toStringUtf8()));
+      dryRun.run(BackupSeries.choose(series), Restore.Sequel.NONE);
+    });
 
     assertThat(listed).containsExactly("CHANGE p/n", "DELETE p/m", "DELETE idempotency/later");
     assertThat(works(LATER, "p/n", "p/m")).isFalse();
@@ -118,10 +116,9 @@ final class RestoredReceiptsTest {
   }
 
   private void restore(Restore.Mode mode, String prefix, Restore.Sequel sequel) {
-    scene.run(
-        (job, series) ->
-            new Restore(job.client(), job.seams(), options(mode, prefix))
-                .run(BackupSeries.choose(series), sequel));
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options(mode, prefix))
+            .run(BackupSeries.choose(series), sequel));
   }
 
   private static Restore.Options options(Restore.Mode mode, String prefix) {

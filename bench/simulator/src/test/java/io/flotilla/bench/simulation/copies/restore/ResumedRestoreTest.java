@@ -219,12 +219,11 @@ final class ResumedRestoreTest {
 
   private static List<ReservedRow> records(int keys, String value) {
     return IntStream.range(0, keys)
-        .mapToObj(
-            key ->
-                ReservedRow.newBuilder()
-                    .setKey(copyFromUtf8("key-" + key))
-                    .setValue(copyFromUtf8(value))
-                    .build())
+        .mapToObj(key ->
+            ReservedRow.newBuilder()
+                .setKey(copyFromUtf8("key-" + key))
+                .setValue(copyFromUtf8(value))
+                .build())
         .toList();
   }
 
@@ -236,16 +235,15 @@ final class ResumedRestoreTest {
   private SimProcess start(Meddling meddling) {
     SimProcess process = new SimProcess(scene.simulation, "restore-" + ++restores);
     Restore restore = new Restore(target.client(process.name(), TIMEOUT), process, options);
-    restore.observe(
-        keys -> {
-          try {
-            if (keys.isEmpty()) {
-              meddling.run(process);
-            }
-          } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-          }
-        });
+    restore.observe(keys -> {
+      try {
+        if (keys.isEmpty()) {
+          meddling.run(process);
+        }
+      } catch (IOException failure) {
+        throw new UncheckedIOException(failure);
+      }
+    });
     process.start(
         () -> restore.run(BackupSeries.choose(scene.bucket.series(process)), Restore.Sequel.NONE),
         () -> {});

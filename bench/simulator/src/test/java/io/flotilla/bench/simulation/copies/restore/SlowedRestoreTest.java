@@ -37,11 +37,10 @@ final class SlowedRestoreTest {
 
   private final UserGate gate = new UserGate("ada");
   private final RedisScene redis =
-      new RedisScene(
-          node -> {
-            node.checkUsers(new UsersConfig(60 * SECOND, 1, 0));
-            node.wrapServer(server -> gate.server(server, node));
-          });
+      new RedisScene(node -> {
+        node.checkUsers(new UsersConfig(60 * SECOND, 1, 0));
+        node.wrapServer(server -> gate.server(server, node));
+      });
   private final Scene scene = redis.scene;
   private final SimStore bucket =
       new SimStore(redis.simulation, redis.simulation.random("bucket"), true);

@@ -83,11 +83,10 @@ final class SlowNodePlacementTest {
   void nothingMovesWhileAllNodesAreSlow() {
     requireCalm(() -> scene.nodes(1, 3).forEach(node -> node.disk().timing(SLOW_DISK)));
     requireCalm(() -> scene.nodes(1, 3).forEach(node -> node.lag(100 * MILLI)));
-    requireCalm(
-        () -> {
-          scene.nodes(1, 3).forEach(node -> node.lag(0));
-          scene.nodes(1, 3).forEach(node -> node.starve(80 * MILLI));
-        });
+    requireCalm(() -> {
+      scene.nodes(1, 3).forEach(node -> node.lag(0));
+      scene.nodes(1, 3).forEach(node -> node.starve(80 * MILLI));
+    });
   }
 
   @Test // they share one slow disk, but only nodes 1 to 3 write, and node 3 also knows 4 and 5

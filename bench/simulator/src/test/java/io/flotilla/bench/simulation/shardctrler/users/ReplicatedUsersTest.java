@@ -245,21 +245,19 @@ final class ReplicatedUsersTest {
   }
 
   private void judge() {
-    removed.forEach(
-        (name, when) -> {
-          if (scene.simulation().now() - when > CONFIG.staleAfterNanos()) {
-            running()
-                .forEach(
-                    node ->
-                        logIn(
-                            node,
-                            name,
-                            verdict ->
-                                assertThat(verdict)
-                                    .as("%s on node %d", name, node.id())
-                                    .isNotEqualTo("allowed")));
-          }
-        });
+    removed.forEach((name, when) -> {
+      if (scene.simulation().now() - when > CONFIG.staleAfterNanos()) {
+        running()
+            .forEach(node ->
+                logIn(
+                    node,
+                    name,
+                    verdict ->
+                        assertThat(verdict)
+                            .as("%s on node %d", name, node.id())
+                            .isNotEqualTo("allowed")));
+      }
+    });
     scene.simulation().at(SECOND / 10, "judge users", this::judge);
   }
 

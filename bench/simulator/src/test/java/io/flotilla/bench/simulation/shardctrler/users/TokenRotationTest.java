@@ -96,14 +96,13 @@ final class TokenRotationTest {
     scene = new Scene(simulation, 3);
     for (ClusterNode node : scene.cluster().nodes()) {
       node.checkUsers(new UsersConfig(60 * SECOND, 1, 0));
-      node.wrapServer(
-          server -> {
-            var wrapped = server;
-            for (UserGate gate : gates) {
-              wrapped = gate.server(wrapped, node);
-            }
-            return wrapped;
-          });
+      node.wrapServer(server -> {
+        var wrapped = server;
+        for (UserGate gate : gates) {
+          wrapped = gate.server(wrapped, node);
+        }
+        return wrapped;
+      });
       node.process().crash(false);
       node.restart();
     }

@@ -71,11 +71,10 @@ final class UserQuotasTest {
 
   private final UserGate gate = new UserGate("ada");
   private final RedisScene redis =
-      new RedisScene(
-          node -> {
-            node.checkUsers(new UsersConfig(60 * SECOND, 1, 0));
-            node.wrapServer(server -> gate.server(server, node));
-          });
+      new RedisScene(node -> {
+        node.checkUsers(new UsersConfig(60 * SECOND, 1, 0));
+        node.wrapServer(server -> gate.server(server, node));
+      });
   private final Scene scene = redis.scene;
   private final FlotillaClient other = redis.library;
   private final FlotillaClient ada =
@@ -296,12 +295,10 @@ final class UserQuotasTest {
   void movesAndRestartsNeverCountAKeyTwice() {
     limit("ada", STORED);
     double[] highest = {0};
-    redis.simulation.afterEveryEvent(
-        () ->
-            highest[0] =
-                Math.max(
-                    highest[0],
-                    redis.simulation.meter().gauged("flotilla_users_quota_used_ratio")));
+    redis.simulation.afterEveryEvent(() ->
+        highest[0] =
+            Math.max(
+                highest[0], redis.simulation.meter().gauged("flotilla_users_quota_used_ratio")));
 
     IntStream.range(0, scene.shards()).forEach(shard -> scene.moveTo(shard, 1 + shard % 2));
     for (int node = 1; node <= 4; node++) {
@@ -382,11 +379,8 @@ final class UserQuotasTest {
       calls.add(
           hasty
               .put(key(number), VALUE)
-              .handle(
-                  (done, bad) ->
-                      bad == null
-                          ? FlotillaException.Code.BUSY
-                          : ((FlotillaException) bad).code()));
+              .handle((done, bad) ->
+                  bad == null ? FlotillaException.Code.BUSY : ((FlotillaException) bad).code()));
     }
 
     assertThat(scene.await(Futures.all(calls))).containsOnly(FlotillaException.Code.BUSY);

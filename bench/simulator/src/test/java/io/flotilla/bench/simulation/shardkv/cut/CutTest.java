@@ -167,11 +167,10 @@ final class CutTest {
   private void repeat(Supplier<CompletableFuture<?>> call, long[] count) {
     var unused =
         call.get()
-            .whenComplete(
-                (result, failure) -> {
-                  count[0] += failure == null ? 1 : 0;
-                  repeat(call, count);
-                });
+            .whenComplete((result, failure) -> {
+              count[0] += failure == null ? 1 : 0;
+              repeat(call, count);
+            });
   }
 
   private void shuttle(int shard, int[] moves) {

@@ -34,12 +34,11 @@ final class DistantCutsTest {
     FlotillaClient client = cluster.clientIn("a").withDeadline(Duration.ofSeconds(seconds));
     for (int writer = 0; writer < WRITERS; writer++) {
       String key = "key" + writer;
-      repeat(
-          () ->
-              (hasTransactions
-                      ? client.transact(appendTo("x", bytes(key), bytes("other " + key)))
-                      : client.put(key, "x"))
-                  .thenRun(() -> writes++));
+      repeat(() ->
+          (hasTransactions
+                  ? client.transact(appendTo("x", bytes(key), bytes("other " + key)))
+                  : client.put(key, "x"))
+              .thenRun(() -> writes++));
     }
     // The writers begin in step, and their rate is steady only after they have drifted apart.
     scene.pass(2 * ALONE_NANOS);

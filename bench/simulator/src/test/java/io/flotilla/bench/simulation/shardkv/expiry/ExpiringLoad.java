@@ -100,13 +100,11 @@ final class ExpiringLoad {
       written =
           writer
               .grantLease(item.keys.get(0), item.ttl)
-              .thenCompose(
-                  lease -> {
-                    item.lease = Optional.of(lease);
-                    return CompletableFuture.allOf(
-                        put(item, 0, PutOptions.lease(lease)),
-                        put(item, 1, PutOptions.lease(lease)));
-                  });
+              .thenCompose(lease -> {
+                item.lease = Optional.of(lease);
+                return CompletableFuture.allOf(
+                    put(item, 0, PutOptions.lease(lease)), put(item, 1, PutOptions.lease(lease)));
+              });
     }
     track(
         written,
@@ -206,14 +204,13 @@ final class ExpiringLoad {
   private <T> void track(CompletableFuture<T> call, Consumer<T> then) {
     pending++;
     call.thenAccept(then)
-        .whenComplete(
-            (done, failure) -> {
-              pending--;
-              if (failure != null
-                  && !(failure.getCause() instanceof FlotillaException refused
-                      && refused.code() == FlotillaException.Code.LEASE_EXPIRED)) {
-                violations.add(failure.toString());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          pending--;
+          if (failure != null
+              && !(failure.getCause() instanceof FlotillaException refused
+                  && refused.code() == FlotillaException.Code.LEASE_EXPIRED)) {
+            violations.add(failure.toString());
+          }
+        });
   }
 }

@@ -96,11 +96,10 @@ final class ExpirySeedsTest {
     scene
         .cluster()
         .nodes()
-        .forEach(
-            node -> {
-              node.skewWallClock(-3_600_000);
-              node.process().crash(true);
-            });
+        .forEach(node -> {
+          node.skewWallClock(-3_600_000);
+          node.process().crash(true);
+        });
     repair(scene);
     assertThat(scene.await(scene.operator().get("k"))).isEmpty();
   }
@@ -146,14 +145,13 @@ final class ExpirySeedsTest {
   private static long rows(Scene scene) {
     ShardMap map = scene.truth().controller().orElseThrow().map();
     return IntStream.range(0, scene.shards())
-        .mapToLong(
-            shard ->
-                scene
-                    .truth()
-                    .group(new GroupId(map.shard(shard).owner(), 1))
-                    .shard(shard)
-                    .tally()
-                    .rows())
+        .mapToLong(shard ->
+            scene
+                .truth()
+                .group(new GroupId(map.shard(shard).owner(), 1))
+                .shard(shard)
+                .tally()
+                .rows())
         .sum();
   }
 }

@@ -290,9 +290,8 @@ final class JournalTest {
 
   private List<String> lines() {
     return entries().stream()
-        .map(
-            entry ->
-                entry.action() + " " + entry.count() + " " + entry.range(ByteString::toStringUtf8))
+        .map(entry ->
+            entry.action() + " " + entry.count() + " " + entry.range(ByteString::toStringUtf8))
         .toList();
   }
 }

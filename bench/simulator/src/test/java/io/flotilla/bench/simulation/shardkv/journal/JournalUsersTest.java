@@ -27,11 +27,10 @@ final class JournalUsersTest {
 
   private final UserGate gate = new UserGate("ada");
   private final RedisScene world =
-      new RedisScene(
-          node -> {
-            node.checkUsers(new UsersConfig(5 * SECOND, SECOND / 1_000, 0));
-            node.wrapServerMore(server -> gate.server(server, node));
-          });
+      new RedisScene(node -> {
+        node.checkUsers(new UsersConfig(5 * SECOND, SECOND / 1_000, 0));
+        node.wrapServerMore(server -> gate.server(server, node));
+      });
   private final Scene scene = world.scene;
 
   @Test

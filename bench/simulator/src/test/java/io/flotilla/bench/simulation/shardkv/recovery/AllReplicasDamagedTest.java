@@ -142,14 +142,13 @@ final class AllReplicasDamagedTest {
     cluster.nodes().forEach(node -> rename(node, STORE + "MANIFEST", "old"));
     cluster.nodes().forEach(node -> link(node, file(node, "sorted-"), file(node, "values-")));
     checkpoint();
-    damage(
-        node -> {
-          rename(node, STORE + "MANIFEST", "new");
-          rename(node, "old", STORE + "MANIFEST");
-          disk(node).files().stream()
-              .filter(file -> file.endsWith(".copy"))
-              .forEach(file -> rename(node, file, file.replace(".copy", "")));
-        });
+    damage(node -> {
+      rename(node, STORE + "MANIFEST", "new");
+      rename(node, "old", STORE + "MANIFEST");
+      disk(node).files().stream()
+          .filter(file -> file.endsWith(".copy"))
+          .forEach(file -> rename(node, file, file.replace(".copy", "")));
+    });
     assertThatThrownBy(tool::run).hasMessageContainingAll("newest checkpoint", "--nothing-left");
 
     restart(node -> rename(node, "new", STORE + "MANIFEST"));
@@ -209,11 +208,10 @@ final class AllReplicasDamagedTest {
     return tool.lines.stream()
         .map(GAP::matcher)
         .filter(gap -> gap.matches() && Integer.parseInt(gap.group(1)) == shard)
-        .anyMatch(
-            gap ->
-                (gap.group(2) == null || key.compareTo(gap.group(2)) >= 0)
-                    && (gap.group(3) == null
-                        || key.compareTo(gap.group(4)) < (gap.group(3).equals("below") ? 0 : 1)));
+        .anyMatch(gap ->
+            (gap.group(2) == null || key.compareTo(gap.group(2)) >= 0)
+                && (gap.group(3) == null
+                    || key.compareTo(gap.group(4)) < (gap.group(3).equals("below") ? 0 : 1)));
   }
 
   private CompletableFuture<?> put(String key, int length) {

@@ -37,34 +37,29 @@ final class MixedWrites {
     kinds.add(key -> client.put(key, value()));
     kinds.add(key -> client.append(key, value()));
     kinds.add(key -> client.put(key, value(), PutOptions.ttl(lifetime())));
-    kinds.add(
-        key ->
-            client
-                .grantLease(key, lifetime())
-                .thenCompose(lease -> client.put(key, value(), PutOptions.lease(lease))));
+    kinds.add(key ->
+        client
+            .grantLease(key, lifetime())
+            .thenCompose(lease -> client.put(key, value(), PutOptions.lease(lease))));
     kinds.add(key -> version(key).thenCompose(read -> client.deleteIfVersion(key, read)));
-    kinds.add(
-        key ->
-            version(key)
-                .thenCompose(
-                    read -> client.put(key, value(), PutOptions.keepLifetime().ifVersion(read))));
+    kinds.add(key ->
+        version(key)
+            .thenCompose(
+                read -> client.put(key, value(), PutOptions.keepLifetime().ifVersion(read))));
     kinds.add(key -> version(key).thenCompose(read -> branch(Transaction.version(key, read))));
     kinds.add(key -> branch(Transaction.present(key)));
-    kinds.add(
-        key ->
-            client.transact(
-                Transaction.always()
-                    .then(Transaction.delete(key), Transaction.append(key(), value()))));
+    kinds.add(key ->
+        client.transact(
+            Transaction.always()
+                .then(Transaction.delete(key), Transaction.append(key(), value()))));
     kinds.add(key -> client.deleteRange(around(key)));
-    kinds.add(
-        key ->
-            client
-                .scan(around(key))
-                .thenCompose(page -> branch(Transaction.unchanged(around(key), page))));
-    kinds.add(
-        key ->
-            CompletableFuture.completedFuture(
-                scene.await(scene.redis("MULTI", push(), push(), "EXEC"))));
+    kinds.add(key ->
+        client
+            .scan(around(key))
+            .thenCompose(page -> branch(Transaction.unchanged(around(key), page))));
+    kinds.add(key ->
+        CompletableFuture.completedFuture(
+            scene.await(scene.redis("MULTI", push(), push(), "EXEC"))));
     kinds.removeIf(kind -> random.nextBoolean());
     kinds.add(client::delete);
     kinds.add(key -> version(key).thenCompose(read -> client.putIfVersion(key, value(), read)));

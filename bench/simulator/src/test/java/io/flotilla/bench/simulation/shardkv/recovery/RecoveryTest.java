@@ -122,10 +122,8 @@ final class RecoveryTest {
     outage.await(
         outage.client.transact(
             TransactionScene.appendTo("+", bytes(keys.get(0)), bytes(keys.get(1)))));
-    keys.forEach(
-        key ->
-            outage.expected.compute(
-                key, (same, old) -> old.map(value -> value.concat(bytes("+")))));
+    keys.forEach(key ->
+        outage.expected.compute(key, (same, old) -> old.map(value -> value.concat(bytes("+")))));
     outage.strike();
     outage.simulation.runFor(5 * Outage.SECOND);
     outage.simulation.network().heal();
@@ -278,15 +276,14 @@ final class RecoveryTest {
   void savesAShardWhoseMoveCommitsAfterTheMapWasRead() {
     int shard = outage.shardsOf(1).get(0);
     AtomicBoolean isStruck = new AtomicBoolean();
-    tool.diesWhen(
-        () -> {
-          if (tool.waits() == 2 && !isStruck.getAndSet(true)) {
-            outage.await(admin.move(shard, 3));
-            outage.settle();
-            outage.strike();
-          }
-          return false;
-        });
+    tool.diesWhen(() -> {
+      if (tool.waits() == 2 && !isStruck.getAndSet(true)) {
+        outage.await(admin.move(shard, 3));
+        outage.settle();
+        outage.strike();
+      }
+      return false;
+    });
     outage.verify();
   }
 

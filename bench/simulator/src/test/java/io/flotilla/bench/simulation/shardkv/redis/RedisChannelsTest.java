@@ -33,9 +33,8 @@ class RedisChannelsTest {
 
   private Function<KindCase, Fate> fates = step -> Fate.PASSES;
   private final RedisScene redis =
-      new RedisScene(
-          (simulation, node) ->
-              new ForwardedCommitFaults(simulation, step -> fates.apply(step)).install(node));
+      new RedisScene((simulation, node) ->
+          new ForwardedCommitFaults(simulation, step -> fates.apply(step)).install(node));
 
   private record Listener(RedisLink link, List<String> messages) {}
 

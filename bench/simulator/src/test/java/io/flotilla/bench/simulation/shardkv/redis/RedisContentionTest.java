@@ -187,11 +187,10 @@ class RedisContentionTest {
       var unused =
           redis
               .send(link, command)
-              .thenAccept(
-                  texts -> {
-                    replies.add(texts.get(texts.size() - 1));
-                    repeat(link, command, times - 1, replies);
-                  });
+              .thenAccept(texts -> {
+                replies.add(texts.get(texts.size() - 1));
+                repeat(link, command, times - 1, replies);
+              });
     }
   }
 }

@@ -64,15 +64,14 @@ class RedisForwardingTest {
       var unused =
           redis
               .send(link, commands)
-              .thenAccept(
-                  texts -> {
-                    replies.add(texts);
-                    if (isStopped) {
-                      running--;
-                    } else {
-                      repeat(link, commands);
-                    }
-                  });
+              .thenAccept(texts -> {
+                replies.add(texts);
+                if (isStopped) {
+                  running--;
+                } else {
+                  repeat(link, commands);
+                }
+              });
     }
 
     Load await(int more) {

@@ -20,9 +20,8 @@ final class RedisFullDiskTest {
   private static final String JOB = "j".repeat(3_000);
 
   private final RedisScene redis =
-      new RedisScene(
-          node ->
-              node.configureMore(config -> config.withQuota(new DiskQuota("/data", MARGIN_BYTES))));
+      new RedisScene(node ->
+          node.configureMore(config -> config.withQuota(new DiskQuota("/data", MARGIN_BYTES))));
   private final ShardMap map =
       redis.scene.cluster().nodes().get(1).state().orElseThrow().map().orElseThrow();
   private final RedisLink link = redis.connect(nodeIn(true, true));
@@ -94,12 +93,8 @@ final class RedisFullDiskTest {
   private String tagIn(int gid) {
     return IntStream.range(0, 100)
         .mapToObj(i -> "{t" + i + "}")
-        .filter(
-            tag ->
-                redis
-                    .scene
-                    .phase(gid, KeySlot.shard(RedisScene.bytes(tag), map.shardCount()))
-                    .serves())
+        .filter(tag ->
+            redis.scene.phase(gid, KeySlot.shard(RedisScene.bytes(tag), map.shardCount())).serves())
         .findFirst()
         .orElseThrow();
   }

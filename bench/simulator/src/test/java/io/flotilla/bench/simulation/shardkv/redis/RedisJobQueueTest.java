@@ -82,12 +82,11 @@ class RedisJobQueueTest {
     var unused =
         redis
             .send(link, command.replace("#", "job" + pushed))
-            .thenAccept(
-                replies -> {
-                  if (command.startsWith("B") && !replies.get(0).equals("nil")) {
-                    taken.add(replies.get(0));
-                  }
-                  work(link, round, step + 1);
-                });
+            .thenAccept(replies -> {
+              if (command.startsWith("B") && !replies.get(0).equals("nil")) {
+                taken.add(replies.get(0));
+              }
+              work(link, round, step + 1);
+            });
   }
 }

@@ -120,14 +120,11 @@ class RedisPagesTest {
 
     List<CompletableFuture<List<String>>> pops =
         IntStream.range(0, 16)
-            .mapToObj(
-                i ->
-                    redis.send(
-                        redis.connect(1 + i % 4),
-                        (i % 2 == 0
-                                ? "LPOP k; "
-                                : "EVAL `return redis.call('rpop', KEYS[1])` 1 k; ")
-                            .repeat(20)))
+            .mapToObj(i ->
+                redis.send(
+                    redis.connect(1 + i % 4),
+                    (i % 2 == 0 ? "LPOP k; " : "EVAL `return redis.call('rpop', KEYS[1])` 1 k; ")
+                        .repeat(20)))
             .toList();
 
     assertThat(

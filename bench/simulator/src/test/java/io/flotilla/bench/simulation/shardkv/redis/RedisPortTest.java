@@ -315,12 +315,8 @@ final class RedisPortTest {
 
   private ClusterNode leader() {
     return cluster.nodes().stream()
-        .filter(
-            node ->
-                node.state()
-                    .flatMap(all -> all.group(gid()))
-                    .filter(OpenGroup::isLedHere)
-                    .isPresent())
+        .filter(node ->
+            node.state().flatMap(all -> all.group(gid())).filter(OpenGroup::isLedHere).isPresent())
         .findFirst()
         .orElseThrow();
   }

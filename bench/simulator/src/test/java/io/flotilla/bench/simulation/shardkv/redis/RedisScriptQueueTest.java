@@ -142,10 +142,9 @@ class RedisScriptQueueTest {
     var unused =
         redis
             .send(link, command)
-            .thenAccept(
-                replies -> {
-                  replies.stream().filter(reply -> reply.matches("[A-Z]+ .*")).forEach(errors::add);
-                  then.accept(replies.get(0));
-                });
+            .thenAccept(replies -> {
+              replies.stream().filter(reply -> reply.matches("[A-Z]+ .*")).forEach(errors::add);
+              then.accept(replies.get(0));
+            });
   }
 }

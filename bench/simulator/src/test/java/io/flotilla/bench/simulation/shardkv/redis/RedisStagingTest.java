@@ -28,11 +28,10 @@ class RedisStagingTest {
 
   private final PagedScene paged =
       new PagedScene(
-          new RedisScene(
-              node -> {
-                node.useRedisPages(128, Sweeper.PAUSE_NANOS);
-                node.limitRedisWork(WorkLimit.USUAL.largeAbove(2 << 10));
-              }));
+          new RedisScene(node -> {
+            node.useRedisPages(128, Sweeper.PAUSE_NANOS);
+            node.limitRedisWork(WorkLimit.USUAL.largeAbove(2 << 10));
+          }));
   private final RedisScene redis = paged.redis;
   private final Scene scene = paged.scene;
   private boolean isWriting = true;
@@ -44,10 +43,10 @@ class RedisStagingTest {
       delimiter = '|',
       textBlock =
           """
-      ZREMRANGEBYSCORE k 0 499                                 | 500
-      MULTI; ZREMRANGEBYRANK k 0 500; ZADD k 1 new; EXEC       | [501 1]
-      EVAL `return redis.call('ZREMRANGEBYRANK', 'k', 0, 499)` 0 | 500
-      """)
+          ZREMRANGEBYSCORE k 0 499                                 | 500
+          MULTI; ZREMRANGEBYRANK k 0 500; ZADD k 1 new; EXEC       | [501 1]
+          EVAL `return redis.call('ZREMRANGEBYRANK', 'k', 0, 499)` 0 | 500
+          """)
   void aRemovalThatOutlastsAPriorityEndsBesideSteadyWriters(String trim, String reply) {
     fill();
     IntStream.of(1, 2, 4).forEach(node -> keepAdding(redis.connect(node)));
@@ -139,11 +138,10 @@ class RedisStagingTest {
       var unused =
           redis
               .send(link, "ZADD k 9999 w" + sent++)
-              .thenAccept(
-                  replies -> {
-                    added += replies.equals(List.of("1")) ? 1 : 0;
-                    keepAdding(link);
-                  });
+              .thenAccept(replies -> {
+                added += replies.equals(List.of("1")) ? 1 : 0;
+                keepAdding(link);
+              });
     }
   }
 }

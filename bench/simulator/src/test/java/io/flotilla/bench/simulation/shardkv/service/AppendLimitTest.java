@@ -225,11 +225,10 @@ final class AppendLimitTest {
 
   private Outcome execute(ClusterNode node, Operation.Builder call) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    node.execute(
-        () ->
-            node.operations()
-                .orElseThrow()
-                .execute(call.build(), node.nanoTime() + 60 * SECOND, outcome::complete));
+    node.execute(() ->
+        node.operations()
+            .orElseThrow()
+            .execute(call.build(), node.nanoTime() + 60 * SECOND, outcome::complete));
     return scene.await(outcome);
   }
 }

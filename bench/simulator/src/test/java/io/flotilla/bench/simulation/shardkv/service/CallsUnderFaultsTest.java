@@ -108,12 +108,11 @@ final class CallsUnderFaultsTest {
   private static CompletableFuture<?> putAndDelete(FlotillaClient client, ByteString key) {
     return client
         .putVersioned(key, key)
-        .thenCompose(
-            version ->
-                client
-                    .deleteIfVersion(key, version - 1)
-                    .thenAccept(isDeleted -> assertThat(isDeleted).isFalse())
-                    .thenCompose(done -> client.deleteIfVersion(key, version)))
+        .thenCompose(version ->
+            client
+                .deleteIfVersion(key, version - 1)
+                .thenAccept(isDeleted -> assertThat(isDeleted).isFalse())
+                .thenCompose(done -> client.deleteIfVersion(key, version)))
         .thenAccept(isDeleted -> assertThat(isDeleted).isTrue());
   }
 
@@ -121,19 +120,18 @@ final class CallsUnderFaultsTest {
       FlotillaClient client, Range range, List<ByteString> expected) {
     return client
         .scan(range)
-        .thenCompose(
-            page -> {
-              int left = expected.size();
-              for (ScanPage.Row row : page.rows()) {
-                assertThat(row.key()).isEqualTo(expected.get(--left));
-                assertThat(row.value().value().startsWith(row.key())).isTrue();
-              }
-              if (page.next().isPresent()) {
-                return backward(client, range.after(page.next().get()), expected.subList(0, left));
-              }
-              assertThat(left).isZero();
-              return CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(page -> {
+          int left = expected.size();
+          for (ScanPage.Row row : page.rows()) {
+            assertThat(row.key()).isEqualTo(expected.get(--left));
+            assertThat(row.value().value().startsWith(row.key())).isTrue();
+          }
+          if (page.next().isPresent()) {
+            return backward(client, range.after(page.next().get()), expected.subList(0, left));
+          }
+          assertThat(left).isZero();
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   private void repeat(Supplier<CompletableFuture<?>> step) {
@@ -144,16 +142,15 @@ final class CallsUnderFaultsTest {
 
   private void repeat(Supplier<CompletableFuture<?>> step, CompletableFuture<Void> worker) {
     step.get()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null && !isUnknown(failure)) {
-                worker.completeExceptionally(failure);
-              } else if (isStopped) {
-                worker.complete(null);
-              } else {
-                scene.simulation().at(SECOND / 10, "client thinks", () -> repeat(step, worker));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null && !isUnknown(failure)) {
+            worker.completeExceptionally(failure);
+          } else if (isStopped) {
+            worker.complete(null);
+          } else {
+            scene.simulation().at(SECOND / 10, "client thinks", () -> repeat(step, worker));
+          }
+        });
   }
 
   /** Sessions are short here, and one may expire during a fault. */
@@ -177,11 +174,10 @@ final class CallsUnderFaultsTest {
       long before = sums.first();
       return client
           .increment(key, -1)
-          .thenAccept(
-              sum -> {
-                assertThat(sum).isBetween(-begun, before - 1);
-                assertThat(sums.add(sum)).as("%d is answered once", sum).isTrue();
-              });
+          .thenAccept(sum -> {
+            assertThat(sum).isBetween(-begun, before - 1);
+            assertThat(sums.add(sum)).as("%d is answered once", sum).isTrue();
+          });
     }
 
     void judge(FlotillaClient client) {

@@ -158,16 +158,14 @@ final class RangeDeleteTest {
     for (int i = 0; i < 8; i++) {
       ByteString seat = A.concat(bytes("seat" + i));
       calls.add(
-          client.atomically(
-              tx ->
-                  tx.scan(Range.prefix(A))
-                      .thenAccept(
-                          page -> {
-                            if (page.rows().size() < 3) {
-                              tx.put(seat, seat);
-                              tx.increment(B, 1);
-                            }
-                          })));
+          client.atomically(tx ->
+              tx.scan(Range.prefix(A))
+                  .thenAccept(page -> {
+                    if (page.rows().size() < 3) {
+                      tx.put(seat, seat);
+                      tx.increment(B, 1);
+                    }
+                  })));
     }
 
     calls.forEach(scene::await);

@@ -77,13 +77,12 @@ final class SmallRequestsTest {
     LargeValues.group(node, gid)
         .machine()
         .listeners()
-        .onKey(
-            (shard, key, version, previous, after, isExpired) -> {
-              boolean isLarge = after.filter(row -> row.value().size() >= 1_000_000).isPresent();
-              if (!isLarge && key.toStringUtf8().startsWith(prefix)) {
-                shortened.add(key);
-              }
-            });
+        .onKey((shard, key, version, previous, after, isExpired) -> {
+          boolean isLarge = after.filter(row -> row.value().size() >= 1_000_000).isPresent();
+          if (!isLarge && key.toStringUtf8().startsWith(prefix)) {
+            shortened.add(key);
+          }
+        });
   }
 
   /** Runs after each event of the simulation. */

@@ -86,11 +86,10 @@ final class FreedSpaceTest {
 
   @Test
   void expiredDataIsFreed() {
-    fill(
-        i ->
-            i % KEPT_EVERY == 0
-                ? client.put(key(i), VALUE)
-                : client.put(key(i), VALUE, PutOptions.ttl(Duration.ofSeconds(25))));
+    fill(i ->
+        i % KEPT_EVERY == 0
+            ? client.put(key(i), VALUE)
+            : client.put(key(i), VALUE, PutOptions.ttl(Duration.ofSeconds(25))));
     assertSpaceReturns();
   }
 

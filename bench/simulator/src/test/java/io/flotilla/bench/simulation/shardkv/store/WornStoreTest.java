@@ -58,17 +58,13 @@ final class WornStoreTest {
     Map<String, Cost> wornCosts = worn.costs();
     Map<String, Cost> freshCosts = new Store().costs();
 
-    SoftAssertions.assertSoftly(
-        all ->
-            wornCosts.forEach(
-                (kind, cost) -> {
-                  all.assertThat(cost.bytes())
-                      .as(kind)
-                      .isLessThan(3 * freshCosts.get(kind).bytes());
-                  all.assertThat(cost.skippedRows())
-                      .as(kind)
-                      .isLessThan(freshCosts.get(kind).skippedRows() + CHURN / 10);
-                }));
+    SoftAssertions.assertSoftly(all ->
+        wornCosts.forEach((kind, cost) -> {
+          all.assertThat(cost.bytes()).as(kind).isLessThan(3 * freshCosts.get(kind).bytes());
+          all.assertThat(cost.skippedRows())
+              .as(kind)
+              .isLessThan(freshCosts.get(kind).skippedRows() + CHURN / 10);
+        }));
   }
 
   @Test
@@ -159,9 +155,8 @@ final class WornStoreTest {
           IntStream.range(0, 5)
               .mapToObj(i -> await(client.grantLease(key("leased", i), HOUR)))
               .toList();
-      each(
-          i ->
-              client.put(key("leased", i), VALUE, PutOptions.lease(leases.get(i % leases.size()))));
+      each(i ->
+          client.put(key("leased", i), VALUE, PutOptions.lease(leases.get(i % leases.size()))));
       each(i -> client.put(key("job", i), VALUE, PutOptions.ttl(HOUR)));
       each(i -> client.put(key("timed", i), VALUE, PutOptions.ttl(Duration.ofSeconds(30))));
       each(i -> client.put(key("range", i), VALUE));
@@ -203,10 +198,8 @@ final class WornStoreTest {
               await(
                   client
                       .view()
-                      .thenCompose(
-                          view ->
-                              view.scan(range("job").first(1))
-                                  .thenCompose(any -> view.release()))));
+                      .thenCompose(view ->
+                          view.scan(range("job").first(1)).thenCompose(any -> view.release()))));
       kinds.put(
           "move",
           () -> {
@@ -214,13 +207,12 @@ final class WornStoreTest {
             move(shard, 1);
           });
       Map<String, Cost> costs = new LinkedHashMap<>();
-      kinds.forEach(
-          (kind, work) -> {
-            // One call finds the gaps. A view has none, so its scans must pay for a merge.
-            IntStream.range(0, kind.equals(VIEW) ? 200 : 1).forEach(any -> work.run());
-            Cost all = cost(() -> IntStream.range(0, REPEATS).forEach(any -> work.run()));
-            costs.put(kind, new Cost(all.bytes() / REPEATS, all.skippedRows() / REPEATS));
-          });
+      kinds.forEach((kind, work) -> {
+        // One call finds the gaps. A view has none, so its scans must pay for a merge.
+        IntStream.range(0, kind.equals(VIEW) ? 200 : 1).forEach(any -> work.run());
+        Cost all = cost(() -> IntStream.range(0, REPEATS).forEach(any -> work.run()));
+        costs.put(kind, new Cost(all.bytes() / REPEATS, all.skippedRows() / REPEATS));
+      });
       return costs;
     }
 
@@ -238,10 +230,8 @@ final class WornStoreTest {
       calls.put(
           "scan in a transaction",
           () ->
-              client.atomically(
-                  tx ->
-                      tx.scan(range("job").first(1))
-                          .thenRun(() -> tx.put(key("job", CHURN), VALUE))));
+              client.atomically(tx ->
+                  tx.scan(range("job").first(1)).thenRun(() -> tx.put(key("job", CHURN), VALUE))));
       calls.put("range delete", () -> client.deleteRange(range("range")));
       calls.put(
           "lease", () -> client.grantLease(key("leased", 0), HOUR).thenCompose(client::revoke));

@@ -390,23 +390,18 @@ final class OtherHistoryTest {
     }
     site.put(key, "last");
     ClusterNode node = site.cluster.nodes().get(0);
-    node.execute(
-        () ->
-            node.state()
-                .orElseThrow()
-                .groups()
-                .forEach(group -> group.raft().checkpoint(() -> {})));
+    node.execute(() ->
+        node.state().orElseThrow().groups().forEach(group -> group.raft().checkpoint(() -> {})));
     simulation.runFor(SECOND);
     site.copy();
   }
 
   private static CompletableFuture<FeedEvent> nextCut(Feed feed) {
     return feed.next()
-        .thenCompose(
-            event ->
-                event instanceof FeedEvent.Resolved
-                    ? CompletableFuture.completedFuture(event)
-                    : nextCut(feed));
+        .thenCompose(event ->
+            event instanceof FeedEvent.Resolved
+                ? CompletableFuture.completedFuture(event)
+                : nextCut(feed));
   }
 
   private Cut cut() {

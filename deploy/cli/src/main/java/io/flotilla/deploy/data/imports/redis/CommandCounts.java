@@ -49,10 +49,9 @@ record CommandCounts(Map<String, Long> calls) {
     return calls.keySet().stream()
         .filter(name -> calls.getOrDefault(name, 0L) > 0 && !isSupported(name))
         .filter(name -> ADMINISTRATIVE.matcher(name).matches() == areAdministrative)
-        .map(
-            name ->
-                name.replace('|', ' ')
-                    + (OF_IMPORTS.contains(name) ? " (an import sends it too)" : ""));
+        .map(name ->
+            name.replace('|', ' ')
+                + (OF_IMPORTS.contains(name) ? " (an import sends it too)" : ""));
   }
 
   private static boolean isSupported(String name) {
@@ -76,10 +75,9 @@ record CommandCounts(Map<String, Long> calls) {
   List<String> unknownSince(CommandCounts before) {
     return runSince(before)
         .filter(name -> !OF_IMPORTS.contains(name) && !ADMINISTRATIVE.matcher(name).matches())
-        .filter(
-            name ->
-                PortCommands.command(name).isEmpty()
-                    && RedisCommands.find(name.split("\\|", -1)[0]).isEmpty())
+        .filter(name ->
+            PortCommands.command(name).isEmpty()
+                && RedisCommands.find(name.split("\\|", -1)[0]).isEmpty())
         .toList();
   }
 

@@ -120,28 +120,26 @@ final class DatabaseReader {
 
   private Queue<KeyReader> describe(Map<ByteString, ValueType> types) {
     List<CommandArguments> pipeline = new ArrayList<>();
-    types.forEach(
-        (name, type) -> {
-          pipeline.add(type.size(name));
-          pipeline.add(command(Command.MEMORY, "USAGE", name));
-          pipeline.add(command(Command.PEXPIRETIME, name));
-          pipeline.add(command(Command.PTTL, name));
-        });
+    types.forEach((name, type) -> {
+      pipeline.add(type.size(name));
+      pipeline.add(command(Command.MEMORY, "USAGE", name));
+      pipeline.add(command(Command.PEXPIRETIME, name));
+      pipeline.add(command(Command.PTTL, name));
+    });
     LongSupplier clock = database.clock();
     long sentMillis = clock.getAsLong();
     Iterator<SourceReply> replies = link.ask(pipeline).iterator();
     Queue<KeyReader> readers = new ArrayDeque<>();
-    types.forEach(
-        (name, type) -> {
-          SourceReply size = replies.next();
-          SourceReply memory = replies.next();
-          try {
-            endOf(replies.next(), replies.next(), sentMillis, clock)
-                .ifPresent(end -> readers.add(new KeyReader(name, type, size, memory, end)));
-          } catch (UnfitKey unfit) {
-            leave(name, unfit);
-          }
-        });
+    types.forEach((name, type) -> {
+      SourceReply size = replies.next();
+      SourceReply memory = replies.next();
+      try {
+        endOf(replies.next(), replies.next(), sentMillis, clock)
+            .ifPresent(end -> readers.add(new KeyReader(name, type, size, memory, end)));
+      } catch (UnfitKey unfit) {
+        leave(name, unfit);
+      }
+    });
     return readers;
   }
 

@@ -124,24 +124,21 @@ public final class RedisImport {
         Plural.of(total(), "key"),
         servers.size() == 1 ? "" : " on " + servers.size() + " masters");
     unsupported(servers, false)
-        .ifPresent(
-            names ->
-                shell.warn(
-                    "the source's clients use commands that Flotilla does not support: " + names));
+        .ifPresent(names ->
+            shell.warn(
+                "the source's clients use commands that Flotilla does not support: " + names));
     unsupported(servers, true)
-        .ifPresent(
-            names ->
-                shell.say(
-                    "administrative commands that the source has run and Flotilla does not support: %s",
-                    names));
+        .ifPresent(names ->
+            shell.say(
+                "administrative commands that the source has run and Flotilla does not support: %s",
+                names));
     gaps.forEach(shell::warn);
     pass("checked", keys -> keys.forEach(this::check));
-    warnings.forEachEntry(
-        (reason, count) -> {
-          if (count > EXAMPLES_MAX) {
-            shell.warn(Plural.of(count - EXAMPLES_MAX, "more key") + ": " + reason);
-          }
-        });
+    warnings.forEachEntry((reason, count) -> {
+      if (count > EXAMPLES_MAX) {
+        shell.warn(Plural.of(count - EXAMPLES_MAX, "more key") + ": " + reason);
+      }
+    });
     exclusions.warnings().forEach(shell::warn);
     progress.end(verb, read);
     return servers;

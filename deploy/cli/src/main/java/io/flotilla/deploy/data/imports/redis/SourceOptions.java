@@ -137,10 +137,8 @@ public final class SourceOptions {
     }
     return List.of(
         ByteString.copyFromUtf8(name.get()),
-        password.orElseGet(
-            () ->
-                SecretInput.ask(
-                    shell, "Password for Redis", "--from-password-file or " + PASSWORD)));
+        password.orElseGet(() ->
+            SecretInput.ask(shell, "Password for Redis", "--from-password-file or " + PASSWORD)));
   }
 
   /** The decoder is that of forms, in which a plus would mean a space. */

@@ -56,14 +56,13 @@ record SourceServer(Source source, String info) {
       return DATABASE
           .matcher(info)
           .results()
-          .map(
-              line ->
-                  new Database(
-                      source,
-                      Integer.parseInt(line.group(1)),
-                      Long.parseLong(line.group(2)),
-                      fieldTtls(link, line.group(3)),
-                      clock))
+          .map(line ->
+              new Database(
+                  source,
+                  Integer.parseInt(line.group(1)),
+                  Long.parseLong(line.group(2)),
+                  fieldTtls(link, line.group(3)),
+                  clock))
           .toList();
     }
   }

@@ -27,13 +27,12 @@ final class OtherServer implements AutoCloseable {
    * @param replies takes a request with spaces between its words, and a way to get the real reply
    */
   OtherServer(int port, BiFunction<String, Supplier<Object>, Object> replies) throws IOException {
-    threads.submit(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            threads.submit(() -> serve(client, port, replies));
-          }
-        });
+    threads.submit(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        threads.submit(() -> serve(client, port, replies));
+      }
+    });
   }
 
   private static Void serve(

@@ -24,15 +24,14 @@ final class OtherSourcesTest extends ImportFixture {
     source.repeat(2, "'SADD', 's' .. i, 'a', 'token' .. i");
 
     CommandResult result =
-        runBehind(
-            (request, real) -> {
-              if (request.startsWith("FIELDTTL")) {
-                return request.endsWith("token2") ? 500 : -1;
-              }
-              return request.startsWith("INFO")
-                  ? "dragonfly_version:df-v1.30.0\r\n" + real.get()
-                  : real.get();
-            });
+        runBehind((request, real) -> {
+          if (request.startsWith("FIELDTTL")) {
+            return request.endsWith("token2") ? 500 : -1;
+          }
+          return request.startsWith("INFO")
+              ? "dragonfly_version:df-v1.30.0\r\n" + real.get()
+              : real.get();
+        });
 
     assertThat(result.out())
         .hasLineCount(2)
@@ -45,11 +44,8 @@ final class OtherSourcesTest extends ImportFixture {
     source.repeat(2, "'HSET', 'h' .. i, 'a', 1");
 
     CommandResult result =
-        runBehind(
-            (request, real) ->
-                request.startsWith("HPTTL")
-                    ? List.of(request.contains("h2") ? 500 : -1)
-                    : real.get());
+        runBehind((request, real) ->
+            request.startsWith("HPTTL") ? List.of(request.contains("h2") ? 500 : -1) : real.get());
 
     assertThat(result.out()).hasLineCount(1).startsWith("left\th2\tits fields");
   }
@@ -60,15 +56,14 @@ final class OtherSourcesTest extends ImportFixture {
     source.call("SET k v EX 5000");
 
     CommandResult result =
-        runBehind(
-            (request, real) -> {
-              if (request.matches("TIME|PEXPIRETIME .*")) {
-                throw new JedisDataException("ERR unknown command");
-              }
-              return request.startsWith("INFO") && !hasTimeInInfo
-                  ? real.get().toString().replace("server_time_usec", "other")
-                  : real.get();
-            });
+        runBehind((request, real) -> {
+          if (request.matches("TIME|PEXPIRETIME .*")) {
+            throw new JedisDataException("ERR unknown command");
+          }
+          return request.startsWith("INFO") && !hasTimeInInfo
+              ? real.get().toString().replace("server_time_usec", "other")
+              : real.get();
+        });
 
     assertThat(result.succeeded().err().contains("clock of this machine"))
         .isEqualTo(!hasTimeInInfo);

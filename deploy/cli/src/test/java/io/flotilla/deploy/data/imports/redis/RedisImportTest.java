@@ -303,9 +303,8 @@ final class RedisImportTest extends ImportFixture {
                 CommandResult.run(env, new byte[0], "import", "--from", source.url()),
                 run("--from-user=ada", "--from-password-file=" + file),
                 node.run("import", "--from", url)))
-        .allSatisfy(
-            result ->
-                assertThat(result.succeeded().err()).contains("same 2").doesNotContain("s3cr"));
+        .allSatisfy(result ->
+            assertThat(result.succeeded().err()).contains("same 2").doesNotContain("s3cr"));
     for (String wrong :
         List.of(
             "--from " + url.replace("ada", "bob"),

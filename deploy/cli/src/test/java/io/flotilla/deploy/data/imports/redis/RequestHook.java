@@ -26,15 +26,14 @@ final class RequestHook implements AutoCloseable {
             }
           }
         };
-    threads.submit(
-        () -> {
-          while (true) {
-            Socket client = listener.accept();
-            Socket server = connect(port);
-            threads.execute(() -> relay(client, server, onRequest));
-            threads.execute(() -> relay(server, client, reply -> {}));
-          }
-        });
+    threads.submit(() -> {
+      while (true) {
+        Socket client = listener.accept();
+        Socket server = connect(port);
+        threads.execute(() -> relay(client, server, onRequest));
+        threads.execute(() -> relay(server, client, reply -> {}));
+      }
+    });
   }
 
   /** Waits for a running action, which may restart the server. */
