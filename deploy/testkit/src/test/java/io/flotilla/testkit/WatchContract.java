@@ -3,6 +3,7 @@ package io.flotilla.testkit;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.flotilla.testkit.StoreContract.A;
 import static io.flotilla.testkit.StoreContract.B;
+import static io.flotilla.testkit.StoreContract.assertFails;
 import static io.flotilla.testkit.StoreContract.assertInvalid;
 import static io.flotilla.testkit.StoreContract.take;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
@@ -255,7 +257,12 @@ interface WatchContract {
         store().watch(narrow.from(watch.token())).join().close();
       }
     }
-    assertInvalid(store().watch(all.from(WatchToken.of("another cluster", 0, new long[16]))));
+  }
+
+  @Test
+  default void theTokenOfAnotherClusterIsTooOld() {
+    WatchToken token = WatchToken.of("another cluster", 0, new long[16]);
+    assertFails(store().watch(WatchSpec.prefix("tokens").from(token)), Code.TOO_OLD);
   }
 
   @SuppressWarnings("unchecked")
