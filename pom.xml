@@ -47,7 +47,7 @@
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape,-fallthrough</javac.lint>
     <!-- For .build/pom.xml. One argument: the plugin reads its options out of it. Warnings fail the build. -->
-    <error-prone.plugin>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
+    <error-prone.plugin>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
     <!-- The JUnit tags that `mvn test` runs. The profile full runs the other tests in the phase below. -->
     <groups>none() | sample</groups>
     <tagged.phase>none</tagged.phase>

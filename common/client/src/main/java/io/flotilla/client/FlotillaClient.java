@@ -504,7 +504,7 @@ public final class FlotillaClient implements KeyValueStore {
   /** Early releases of protobuf 4 lack the base classes of messages that also run on 3.25. */
   private static void requireUsableProtobuf() {
     try {
-      var unused = QueryRequest.getDefaultInstance();
+      var _ = QueryRequest.getDefaultInstance();
     } catch (LinkageError unusable) {
       throw new IllegalStateException(
           "flotilla-client needs protobuf-java 3.25, or 4.27.5 or later", unusable);

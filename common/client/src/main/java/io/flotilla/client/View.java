@@ -46,7 +46,7 @@ public interface View extends AutoCloseable {
   /** Closes this view without waiting. Later reads fail with {@code TOO_OLD}. Idempotent. */
   @Override
   default void close() {
-    var unused = release();
+    var _ = release();
   }
 
   /** The value of {@code key} with its version; empty if the key is absent. */

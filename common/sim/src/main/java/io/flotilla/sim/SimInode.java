@@ -16,6 +16,7 @@ import java.util.zip.CRC32C;
  * <p>Unwritten pages need no memory. For each sector written since the last sync it keeps the
  * durable bytes and a few later versions; a power loss may restore any of them.
  */
+@SuppressWarnings("ReferenceEquality") // ZEROS is a marker
 final class SimInode {
   static final int SECTOR = 512;
   static final int PAGE = 4096;

@@ -241,6 +241,7 @@ public final class Simulation {
     return taken;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   boolean isRunning(Object loop) {
     return running == loop;
   }

@@ -254,7 +254,7 @@ public final class FlotillaNode implements AutoCloseable {
       try {
         client.ifPresent(FlotillaClient::close);
       } finally {
-        var unused = call(type -> type.getMethod("close").invoke(hosted.orElseThrow()));
+        var _ = call(type -> type.getMethod("close").invoke(hosted.orElseThrow()));
       }
     }
   }

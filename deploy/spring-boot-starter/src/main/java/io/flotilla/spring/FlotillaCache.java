@@ -182,7 +182,7 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
     CurrentRun.get()
         .ifPresent(run ->
             run.afterCommit(() -> {
-              var unused = eviction.getAsBoolean();
+              var _ = eviction.getAsBoolean();
             }));
     return CurrentRun.apart(eviction::getAsBoolean);
   }

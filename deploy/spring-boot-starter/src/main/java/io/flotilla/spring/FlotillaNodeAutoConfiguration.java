@@ -50,7 +50,7 @@ public final class FlotillaNodeAutoConfiguration {
       return FlotillaNode.unstarted(settings);
     }
     FlotillaNode node = start(settings, environment);
-    var unused =
+    var _ =
         node.failure()
             .thenRun(() -> AvailabilityChangeEvent.publish(events, node, LivenessState.BROKEN));
     return node;

@@ -40,8 +40,7 @@ final class NodeAvailability extends ApplicationAvailabilityBean implements Auto
     this.node = node;
     this.events = events;
     this.failure = node.failure();
-    var unused =
-        thread.scheduleWithFixedDelay(this::announce, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::announce, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -80,7 +80,7 @@ final class FakeConnection {
             "deadline exceeded before a response arrived; it may have taken effect");
     if (loss == Loss.ANSWER) {
       try {
-        var unused = write.get();
+        var _ = write.get();
       } catch (FlotillaException refusalThatIsLostToo) {
         throw unknown;
       }

@@ -71,7 +71,7 @@ final class FakeFeed implements Feed {
     serve(false);
     if (!next.isDone()) {
       Timeout idle = timers.schedule(spec.interval().toNanos(), () -> serve(true));
-      var unused = next.whenComplete((event, failed) -> idle.cancel());
+      var _ = next.whenComplete((event, failed) -> idle.cancel());
     }
     return next;
   }

@@ -334,7 +334,7 @@ public final class FakeFlotilla implements KeyValueStore {
               executor,
               hasConsistentReads);
       for (Lease lease : connection.coordination.leases()) {
-        var unused = last.revoke(lease);
+        var _ = last.revoke(lease);
       }
     }
   }

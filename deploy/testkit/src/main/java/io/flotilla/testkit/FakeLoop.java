@@ -31,7 +31,7 @@ final class FakeLoop implements EventLoop {
   private final AtomicReference<Thread> runner = new AtomicReference<>();
   private final AtomicLong numbers = new AtomicLong();
   private final ConcurrentSkipListMap<Due, Runnable> timers =
-      new ConcurrentSkipListMap<>(Comparator.comparing(Due::time).thenComparing(Due::number));
+      new ConcurrentSkipListMap<>(Comparator.comparing(Due::time).thenComparingLong(Due::number));
 
   FakeLoop(EventLoop real, InstantSource clock) {
     this.real = real;
@@ -87,7 +87,7 @@ final class FakeLoop implements EventLoop {
     Runnable fire = () -> fired.complete(true);
     timers.put(due, fire);
     Timeout realTimer = real.schedule(delayNanos, fire);
-    var unused =
+    var _ =
         fired.thenAccept(isDue -> {
           realTimer.cancel();
           timers.remove(due);

@@ -64,7 +64,7 @@ final class MoveTracker {
   }
 
   CommandRetry retry(Step step, long nowNanos) {
-    return retries.computeIfAbsent(step, unused -> new CommandRetry(nowNanos));
+    return retries.computeIfAbsent(step, _ -> new CommandRetry(nowNanos));
   }
 
   void hear(StepOutcome outcome, Step step, ShardStatus status, long nowNanos) {

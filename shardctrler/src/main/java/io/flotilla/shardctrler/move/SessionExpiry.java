@@ -104,7 +104,7 @@ public final class SessionExpiry {
     forgetOthers();
     for (GroupMembers group : state.get().map().groups().values()) {
       GroupId id = new GroupId(group.gid(), group.incarnation());
-      CommandRetry retry = retries.computeIfAbsent(id, unused -> new CommandRetry(now));
+      CommandRetry retry = retries.computeIfAbsent(id, _ -> new CommandRetry(now));
       if (told.getOrDefault(id, 0L) < block && retry.isDue(now)) {
         retry.sent();
         GroupCommands.tell(

@@ -93,6 +93,6 @@ final class LeaderBalance {
   }
 
   private List<GroupFacts> ledBy(int node) {
-    return led.computeIfAbsent(node, unused -> new ArrayList<>());
+    return led.computeIfAbsent(node, _ -> new ArrayList<>());
   }
 }

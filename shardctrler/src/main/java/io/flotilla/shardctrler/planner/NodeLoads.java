@@ -173,6 +173,6 @@ final class NodeLoads {
   }
 
   private Group group(int gid) {
-    return groups.computeIfAbsent(gid, unused -> new Group());
+    return groups.computeIfAbsent(gid, _ -> new Group());
   }
 }

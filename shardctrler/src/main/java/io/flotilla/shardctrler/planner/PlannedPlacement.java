@@ -288,6 +288,6 @@ final class PlannedPlacement {
   }
 
   private Usage usageOf(int node) {
-    return usage.computeIfAbsent(node, unused -> new Usage());
+    return usage.computeIfAbsent(node, _ -> new Usage());
   }
 }

@@ -39,7 +39,7 @@ final class ShardBalance {
       int gid = owners.get(shard);
       bytes.merge(gid, size(shard), Long::sum);
       if (groups.containsKey(gid) && !facts.load().fixedShards().contains(shard)) {
-        movable.computeIfAbsent(gid, unused -> new TreeSet<>()).add(shard);
+        movable.computeIfAbsent(gid, _ -> new TreeSet<>()).add(shard);
       }
     }
     this.slack = layout.bytes().floor();
@@ -119,7 +119,7 @@ final class ShardBalance {
     grow(from, -size);
     grow(to, size);
     Objects.requireNonNull(movable.get(from.gid())).remove(step.shard());
-    movable.computeIfAbsent(to.gid(), unused -> new TreeSet<>()).add(step.shard());
+    movable.computeIfAbsent(to.gid(), _ -> new TreeSet<>()).add(step.shard());
     owners.set(step.shard(), to.gid());
     layout.add(step);
   }

@@ -247,8 +247,8 @@ public final class Warnings {
     boolean hasZones = zones() > 0;
     for (NodeFacts node : facts.nodes().values()) {
       String zone = node.domain().zone();
-      NodeFacts sameZone = byZone.computeIfAbsent(zone, unused -> node);
-      NodeFacts sameHost = byHost.computeIfAbsent(node.domain().host(), unused -> node);
+      NodeFacts sameZone = byZone.computeIfAbsent(zone, _ -> node);
+      NodeFacts sameHost = byHost.computeIfAbsent(node.domain().host(), _ -> node);
       if (hasZones && zone.isEmpty()) {
         add("node %d has no zone, but other nodes do; set its node.zone and restart it", node.id());
       } else if (!sameZone.domain().zone().equals(zone)) {

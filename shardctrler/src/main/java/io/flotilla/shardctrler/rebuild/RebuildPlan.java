@@ -135,14 +135,14 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
         Comparator.<Inventory.NodeReport, Boolean>comparing(
                 node -> zones.contains(node.seat().getSelf().getZone()))
             .thenComparing(node -> !node.seat().hasReplica())
-            .thenComparing(node -> node.address().node());
+            .thenComparingInt(node -> node.address().node());
     while (chosen.size() < Seats.REBUILT_SIZE && !left.isEmpty()) {
       Inventory.NodeReport next = Collections.min(left, preference);
       left.removeIf(node -> processOf(node) == processOf(next));
       chosen.add(next);
       zones.add(next.seat().getSelf().getZone());
     }
-    chosen.sort(Comparator.comparing(node -> node.address().node()));
+    chosen.sort(Comparator.comparingInt(node -> node.address().node()));
     return chosen;
   }
 

@@ -62,7 +62,7 @@ final class PlacementView {
     for (GroupFacts group : facts.groups()) {
       if (group.gid() != Seats.GID) {
         holders(group, facts)
-            .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(group));
+            .forEach(node -> byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(group));
       }
     }
     for (NodeFacts node : facts.nodes().values()) {

@@ -239,7 +239,7 @@ final class StatusViews {
     Map<Integer, List<Integer>> gids = new TreeMap<>();
     for (GroupMembers group : map.groups().values()) {
       for (int node : group.nodeIds()) {
-        gids.computeIfAbsent(node, unused -> new ArrayList<>()).add(group.gid());
+        gids.computeIfAbsent(node, _ -> new ArrayList<>()).add(group.gid());
       }
     }
     return gids;

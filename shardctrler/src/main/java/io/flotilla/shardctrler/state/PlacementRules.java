@@ -284,7 +284,7 @@ public final class PlacementRules {
       if (entry.owner() == entry.target()
           && !state.pinned.contains(shard)
           && !placement.manualShards.contains(shard)) {
-        movable.computeIfAbsent(entry.owner(), unused -> new ArrayDeque<>()).add(shard);
+        movable.computeIfAbsent(entry.owner(), _ -> new ArrayDeque<>()).add(shard);
       }
     }
     for (int taken = 0; taken < share; taken++) {

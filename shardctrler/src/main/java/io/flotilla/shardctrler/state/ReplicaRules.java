@@ -289,7 +289,7 @@ final class ReplicaRules {
     List<Integer> replicas = new ArrayList<>(group.replicas());
     if (gone >= 0) {
       nodes.remove(gone);
-      replicas.remove(gone);
+      replicas.remove(/* index */ gone);
     }
     state.put(group.with(nodes, replicas));
     state.replacements.end(over);

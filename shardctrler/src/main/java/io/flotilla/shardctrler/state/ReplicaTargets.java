@@ -38,8 +38,8 @@ record ReplicaTargets(ControllerState state, List<Integer> draining) {
    */
   Comparator<Integer> ranking(GroupMembers group, int from, IntUnaryOperator planned) {
     return Comparator.<Integer>comparingLong(state.replacements::failuresOf)
-        .thenComparing(node -> neighbours(group, from, node))
-        .thenComparing(node -> replicasOn(node) + planned.applyAsInt(node))
+        .thenComparingLong(node -> neighbours(group, from, node))
+        .thenComparingLong(node -> replicasOn(node) + planned.applyAsInt(node))
         .thenComparing(node -> node);
   }
 

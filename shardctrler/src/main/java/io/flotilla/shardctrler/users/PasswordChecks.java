@@ -149,7 +149,7 @@ public final class PasswordChecks {
     void add(Attempt attempt) {
       String name = attempt.claim.user();
       boolean isIdle = !byName.containsKey(name);
-      ArrayDeque<Attempt> queue = byName.computeIfAbsent(name, unused -> new ArrayDeque<>());
+      ArrayDeque<Attempt> queue = byName.computeIfAbsent(name, _ -> new ArrayDeque<>());
       queue.add(attempt);
       if (isIdle) {
         byHost.put(address, this);

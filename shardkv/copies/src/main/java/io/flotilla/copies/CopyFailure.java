@@ -21,6 +21,7 @@ public final class CopyFailure extends RuntimeException {
 
   private final Kind kind;
 
+  @FormatMethod
   private CopyFailure(Kind kind, String format, Object... arguments) {
     super(String.format(Locale.ROOT, format, arguments));
     this.kind = kind;

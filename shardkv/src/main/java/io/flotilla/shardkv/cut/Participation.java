@@ -17,6 +17,7 @@ import io.flotilla.shardkv.service.replica.OpenGroup;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -112,7 +113,7 @@ final class Participation {
       Consumer<CutRoundResponse.Builder> to) {
     for (int gid : List.copyOf(members.keySet())) {
       if (!gids.contains(gid)) {
-        members.remove(gid).group.raft().resume();
+        Objects.requireNonNull(members.remove(gid)).group.raft().resume();
       }
     }
     limitsNanos += limitNanos;

@@ -113,7 +113,7 @@ public final class JournalCopies {
     keep(own);
     JournalContent news = JournalContent.newBuilder().addAllParts(own).build();
     for (String peer : peers) {
-      var unused = caller.ask(peer, InternalApi.Journal.SHARE, news, CALL_NANOS);
+      var _ = caller.ask(peer, InternalApi.Journal.SHARE, news, CALL_NANOS);
     }
   }
 

@@ -162,8 +162,7 @@ final class FollowerReads {
       if (found.hasRefusal()) {
         leaveToLeader();
       } else if (ExpiryGate.expires(found.getGet()) || ExpiryGate.hasExpiringRow(found.getScan())) {
-        var unused =
-            leaderMillis.thenAccept(millis -> loop.execute(() -> end(dated(found, millis))));
+        var _ = leaderMillis.thenAccept(millis -> loop.execute(() -> end(dated(found, millis))));
       } else {
         end(Optional.of(found));
       }

@@ -110,7 +110,7 @@ public final class UsageSurvey {
             .build();
     List<Asked> all = group.nodes().stream().map(node -> ask(node, request)).toList();
     CompletableFuture<Optional<UsageResponse>> first = new CompletableFuture<>();
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 all.stream()
                     .map(asked -> asked.result.thenAccept(result -> offer(result, first)))

@@ -102,8 +102,7 @@ final class Guest implements AutoCloseable {
                 .compareAndSet(key, Optional.of(value), value)
                 .exceptionally(lost -> false)
                 .join();
-    var unused =
-        beats.scheduleWithFixedDelay(beat, BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = beats.scheduleWithFixedDelay(beat, BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
     meetOthers();
     ShardMap map = client.admin().query(-1).join();
     boolean haveMoved =

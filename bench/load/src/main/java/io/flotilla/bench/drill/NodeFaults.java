@@ -70,7 +70,7 @@ final class NodeFaults {
     List<Integer> nodes = new ArrayList<>(context.site().nodes());
     int count = 1 + context.random().nextInt(nodes.size());
     while (nodes.size() > count) {
-      nodes.remove(context.random().nextInt(nodes.size()));
+      nodes.remove(/* index */ context.random().nextInt(nodes.size()));
     }
     return nodes;
   }

@@ -69,7 +69,7 @@ public final class Soak {
         pace,
         false,
         context -> new Soak(context, meter, seconds).play(progress),
-        (site, unused) -> {},
+        (site, _) -> {},
         Optional.empty());
   }
 
@@ -81,7 +81,7 @@ public final class Soak {
         growAndShrink();
         for (int node : context.site().nodes()) {
           Use use = meter.of(node);
-          uses.computeIfAbsent(node, unused -> new ArrayList<>()).add(use);
+          uses.computeIfAbsent(node, _ -> new ArrayList<>()).add(use);
         }
         rounds++;
         double elapsed = (System.nanoTime() - context.begunNanos()) / 1e9;
@@ -139,7 +139,7 @@ public final class Soak {
   private void requireRunning() {
     for (int node : context.site().nodes()) {
       try {
-        var unused = context.servers().isServing(node);
+        var _ = context.servers().isServing(node);
       } catch (IOException ended) {
         context.problem(Reasons.of(ended));
       }

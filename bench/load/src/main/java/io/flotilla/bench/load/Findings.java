@@ -104,6 +104,8 @@ public record Findings(
   }
 
   /**
+   * Judges the run.
+   *
    * @param allowsErrors whether a {@link #problem} leaves it valid; no gate passes with one
    */
   public Conclusion conclusion(boolean allowsErrors) {

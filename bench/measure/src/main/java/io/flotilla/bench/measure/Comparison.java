@@ -135,7 +135,7 @@ final class Comparison {
   }
 
   private void reportLackOfTime(String what, String why) {
-    var unused =
+    var _ =
         attempt.test(
             what,
             () -> {

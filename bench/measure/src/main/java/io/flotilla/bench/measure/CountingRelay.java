@@ -125,6 +125,6 @@ final class CountingRelay implements Closeable {
 
   /** Each task ends with the failure of a closed socket, so nobody asks for its result. */
   private static void inBackground(Driver.Event task) {
-    var unused = Driver.start("relay", task);
+    var _ = Driver.start("relay", task);
   }
 }

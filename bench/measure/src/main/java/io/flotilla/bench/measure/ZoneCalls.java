@@ -110,7 +110,7 @@ final class ZoneCalls {
         throw new IOException("the writes did not go on after the loss of a zone");
       }
       for (int number : probes) {
-        var unused =
+        var _ =
             put(client, number)
                 .thenRun(() -> pauses.putIfAbsent(number, Driver.secondsSince(lost)));
       }

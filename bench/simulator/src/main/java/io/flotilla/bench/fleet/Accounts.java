@@ -37,7 +37,7 @@ final class Accounts {
   }
 
   Usage of(String process) {
-    return byProcess.computeIfAbsent(process, unused -> new Usage());
+    return byProcess.computeIfAbsent(process, _ -> new Usage());
   }
 
   /** Counts the calls of {@code caller}. The host of an address must be the name of its process. */

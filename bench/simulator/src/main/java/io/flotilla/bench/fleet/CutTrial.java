@@ -60,7 +60,7 @@ final class CutTrial {
 
   private void write(Supplier<CompletableFuture<?>> writer) {
     if (isWriting) {
-      var unused = writer.get().thenRun(() -> write(writer));
+      var _ = writer.get().thenRun(() -> write(writer));
     }
   }
 

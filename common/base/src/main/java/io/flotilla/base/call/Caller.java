@@ -112,7 +112,7 @@ public final class Caller {
       Q request,
       long timeoutNanos,
       Consumer<SortedMap<Integer, Result<R>>> then) {
-    var unused =
+    var _ =
         askAll(addresses, method, request, timeoutNanos)
             .thenAccept(results -> callbacks.execute(() -> then.accept(results)));
   }

@@ -49,7 +49,7 @@ final class BlockWatchdog {
   void start() {
     if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
       long millis = blockedThreads.get() > 0 ? FAST_CHECK_MILLIS : CHECK_MILLIS;
-      var unused = TIMER.schedule(this::check, millis, TimeUnit.MILLISECONDS);
+      var _ = TIMER.schedule(this::check, millis, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -86,7 +86,7 @@ final class Connection extends Channel {
   /** Blocks until it {@link #isTerminated}, or until that time of {@link System#nanoTime}. */
   void awaitTermination(long endNanos) {
     try {
-      var unused = channel.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      var _ = channel.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
@@ -101,7 +101,7 @@ final class Connection extends Channel {
     if (waiting.isEmpty() || waiting.get().hasSent()) {
       ConnectWait opened = new ConnectWait();
       waiting = Optional.of(opened);
-      var unused = TIMER.schedule(() -> waited(opened), timeouts.waitNanos(), TimeUnit.NANOSECONDS);
+      var _ = TIMER.schedule(() -> waited(opened), timeouts.waitNanos(), TimeUnit.NANOSECONDS);
     }
     return waiting.get();
   }

@@ -121,7 +121,7 @@ final class Connections {
     slots.values().forEach(slot -> slot.take().ifPresent(retired::add));
     retired.forEach(Connection::shutdownNow);
     for (Channel socket : sockets) {
-      var unused = socket.close();
+      var _ = socket.close();
     }
   }
 

@@ -91,7 +91,7 @@ final class Dial {
             .connect(relayed.isPresent() ? relayed.get().getTargetAddress() : address);
     socket = Optional.of(connected.channel());
     owner.opened(connected.channel());
-    var unused =
+    var _ =
         connected.addListener(done -> {
           if (!done.isSuccess()) {
             handshakes.giveUp(connected.channel(), done.cause());
@@ -102,7 +102,7 @@ final class Dial {
   private void fail(Throwable cause) {
     if (!isOver) {
       isOver = true;
-      var unused = socket.map(Channel::close);
+      var _ = socket.map(Channel::close);
       owner.failed(cause);
     }
   }
@@ -164,7 +164,7 @@ final class Dial {
         if (isConnected && handshakeFailure.isEmpty()) {
           handshakeFailure = Optional.of(cause);
         }
-        var unused = channel.close();
+        var _ = channel.close();
         loop.execute(() -> next(cause));
       }
     }

@@ -98,7 +98,7 @@ final class HandoverLoop extends SingleThreadIoEventLoop {
   /** Netty reports its termination while its thread still runs, and may load classes. */
   void awaitLastThread(Duration time) {
     if (isTerminated()) {
-      var unused = first.thenAccept(thread -> Uninterruptibles.joinUninterruptibly(thread, time));
+      var _ = first.thenAccept(thread -> Uninterruptibles.joinUninterruptibly(thread, time));
     }
   }
 

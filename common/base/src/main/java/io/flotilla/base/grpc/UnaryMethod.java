@@ -142,7 +142,7 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
 
     @Override
     public void onCancelled(Runnable action) {
-      var unused = cancelled.thenRun(action);
+      var _ = cancelled.thenRun(action);
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class ConnectionMemory {
         // Headers bypass flow control, and stay queued when their call is cancelled.
         count(WRITE_BYTES, 0, promise);
       }
-      var unused = context.write(message, promise);
+      var _ = context.write(message, promise);
     }
 
     /** Netty removes the handlers after gRPC has released the buffers of a closed channel. */
@@ -102,7 +102,7 @@ public final class ConnectionMemory {
 
     private void count(int bytes, long counted, ChannelPromise until) {
       account.add(bytes - counted);
-      var unused = until.addListener(written -> account.add(-bytes));
+      var _ = until.addListener(written -> account.add(-bytes));
     }
   }
 }

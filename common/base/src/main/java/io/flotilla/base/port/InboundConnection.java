@@ -71,7 +71,7 @@ public final class InboundConnection {
         budget.open(
             PortBudget.Port.REDIS,
             (reason, detail) -> channel.eventLoop().execute(() -> reject(reason, detail)));
-    var unused = channel.closeFuture().addListener(closed -> account.ended());
+    var _ = channel.closeFuture().addListener(closed -> account.ended());
     SocketStream stream = new SocketStream(account, this::loggedIn);
     Runnable begin =
         () -> {
@@ -88,11 +88,11 @@ public final class InboundConnection {
     Runnable check =
         () -> {
           if (!isEstablished) {
-            var unused = channel.close();
+            var _ = channel.close();
           }
         };
     Future<?> deadline = channel.eventLoop().schedule(check, nanos, TimeUnit.NANOSECONDS);
-    var unused = channel.closeFuture().addListener(closed -> deadline.cancel(false));
+    var _ = channel.closeFuture().addListener(closed -> deadline.cancel(false));
   }
 
   /** The handshakes of TLS and HTTP are over. */
@@ -119,7 +119,7 @@ public final class InboundConnection {
     report(reason, detail);
     onLoop(() -> {
       if (channel.isOpen()) {
-        var unused = channel.pipeline().firstContext().close();
+        var _ = channel.pipeline().firstContext().close();
       }
     });
   }
@@ -128,7 +128,7 @@ public final class InboundConnection {
     isWaiting = true;
     channel.pipeline().addFirst(limiter);
     rejectAfter(limits.timeoutNanos(), Reason.TIMEOUT, "no login within limits.login-timeout");
-    var unused = channel.closeFuture().addListener(closed -> ended());
+    var _ = channel.closeFuture().addListener(closed -> ended());
   }
 
   private void lift() {
@@ -141,7 +141,7 @@ public final class InboundConnection {
 
   private void ended() {
     if (stopWaiting()) {
-      var unused =
+      var _ =
           channel
               .eventLoop()
               .schedule(
@@ -205,7 +205,7 @@ public final class InboundConnection {
           && !((DuplexChannel) channel).isInputShutdown()) {
         report(Reason.HANDSHAKE, "the handshake did not finish");
       }
-      var unused = context.close(promise);
+      var _ = context.close(promise);
     }
   }
 }

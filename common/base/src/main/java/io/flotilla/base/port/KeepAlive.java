@@ -38,7 +38,7 @@ final class KeepAlive {
               .eventLoop()
               .scheduleWithFixedDelay(
                   () -> closeIfUnanswered(socket), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
-      var unused = socket.closeFuture().addListener(closed -> checks.cancel(false));
+      var _ = socket.closeFuture().addListener(closed -> checks.cancel(false));
     } else {
       config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), SILENT_SECONDS);
       config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS);
@@ -55,7 +55,7 @@ final class KeepAlive {
     EpollTcpInfo tcp = socket.tcpInfo();
     if (tcp.retransmits() > 0 && tcp.lastAckRecv() >= UNANSWERED_MILLIS_MAX) {
       // This bypasses the handlers, because gRPC would wait for open calls.
-      var unused = socket.pipeline().firstContext().close();
+      var _ = socket.pipeline().firstContext().close();
     }
   }
 }

@@ -165,7 +165,7 @@ public final class PortNegotiator implements ProtocolNegotiator {
       context.pipeline().addAfter(context.name(), null, stream.handler());
       context.pipeline().replace(waiting, null, new Shutdown());
       framed.incrementAndGet();
-      var unused = context.channel().closeFuture().addListener(closed -> framed.decrementAndGet());
+      var _ = context.channel().closeFuture().addListener(closed -> framed.decrementAndGet());
       stream.begin(frames.orElseThrow());
     }
 
@@ -189,12 +189,12 @@ public final class PortNegotiator implements ProtocolNegotiator {
   private static final class Shutdown extends ChannelOutboundHandlerAdapter {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
-      var unused = context.channel().closeFuture().addListener(closed -> promise.trySuccess());
+      var _ = context.channel().closeFuture().addListener(closed -> promise.trySuccess());
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object command, ChannelPromise promise) {
-      var unused = context.close(promise);
+      var _ = context.close(promise);
     }
   }
 

@@ -40,7 +40,7 @@ public class ProtocolDetector extends ChannelInboundHandlerAdapter {
 
   /** Closes a connection that has TLS on a port without it, or the reverse. */
   protected void refuse(ChannelHandlerContext context, boolean hasTls) {
-    var unused = context.close();
+    var _ = context.close();
   }
 
   @Override
@@ -73,7 +73,7 @@ public class ProtocolDetector extends ChannelInboundHandlerAdapter {
         .pipeline()
         .addAfter(context.name(), null, secured)
         .addAfter(context.name(), null, offloaded);
-    var unused =
+    var _ =
         secured
             .handshakeFuture()
             .addListener(handshake -> {

@@ -77,7 +77,7 @@ public final class SocketStream implements ByteStream {
     ChannelFuture written = context().writeAndFlush(buffer.writerIndex(size));
     if (!written.isDone()) {
       account.add(size + WRITE_BYTES);
-      var unused = written.addListener(done -> account.add(-size - WRITE_BYTES));
+      var _ = written.addListener(done -> account.add(-size - WRITE_BYTES));
     }
   }
 
@@ -104,9 +104,9 @@ public final class SocketStream implements ByteStream {
     if (!hasInputEnded) {
       Future<?> deadline =
           channel().eventLoop().schedule(this::abort, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-      var unused = channel().closeFuture().addListener(closed -> deadline.cancel(false));
+      var _ = channel().closeFuture().addListener(closed -> deadline.cancel(false));
     }
-    var unused = context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> abort());
+    var _ = context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> abort());
   }
 
   @Override
@@ -132,7 +132,7 @@ public final class SocketStream implements ByteStream {
   }
 
   private void abort() {
-    var unused = context().close();
+    var _ = context().close();
   }
 
   private ChannelHandlerContext context() {

@@ -32,6 +32,6 @@ public final class UserBuckets {
   }
 
   private TokenBucket bucketOf(int user) {
-    return buckets.computeIfAbsent(user, unused -> new TokenBucket());
+    return buckets.computeIfAbsent(user, _ -> new TokenBucket());
   }
 }

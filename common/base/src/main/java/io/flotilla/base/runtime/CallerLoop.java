@@ -49,7 +49,7 @@ public final class CallerLoop implements EventLoop {
     CompletableFuture<Boolean> due =
         new CompletableFuture<Boolean>().completeOnTimeout(true, delayNanos, TimeUnit.NANOSECONDS);
     // The task may block, which must not stop the JDK's one timer thread.
-    var unused = due.thenRun(() -> due.defaultExecutor().execute(() -> execute(task)));
+    var _ = due.thenRun(() -> due.defaultExecutor().execute(() -> execute(task)));
     return () -> due.cancel(false);
   }
 

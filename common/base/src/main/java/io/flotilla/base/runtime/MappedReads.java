@@ -26,7 +26,7 @@ public final class MappedReads {
     try {
       return read.get();
     } finally {
-      byte[][] unused = new byte[zero][0];
+      var _ = new byte[zero][0];
     }
   }
 }

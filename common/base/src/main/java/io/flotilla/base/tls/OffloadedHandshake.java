@@ -70,7 +70,7 @@ final class OffloadedHandshake extends ChannelInboundHandlerAdapter {
   private void abandonStep(ChannelHandlerContext context) {
     if (isBusy) {
       isBusy = false;
-      var unused = context.close();
+      var _ = context.close();
       context.pipeline().remove(SslHandler.class);
     }
   }
@@ -100,7 +100,7 @@ final class OffloadedHandshake extends ChannelInboundHandlerAdapter {
     }
     isBusy = false;
     unread = unread.substring(step.consumed());
-    var unused = context.writeAndFlush(Unpooled.wrappedBuffer(step.output()));
+    var _ = context.writeAndFlush(Unpooled.wrappedBuffer(step.output()));
     if (step.failure().isPresent()) {
       fail(context, step.failure().get());
     } else if (step.isFinished()) {
@@ -127,6 +127,6 @@ final class OffloadedHandshake extends ChannelInboundHandlerAdapter {
   private void fail(ChannelHandlerContext context, Throwable failure) {
     onFailure.accept(failure);
     context.fireExceptionCaught(failure);
-    var unused = context.close();
+    var _ = context.close();
   }
 }

@@ -97,7 +97,8 @@ public final class KeyPriorities {
 
   /**
    * Completes when the run has priority on each key, or a request has failed. It takes only the
-   * first {@link TransactionLimits#KEYS_MAX} keys, because {@link #renew} sends them all again.
+   * first {@link TransactionLimits#TOTAL_KEYS_MAX} keys, because {@link #renew} sends them all
+   * again.
    *
    * @param runNanos how long a run and its commit take
    */
@@ -198,7 +199,7 @@ public final class KeyPriorities {
   /** Lets the priorities last for another second. It takes one small request for each group. */
   void extend() {
     extensible.forEach((group, key) -> {
-      var unused =
+      var _ =
           send(List.of(key), TransactionLimits.PRIORITY_EXTENSION, true)
               .thenAccept(answer -> noteOffer(key, answer));
     });
@@ -216,7 +217,7 @@ public final class KeyPriorities {
   /** Asks to keep the priorities for the longest time again. Returns false if they have ended. */
   public boolean renew() {
     for (List<PriorityKey> keys : byGroup(new Used(List.copyOf(held), List.of()).inOrder())) {
-      var unused = ask(keys, TransactionLimits.PRIORITY_RENEWAL, true);
+      var _ = ask(keys, TransactionLimits.PRIORITY_RENEWAL, true);
     }
     return !held.isEmpty();
   }
@@ -236,7 +237,7 @@ public final class KeyPriorities {
   /** Ends the remaining priorities. One that this misses ends by its time. */
   public void end() {
     hasEnded = true;
-    var unused = release();
+    var _ = release();
   }
 
   private CompletableFuture<?> release() {

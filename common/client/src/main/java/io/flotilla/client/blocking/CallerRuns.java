@@ -39,7 +39,7 @@ final class CallerRuns<T> {
   T runIn(Start<T> start) {
     CompletableFuture<T> result = CurrentRun.awaited(() -> start.with(this::handOver));
     try {
-      var unused = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
+      var _ = result.whenComplete((value, failure) -> tasks.add(Optional.empty()));
       for (Optional<Runnable> next = take(result); next.isPresent(); next = take(result)) {
         next.get().run();
       }

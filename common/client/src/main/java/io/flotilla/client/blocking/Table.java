@@ -178,7 +178,7 @@ public final class Table<K, V> extends TableReader<K, V> {
    */
   private void createFor(Write write) {
     TableDefinition first = storedOrFirst();
-    var unused = new RowChange<>(layout, Optional.empty(), write, write.getExpiry()).moves(first);
+    var _ = new RowChange<>(layout, Optional.empty(), write, write.getExpiry()).moves(first);
     store.waits().write(() -> store.store().putIfVersion(layout.firstCopy(), first.bytes(), 0));
   }
 

@@ -44,7 +44,7 @@ final class TakenLocks {
     HeldLock own = HELD.get(new Taker(thread, name));
     if (own != null && FunctionRunner.isSameClient(store, own.store())) {
       Throwable call = new IllegalStateException("the second call is here");
-      var unused =
+      var _ =
           TIMER.schedule(
               () -> {
                 if (!wait.isDone() && HELD.containsValue(own)) {

@@ -77,13 +77,13 @@ record Waits(BooleanSupplier isOnLoop) {
       throw new AssertionError(impossible);
     } catch (InterruptedException interrupt) {
       future.cancel(false);
-      var unused = future.thenAccept(discard);
+      var _ = future.thenAccept(discard);
       Thread.currentThread().interrupt();
       throw onInterrupt.get();
     } catch (Error error) {
       // A lock that nobody has would otherwise be renewed for ever.
       future.cancel(false);
-      var unused = future.thenAccept(discard);
+      var _ = future.thenAccept(discard);
       throw error;
     } finally {
       resume.run();

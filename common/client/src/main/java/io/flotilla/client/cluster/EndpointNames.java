@@ -50,7 +50,7 @@ final class EndpointNames {
 
   /** Looks the configured endpoints up, and runs {@code then} once. */
   void start(List<String> endpoints, Runnable then) {
-    var unused = addressesOf(endpoints);
+    var _ = addressesOf(endpoints);
     if (asking.isEmpty()) {
       then.run();
     } else {

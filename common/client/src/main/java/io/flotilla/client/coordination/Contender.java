@@ -141,7 +141,7 @@ final class Contender {
 
   private void unlessDoneIn(long nanos, Runnable step) {
     Timeout timer = tasks.loop.schedule(nanos, step);
-    var unused = result.whenComplete((lock, failure) -> timer.cancel());
+    var _ = result.whenComplete((lock, failure) -> timer.cancel());
   }
 
   /** A key in the queue. Its steps stop when its lease has ended. */

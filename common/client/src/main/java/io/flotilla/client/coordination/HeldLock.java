@@ -92,7 +92,7 @@ public final class HeldLock implements AutoCloseable {
   /** Runs {@code action} when the lock is lost or released. */
   @Internal
   public void onEnd(Runnable action) {
-    var unused = lease.ended.thenRun(action);
+    var _ = lease.ended.thenRun(action);
   }
 
   void leave() {

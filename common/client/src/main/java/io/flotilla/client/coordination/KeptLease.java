@@ -260,7 +260,7 @@ public final class KeptLease implements AutoCloseable {
 
   /** Releases the lease without waiting. */
   void leave() {
-    var unused = release();
+    var _ = release();
   }
 
   private void leaveOnce() {
@@ -300,7 +300,7 @@ public final class KeptLease implements AutoCloseable {
 
   private void revokeAgain(int triesLeft) {
     if (!revoked.isDone()) {
-      var unused = revoke(triesLeft);
+      var _ = revoke(triesLeft);
     }
   }
 

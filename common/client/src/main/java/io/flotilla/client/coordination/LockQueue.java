@@ -159,7 +159,8 @@ record LockQueue(String name) {
             return read(store, range.after(rows.get(rows.size() - 1).getKey()), rows);
           }
 
-          rows.sort(Comparator.comparing(LockQueue::hasLease).thenComparing(KeyValue::getVersion));
+          rows.sort(
+              Comparator.comparing(LockQueue::hasLease).thenComparingLong(KeyValue::getVersion));
           return CompletableFuture.completedFuture(rows);
         });
   }

@@ -85,14 +85,14 @@ public final class Tasks {
   void remember(KeptLease lease, CompletableFuture<Void> revoked) {
     long number = numbers.incrementAndGet();
     unrevoked.put(number, lease);
-    var unused = revoked.thenRun(() -> unrevoked.remove(number));
+    var _ = revoked.thenRun(() -> unrevoked.remove(number));
   }
 
   /** Calls {@code end} if the store is closed before {@code ended} completes. */
   void track(CompletableFuture<?> ended, Consumer<FlotillaException> end) {
     long number = numbers.incrementAndGet();
     running.put(number, end);
-    var unused = ended.whenComplete((value, failure) -> running.remove(number));
+    var _ = ended.whenComplete((value, failure) -> running.remove(number));
     if (isClosed) {
       end.accept(closed());
     }

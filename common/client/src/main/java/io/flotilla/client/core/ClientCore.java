@@ -265,7 +265,7 @@ public final class ClientCore implements GuidedClient {
       var unusedRevokes =
           RevokesOnClose.send(seams.loop(), calls, coordination.leases()).thenRun(this::disconnect);
       views.close(() -> {
-        var unused = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));
+        var _ = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));
       });
     }
   }

@@ -92,7 +92,7 @@ public final class Futures {
    */
   public static <T> void whenDone(
       EventLoop loop, CompletableFuture<T> source, BiConsumer<? super T, Throwable> step) {
-    var unused =
+    var _ =
         source.whenComplete((value, failure) -> {
           try {
             step.accept(value, failure);
@@ -189,7 +189,7 @@ public final class Futures {
   }
 
   public static void onCancel(CompletableFuture<?> future, Runnable action) {
-    var unused =
+    var _ =
         future.whenComplete((value, failure) -> {
           if (future.isCancelled()) {
             action.run();

@@ -46,7 +46,7 @@ public final class ResourceFuture<T> extends LoopFuture<T> {
       Consumer<S> release) {
     try {
       ResourceFuture<T> future = new ResourceFuture<>(loop);
-      var unused =
+      var _ =
           future.whenComplete((value, failure) -> {
             if (!call.isDone()) {
               call.cancel(false);
@@ -66,7 +66,7 @@ public final class ResourceFuture<T> extends LoopFuture<T> {
     CompletableFuture<U> stage = super.newIncompleteFuture();
     if (!isDone()) {
       openStages.incrementAndGet();
-      var unused = stage.whenComplete((value, failure) -> stageEnded());
+      var _ = stage.whenComplete((value, failure) -> stageEnded());
     }
     return stage;
   }

@@ -65,7 +65,7 @@ public final class JvmHost implements ClientHost {
   @Override
   public void await(CompletableFuture<?> event, long nanos) {
     CountDownLatch latch = new CountDownLatch(1);
-    var unused = event.thenRun(latch::countDown);
+    var _ = event.thenRun(latch::countDown);
     var unusedHasCome = Uninterruptibles.awaitUninterruptibly(latch, Duration.ofNanos(nanos));
   }
 

@@ -56,7 +56,7 @@ public final class Flushes {
         new Tracked(
             write, ended, ended.thenAccept(failure -> failure.ifPresent(options::writeFailed)));
     tracked.put(id, entry);
-    var unused = entry.recorded().thenRun(() -> tracked.remove(id));
+    var _ = entry.recorded().thenRun(() -> tracked.remove(id));
     entry.follow();
     return options.deliver(write);
   }

@@ -153,7 +153,7 @@ public abstract class RangeCall implements PendingWork.Work {
     }
     ScanRequest request = scan.clone().addAllShards(shards).build();
     asked.removeIf(earlier -> earlier.isDone().getAsBoolean());
-    asked.add(client.owners().ask(request, deadlineNanos, new Part(request, then)));
+    asked.add(client.owners().ask(request, deadlineNanos, new Part(then)));
   }
 
   /** Runs {@code step} after a pause, because {@code shard} was not where the map says. */
@@ -183,11 +183,9 @@ public abstract class RangeCall implements PendingWork.Work {
 
   /** The answer of one owner. */
   private final class Part implements PendingCall.Completion {
-    private final ScanRequest request;
     private final Consumer<ScanResponse> then;
 
-    Part(ScanRequest request, Consumer<ScanResponse> then) {
-      this.request = request;
+    Part(Consumer<ScanResponse> then) {
       this.then = then;
     }
 

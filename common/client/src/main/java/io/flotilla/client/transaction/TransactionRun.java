@@ -387,7 +387,7 @@ public final class TransactionRun implements PendingWork.Work {
   private void completeWithVersions(TransactResponse.Builder found) {
     EventLoop loop = context.seams().loop();
     long nanos = (deadlineNanos - loop.nanoTime()) / 2;
-    var unused =
+    var _ =
         Futures.all(
                 found.getReportsList().stream()
                     .map(report -> LateVersion.add(context.watchers(), report, nanos))

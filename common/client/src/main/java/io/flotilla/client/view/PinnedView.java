@@ -154,7 +154,7 @@ public final class PinnedView {
   /** Ends the view on all nodes that can be reached. The future never fails. */
   public CompletableFuture<Void> drop() {
     if (!isDropped.getAndSet(true)) {
-      var unused =
+      var _ =
           Futures.all(askAll(InternalApi.Pins.DROP, DROP_NANOS))
               .whenComplete((all, failure) -> dropped.complete(null));
     }

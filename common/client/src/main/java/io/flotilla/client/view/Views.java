@@ -125,7 +125,7 @@ public final class Views {
     open.forEach(Views::drop);
     CompletableFuture<?>[] drops =
         open.stream().map(view -> view.dropped).toArray(CompletableFuture<?>[]::new);
-    var unused =
+    var _ =
         CompletableFuture.allOf(drops)
             .thenRun(() -> {
               calls.close();
@@ -163,7 +163,7 @@ public final class Views {
   }
 
   private static void drop(PinnedView view) {
-    var unused = view.drop();
+    var _ = view.drop();
   }
 
   /** A caller that never had the view has nothing to start again. */
@@ -178,7 +178,7 @@ public final class Views {
     Runnable renew =
         () -> {
           if (!view.isDropped()) {
-            var unused = view.keep(RENEW_NANOS);
+            var _ = view.keep(RENEW_NANOS);
             renewLater(view);
           }
         };

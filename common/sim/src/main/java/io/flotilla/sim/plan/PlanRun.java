@@ -74,8 +74,7 @@ public final class PlanRun {
 
   private void undo(String word, String name, Action action) {
     if (stage.can(word)) {
-      var unused =
-          passes(new Step("abort", "undo, " + name, action, Step.DEFAULT_LIMIT), List.of());
+      var _ = passes(new Step("abort", "undo, " + name, action, Step.DEFAULT_LIMIT), List.of());
     }
   }
 

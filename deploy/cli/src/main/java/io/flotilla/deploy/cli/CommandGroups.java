@@ -65,7 +65,7 @@ public final class CommandGroups implements IHelpSectionRenderer {
       for (String name : List.of(group.names().split(" "))) {
         if (group.parent().equals(parent.name()) && rest.containsKey(name)) {
           listed
-              .computeIfAbsent(group.heading(), unused -> new ArrayList<>())
+              .computeIfAbsent(group.heading(), _ -> new ArrayList<>())
               .add(Objects.requireNonNull(rest.remove(name)).getCommandSpec());
         }
       }

@@ -148,7 +148,7 @@ public final class CommandTree implements Commands {
     add("train", TrainCommand::new);
     add("sim", SimCommand::new);
     add("lab", LabCommand::new);
-    commands.put(COMPLETION, unused -> completion());
+    commands.put(COMPLETION, _ -> completion());
   }
 
   private static CommandLine completion() {
@@ -190,7 +190,7 @@ public final class CommandTree implements Commands {
     // Help is printed here: the parser answers a failure of its own output with a stack trace.
     StringWriter help = new StringWriter();
     root.setOut(new PrintWriter(help));
-    root.setParameterExceptionHandler((failure, unused) -> usage(failure, debug, arguments));
+    root.setParameterExceptionHandler((failure, _) -> usage(failure, debug, arguments));
     // A failure is reported after the last flush, which repeats a failure of the output.
     AtomicReference<Exception> thrown = new AtomicReference<>();
     root.setExecutionExceptionHandler((failure, line, result) -> {

@@ -49,8 +49,7 @@ final class Suggestions {
         .map(Synonyms::command)
         .findFirst()
         .or(() -> below(word, parent))
-        .or(() ->
-            Optional.of(nearest).filter(unused -> edits <= EDITS_MAX && edits < word.length()));
+        .or(() -> Optional.of(nearest).filter(_ -> edits <= EDITS_MAX && edits < word.length()));
   }
 
   private static Optional<String> below(String word, CommandLine parent) {

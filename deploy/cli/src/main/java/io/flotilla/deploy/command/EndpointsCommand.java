@@ -154,7 +154,7 @@ public abstract class EndpointsCommand extends TlsCommand {
       }
     }
     // This fails with the cause, unless the cluster has come up meanwhile.
-    var unused = Await.end(client.admin().query(-1));
+    var _ = Await.end(client.admin().query(-1));
     return endpointsOf(client);
   }
 

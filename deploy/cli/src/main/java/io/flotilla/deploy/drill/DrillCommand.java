@@ -252,7 +252,7 @@ public final class DrillCommand extends TlsCommand {
     ClientConfig config =
         ClientConfig.of(endpoints).withTls(tls()).withoutFollowing().withCluster(pinned);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
-      var unused = Await.end(client.admin().query(-1));
+      var _ = Await.end(client.admin().query(-1));
       return Await.end(client.clusters()).addresses().getOrDefault(pinned, endpoints);
     }
   }

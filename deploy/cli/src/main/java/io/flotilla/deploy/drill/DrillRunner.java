@@ -71,7 +71,7 @@ final class DrillRunner {
             say("stopping after the steps of 'finally'");
             running.acquireUninterruptibly();
           } else {
-            var unused = Uninterruptibles.tryAcquireUninterruptibly(running, REPORT_MAX);
+            var _ = Uninterruptibles.tryAcquireUninterruptibly(running, REPORT_MAX);
           }
           ground.close();
         };
@@ -109,7 +109,7 @@ final class DrillRunner {
       DrillSite site = given(endpoints, tls, warnings);
       warnings.failIfStrict();
       DrillRun run = new DrillRun(drill, site, settings, this::say);
-      var unused = cancelled.thenRun(run::cancel);
+      var _ = cancelled.thenRun(run::cancel);
       return hold(run, site);
     } catch (UnfitCluster unfit) {
       throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Reasons.of(unfit));
@@ -119,7 +119,7 @@ final class DrillRunner {
   /** Refuses a running cluster on which no drill would start. */
   static void requireFit(List<String> endpoints, Tls tls, Consumer<String> warnings) {
     try {
-      var unused = given(endpoints, tls, warnings);
+      var _ = given(endpoints, tls, warnings);
     } catch (UnfitCluster unfit) {
       throw CommandFailure.of(Exit.UNAVAILABLE, "%s", Reasons.of(unfit));
     }

@@ -24,12 +24,12 @@ record PlanLauncher(DrillLauncher launcher, Plan plan) {
   void check(boolean isForSimulation) {
     warnOfIgnoredCluster();
     if (isForSimulation) {
-      var unused = simulatedSetup();
+      var _ = simulatedSetup();
     } else if (launcher.hasOwnCluster()) {
       PlanState.check(plan);
       warnOfMissingKeys();
     } else {
-      var unused = onGiven(drill(Path.of(plan.name())));
+      var _ = onGiven(drill(Path.of(plan.name())));
       DrillRunner.requireFit(launcher.endpoints(), launcher.tls().get(), launcher.warnings());
     }
     launcher.warnings().failIfStrict();

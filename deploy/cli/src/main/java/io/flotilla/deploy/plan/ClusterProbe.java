@@ -203,7 +203,7 @@ final class ClusterProbe implements AutoCloseable {
 
   /** The run of a node's process at the last time that it responded. It asks once more. */
   Optional<ProcessRun> lastRun(int node) {
-    var unused = runsOf(List.of(node));
+    var _ = runsOf(List.of(node));
     return Optional.ofNullable(lastRuns.get(node));
   }
 
@@ -299,7 +299,7 @@ final class ClusterProbe implements AutoCloseable {
 
   /** The node may be new, or have come back at another address. */
   private String silenceOf(int node) {
-    var unused = learnNodes();
+    var _ = learnNodes();
     return "node " + node + " does not respond";
   }
 

@@ -53,7 +53,7 @@ record Ctl(
   List<String> healthProblems() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Messages messages = new Messages(progress, said -> warnings.accept("ctl health: " + said));
-    var unused = exitOf(out, messages, "health", "--output=json");
+    var _ = exitOf(out, messages, "health", "--output=json");
     if (out.size() == 0) {
       return List.of("ctl health has no result: " + messages.failure);
     }

@@ -181,7 +181,7 @@ public final class PlanDrill {
   }
 
   private Ctl ctl(ClusterProbe cluster, Consumer<String> warnings) {
-    var unused = cluster.learnNodes();
+    var _ = cluster.learnNodes();
     return new Ctl(commands, cluster, progress, warnings);
   }
 

@@ -196,8 +196,7 @@ public final class PlanFile {
   /** Refuses what a server would refuse at its start. */
   private static void requireUsable(StepReader reader, Node where, Map<String, String> settings) {
     try {
-      var unused =
-          ConfigReader.configOf(reader.file() + ":" + YamlDocument.lineOf(where), settings);
+      var _ = ConfigReader.configOf(reader.file() + ":" + YamlDocument.lineOf(where), settings);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", Reasons.of(wrong));
     }

@@ -62,7 +62,7 @@ public record PlanSimulation(
     Runnable cancel =
         () -> {
           isCancelled.set(true);
-          var unused = Uninterruptibles.awaitUninterruptibly(reported, REPORT_MAX);
+          var _ = Uninterruptibles.awaitUninterruptibly(reported, REPORT_MAX);
         };
     try (SignalStop stop = new SignalStop(shell, cancel, Exit.UNDECIDED)) {
       stop.arm();

@@ -176,7 +176,7 @@ public final class SimulatedSetup {
         requireTiming(step.place(), timing(start.settings(), changed));
       }
     }
-    var unused =
+    var _ =
         checkedLength(Stream.concat(plan.steps().stream(), plan.finalSteps().stream()).toList());
   }
 

@@ -84,7 +84,7 @@ final class ProcessServers implements Servers {
     builder.redirectError(errors(node).toFile());
     Process process = builder.start();
     processes.put(node, process);
-    var unused = process.onExit().thenRun(() -> noticed(node, process));
+    var _ = process.onExit().thenRun(() -> noticed(node, process));
   }
 
   /**

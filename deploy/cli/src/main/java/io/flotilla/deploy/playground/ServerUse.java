@@ -64,7 +64,7 @@ public final class ServerUse {
         new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")
             .redirectErrorStream(true)
             .start();
-    var unused =
+    var _ =
         jcmd.onExit()
             .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
             .exceptionally(late -> jcmd.destroyForcibly());

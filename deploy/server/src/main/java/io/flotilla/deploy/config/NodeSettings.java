@@ -99,10 +99,6 @@ public record NodeSettings(Map<String, String> values) {
         && 3 * other.nanos(Keys.HEARTBEAT) <= 2 * nanos(Keys.ELECTION);
   }
 
-  private long promiseNanos() {
-    return Boolean.parseBoolean(get(Keys.LEASE)) ? nanos(Keys.ELECTION) : 0;
-  }
-
   /** A duration, or the start of a range; 0 if it is missing. */
   private long nanos(Keys key) {
     return Durations.parse(get(key).split("-", 2)[0]).map(Duration::toNanos).orElse(0L);

@@ -58,7 +58,7 @@ record Newcomer(HostedSettings settings, AdminClient admin, MonitorClient monito
     PlacementResponse placement = answer(admin.placement());
     if (placement.getEnabled() && placement.getReplicas() == fitting && fitting < wanted) {
       var request = SetPlacementRequest.newBuilder().setEnabled(true).setReplicas(wanted);
-      var unused = answer(admin.setPlacement(request.build()));
+      var _ = answer(admin.setPlacement(request.build()));
     }
   }
 }

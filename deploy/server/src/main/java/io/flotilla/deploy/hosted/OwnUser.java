@@ -12,11 +12,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 
 /**
  * Admits only the connections of this process's user, and of root. A port on 127.0.0.1 is open to
@@ -61,7 +61,8 @@ record OwnUser(String uid) implements BiPredicate<InetSocketAddress, InetSocketA
 
   /** The list can skip a socket while others come and go, so a miss is checked once more. */
   private static Optional<String> ownerOf(InetSocketAddress from, InetSocketAddress to) {
-    return Stream.concat(LISTS.stream(), LISTS.stream())
+    return Collections.nCopies(2, LISTS).stream()
+        .flatMap(List::stream)
         .flatMap(list -> ownerIn(linesOf(list), from, to).stream())
         .findFirst();
   }

@@ -97,14 +97,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     isLast |= event instanceof ChannelInputShutdownEvent;
     if (event instanceof IdleStateEvent || (isLast && !isBusy)) {
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 
   /** A reset, or a broken TLS record. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    var unused = context.close();
+    var _ = context.close();
   }
 
   private boolean mayRead(Channel channel) {
@@ -122,12 +122,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private void send(ChannelHandlerContext context, FullHttpResponse response) {
     isLast |= connection.isWaiting();
     response.headers().set("Connection", isLast ? "close" : "keep-alive");
-    var unused = context.writeAndFlush(response).addListener(written -> sent(context));
+    var _ = context.writeAndFlush(response).addListener(written -> sent(context));
   }
 
   private void sent(ChannelHandlerContext context) {
     if (isLast) {
-      var unused = context.close();
+      var _ = context.close();
     } else {
       isBusy = false;
     }

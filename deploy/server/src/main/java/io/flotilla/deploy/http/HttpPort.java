@@ -65,7 +65,7 @@ public final class HttpPort implements AutoCloseable {
     // A loop that is told to stop in the middle of a turn may end without closing its channels.
     listening.ifPresent(SocketPort::close);
     listening = Optional.empty();
-    var unused = connections.close().awaitUninterruptibly(5, TimeUnit.SECONDS);
+    var _ = connections.close().awaitUninterruptibly(5, TimeUnit.SECONDS);
     loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }
 

@@ -44,7 +44,7 @@ final class StandbyWatch {
     FlotillaClient own = client(node, List.of(node.self().client()));
     String cluster = node.identity().cluster();
     // The own role is read last, so that a switch-over between both does not look like a split.
-    var unused =
+    var _ =
         standby
             .reservations()
             .role()

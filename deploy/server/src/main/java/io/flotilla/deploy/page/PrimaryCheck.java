@@ -54,8 +54,7 @@ public final class PrimaryCheck {
               .roleAt((i + 1) * SLOT_STEP % KeySlot.SLOTS)
               .thenApply(role -> first.complete(objection(role)));
     }
-    var unused =
-        CompletableFuture.allOf(calls).whenComplete((all, silent) -> first.complete(SILENT));
+    var _ = CompletableFuture.allOf(calls).whenComplete((all, silent) -> first.complete(SILENT));
     return first;
   }
 

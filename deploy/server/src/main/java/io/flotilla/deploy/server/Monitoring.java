@@ -142,7 +142,7 @@ final class Monitoring implements AutoCloseable {
   /** The data nodes keep the times of backups through restarts. One that misses this asks later. */
   private void share(Seams seams, JournalContent times) {
     for (String address : report(0).getTopology().getNodesMap().values()) {
-      var unused =
+      var _ =
           Caller.direct(seams.rpc())
               .whenConnected()
               .ask(address, InternalApi.Journal.SHARE, times, MonitorClient.TIMEOUT.toNanos());

@@ -48,7 +48,7 @@ public final class StartFaults {
     }
     // The subclasses of FileSystemException name a missing file, denied access and the like.
     boolean isRefusal =
-        root == failure
+        root.equals(failure)
             || root instanceof DiskException
             || (root instanceof FileSystemException
                 && root.getClass() != FileSystemException.class);

@@ -412,7 +412,7 @@ final class StandbyReplicator {
     long now = context.seams().nanoTime();
     if (isMirror && now - recordNanos >= 0) {
       recordNanos = now + RECORD_NANOS;
-      var unused = SiteRegistry.recordStandby(context, standby);
+      var _ = SiteRegistry.recordStandby(context, standby);
     }
   }
 

@@ -439,7 +439,8 @@ public final class Restore {
 
   /** The cluster's distance is the faster of two reads, because the first may open a connection. */
   private int reservedThreads() {
-    long tripNanos = Math.min(timeOfRead(), timeOfRead());
+    long firstNanos = timeOfRead();
+    long tripNanos = Math.min(firstNanos, timeOfRead());
     return Math.min(RESERVED_THREADS_MAX, RESERVED_THREADS * AdaptiveBatchSize.overlap(tripNanos));
   }
 

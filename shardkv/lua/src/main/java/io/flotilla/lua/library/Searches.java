@@ -76,7 +76,7 @@ final class Searches {
     args.run().<Holder>keep(() -> heldBytes);
     PatternMatcher matcher = new PatternMatcher(args.run(), subject, pattern, 0, false);
     return new Builtin(
-        args.run().nextId(), unused -> matcher.findNext() ? matcher.captures(1) : Values.NONE);
+        args.run().nextId(), _ -> matcher.findNext() ? matcher.captures(1) : Values.NONE);
   }
 
   static Object replace(Arguments args) {

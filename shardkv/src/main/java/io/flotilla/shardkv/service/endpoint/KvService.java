@@ -94,8 +94,8 @@ public final class KvService {
         server.bind(method, (request, reply) -> unary(UnaryCalls.operation(kind, request), reply)));
     new UnaryBatches(loop, unary.keySet(), retries::start).bind(server);
     new PlainScan(loop, scans, nodeState.room()).bind(server);
-    new PlainTransact(loop, scans, nodeState).bind(server);
-    new PlainDeleteRange(loop, scans, nodeState).bind(server);
+    new PlainTransact(loop, scans).bind(server);
+    new PlainDeleteRange(loop, scans).bind(server);
     server.bind(Kv.FORWARDED, this::executeForwarded);
   }
 
@@ -184,7 +184,7 @@ public final class KvService {
   /** This node has no replica, so its client finds one nearby. The leader explains any failure. */
   private void readInZone(Operation get, ShardMap map, long remainingNanos, Caller caller) {
     long half = Math.max(1, Intake.deadline(0, remainingNanos) / 2);
-    var unused =
+    var _ =
         scans
             .withDeadline(Duration.ofNanos(half))
             .call(

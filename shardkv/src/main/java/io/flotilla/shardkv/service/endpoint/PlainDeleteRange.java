@@ -10,7 +10,6 @@ import io.flotilla.client.bulk.RangeDelete;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
-import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.DeleteRangeResponse;
 import java.util.concurrent.CompletableFuture;
@@ -22,14 +21,12 @@ final class PlainDeleteRange {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final NodeState nodeState;
   private int running;
   private long begun;
 
-  PlainDeleteRange(EventLoop loop, FlotillaClient client, NodeState nodeState) {
+  PlainDeleteRange(EventLoop loop, FlotillaClient client) {
     this.loop = loop;
     this.client = client;
-    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -53,7 +50,7 @@ final class PlainDeleteRange {
             .onBehalfOf(reply.call().access().name(), false);
     Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
     reply.bytes().onCancelled(() -> deleted.cancel(false));
-    var unused =
+    var _ =
         delete
             .start(request)
             .whenComplete((count, failure) -> {

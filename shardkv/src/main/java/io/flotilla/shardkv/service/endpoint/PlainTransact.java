@@ -13,7 +13,6 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.request.PublicApi.Kv;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.RequestChecks;
-import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.time.Duration;
@@ -34,13 +33,11 @@ final class PlainTransact {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final NodeState nodeState;
   private int running;
 
-  PlainTransact(EventLoop loop, FlotillaClient client, NodeState nodeState) {
+  PlainTransact(EventLoop loop, FlotillaClient client) {
     this.loop = loop;
     this.client = client;
-    this.nodeState = nodeState;
   }
 
   void bind(LoopServer server) {
@@ -76,7 +73,7 @@ final class PlainTransact {
             .transactWithin(
                 new Transaction(RequestChecks.added(request)), read::raiseTo, Code.BUSY);
     reply.bytes().onCancelled(() -> outcome.cancel(false));
-    var unused =
+    var _ =
         outcome.whenComplete((result, failure) -> {
           loop.execute(() -> {
             running--;

@@ -242,7 +242,7 @@ final class RecordedClient {
       ObjLongConsumer<OpStatus> unanswered) {
     failed = Optional.empty();
     book.begun(request);
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           long now = book.nanoTime();
           book.onLoop(() -> {

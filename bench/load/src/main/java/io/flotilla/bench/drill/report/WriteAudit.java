@@ -33,9 +33,9 @@ public record WriteAudit(long lost, long duplicated, long unread) {
     @Override
     public void accept(HistoryLine line) {
       if (line instanceof InitLine init) {
-        keys.computeIfAbsent(init.key(), unused -> new Key()).init = Optional.of(init.value());
+        keys.computeIfAbsent(init.key(), _ -> new Key()).init = Optional.of(init.value());
       } else if (line instanceof Operation operation) {
-        keys.computeIfAbsent(operation.key(), unused -> new Key()).add(operation);
+        keys.computeIfAbsent(operation.key(), _ -> new Key()).add(operation);
       }
     }
 

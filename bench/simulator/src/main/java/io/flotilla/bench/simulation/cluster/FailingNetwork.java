@@ -70,7 +70,7 @@ public final class FailingNetwork {
 
       @Override
       public RpcStream open(String address, String method, RpcStream.Listener listener) {
-        var unused = fault.call();
+        var _ = fault.call();
         return rpc.open(address, method, listener);
       }
     };

@@ -68,7 +68,7 @@ public final class SimProcess implements CopySeams {
           kill();
           then.run();
         };
-    var unused =
+    var _ =
         spawn(work)
             .whenComplete((done, thrown) -> {
               if (isRunning()) {
@@ -126,7 +126,7 @@ public final class SimProcess implements CopySeams {
         simulation.at(0, "a command is killed", this::kill);
       }
       SimThread waiting = running.element();
-      var unused = call.whenComplete((result, thrown) -> loop.execute(() -> resume(waiting)));
+      var _ = call.whenComplete((result, thrown) -> loop.execute(() -> resume(waiting)));
       waiting.suspend();
       requireRunning();
     }

@@ -191,8 +191,7 @@ public final class AgreedStop {
   private void write() {
     long sentNanos = simulation.now();
     keys.forEach((gid, key) -> {
-      var unused =
-          client.put(key, VALUE).thenRun(() -> servedNanos.merge(gid, sentNanos, Math::max));
+      var _ = client.put(key, VALUE).thenRun(() -> servedNanos.merge(gid, sentNanos, Math::max));
     });
     simulation.runFor(STEP_NANOS);
   }

@@ -181,7 +181,7 @@ public final class RequiredProgress {
   }
 
   private void read(Watch watch) {
-    var unused =
+    var _ =
         watch
             .next()
             .thenAccept(more -> {

@@ -131,7 +131,7 @@ public final class SlowNode {
   private void step(boolean isBusy) {
     if (isBusy) {
       for (ByteString key : keys) {
-        var unused = client.put(key, key);
+        var _ = client.put(key, key);
       }
     }
     simulation.runFor(STEP_NANOS);

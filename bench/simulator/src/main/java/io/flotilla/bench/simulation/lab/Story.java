@@ -201,6 +201,7 @@ public final class Story {
     isAfterMessage = false;
   }
 
+  @FormatMethod
   private static String text(String format, Object... arguments) {
     return String.format(Locale.ROOT, format, arguments);
   }

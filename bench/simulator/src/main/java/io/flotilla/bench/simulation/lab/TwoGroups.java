@@ -110,7 +110,7 @@ final class TwoGroups {
 
   /** Asks for the move, and returns as soon as the controller has begun it. */
   void beginMove() {
-    var unused = scene.operator().admin().move(SHARD, 2);
+    var _ = scene.operator().admin().move(SHARD, 2);
     scene.until("the move has begun", () -> scene.moves() > 0);
   }
 

@@ -51,7 +51,7 @@ final class TwoPhase {
     lab.scene.await(other.put(K, copyFromUtf8("x")));
     lab.restartClock();
     lab.tap.tell(story);
-    var unused =
+    var _ =
         lab.client.transact(
             Transaction.always()
                 .then(

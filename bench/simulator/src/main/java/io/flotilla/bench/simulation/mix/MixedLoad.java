@@ -147,7 +147,7 @@ public final class MixedLoad {
     Message request = offered.get(random.nextInt(offered.size())).on(key, number);
     Exchange call = new Exchange(number, client.name(), request, ledger.now());
     history.add(call);
-    var unused =
+    var _ =
         client
             .call(call, key, plainFor(client))
             .thenRun(() -> ended(client, call, key))

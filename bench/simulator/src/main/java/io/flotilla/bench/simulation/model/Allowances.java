@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
@@ -102,7 +103,7 @@ public final class Allowances {
     Map<Lock, Hold> held = open.computeIfAbsent(shard, first -> new LinkedHashMap<>());
     for (Lock lock : List.copyOf(held.keySet())) {
       if (!locks.contains(lock)) {
-        held.remove(lock).toMillis = millis;
+        Objects.requireNonNull(held.remove(lock)).toMillis = millis;
       }
     }
     for (Lock lock : locks) {

@@ -95,7 +95,7 @@ final class CrashMatrix implements Scenario {
           hasHappened.set(true);
         });
     // The call may fail, because the fault may hit the controller.
-    var unused = scene.operator().admin().move(shard, destination);
+    var _ = scene.operator().admin().move(shard, destination);
     scene.until(step + " is reached", hasHappened::get);
     scene.pass(random(scene).nextLong(FAULT_NANOS_MAX));
     scene.simulation().network().heal();

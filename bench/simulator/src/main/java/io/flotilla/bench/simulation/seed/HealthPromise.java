@@ -151,7 +151,7 @@ final class HealthPromise {
     pass(RETURN_NANOS, this::healthyStep);
     ThinLink link = linkOf(cluster.nodes().get(NODES - 1));
     link.rate(GROUP_BYTES_PER_SECOND / 2);
-    var unused = client.admin().replace(1, voter().id(), NODES);
+    var _ = client.admin().replace(1, voter().id(), NODES);
     pass(LONG_NANOS, this::healthyStep);
     link.rate(FAST);
     until("the replacement ends", () -> votersOfFirstGroup().contains(NODES), this::healthyStep);
@@ -232,7 +232,7 @@ final class HealthPromise {
   /** Writes to each group, and asks for the verdict. */
   private void step() {
     for (ByteString key : keys) {
-      var unused = client.put(key, VALUE);
+      var _ = client.put(key, VALUE);
     }
     simulation.runFor(STEP_NANOS);
     groups = new HealthRounds(cluster).groups();

@@ -64,8 +64,7 @@ final class LostController {
           LOST.forEach(node -> scene.node(node).crash(true));
           isLost = true;
         });
-    var unused =
-        scene.operator().admin().move(shard, scene.phase(1, shard) == Phase.SERVING ? 2 : 1);
+    var _ = scene.operator().admin().move(shard, scene.phase(1, shard) == Phase.SERVING ? 2 : 1);
     scene.until(step + " is reached", () -> isLost);
   }
 

@@ -99,7 +99,7 @@ final class RefusedAttempts {
     }
     ByteString key = ByteString.copyFromUtf8(name + " key " + left);
     plans.put(key, plan());
-    var unused =
+    var _ =
         client
             .increment(key, 1)
             .whenComplete((sum, failure) -> {

@@ -54,7 +54,7 @@ final class LockTurns {
     if (!isOver) {
       CompletableFuture<HeldLock> wait = client.coordination().withTtl(TTL).lock(name);
       waits.add(wait);
-      var unused =
+      var _ =
           wait.whenComplete((lock, failure) ->
               simulation.at(
                   0, "lock", failure == null ? () -> hold(client, lock) : () -> rest(client)));
@@ -69,12 +69,12 @@ final class LockTurns {
       }
       won.add(lock);
     }
-    var unused = client.put(name + "-holder", lock.toString(), PutOptions.ttl(TTL));
+    var _ = client.put(name + "-holder", lock.toString(), PutOptions.ttl(TTL));
     simulation.at(random.nextLong(HOLD_NANOS_MAX), "lock", () -> release(client, lock));
   }
 
   private void release(FlotillaClient client, HeldLock lock) {
-    var unused = lock.release();
+    var _ = lock.release();
     rest(client);
   }
 

@@ -101,7 +101,7 @@ final class Operator {
 
   private <T> Job<T> started(Job<T> job) {
     jobs.add(job);
-    var unused =
+    var _ =
         job.end()
             .whenComplete((result, failure) ->
                 simulation.at(0, "a command has ended", () -> requireExplained(job)));

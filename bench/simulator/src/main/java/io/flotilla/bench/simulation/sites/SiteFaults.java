@@ -135,7 +135,7 @@ final class SiteFaults {
     site.cluster
         .knownMap()
         .ifPresent(map -> {
-          var unused =
+          var _ =
               site.cluster
                   .operator()
                   .admin()

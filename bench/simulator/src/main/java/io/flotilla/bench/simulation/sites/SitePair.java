@@ -90,7 +90,7 @@ public final class SitePair {
     } else {
       simulation.at(random.nextLong(PROMOTION_NANOS), "kill a promotion", job::kill);
     }
-    var unused = job.end().thenRun(() -> endedPromotions++);
+    var _ = job.end().thenRun(() -> endedPromotions++);
   }
 
   private boolean isPromoting() {

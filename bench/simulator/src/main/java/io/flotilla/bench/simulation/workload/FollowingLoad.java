@@ -125,8 +125,7 @@ public final class FollowingLoad {
               .forEach(each -> recorder.add(withoutMisses(each)));
           then.run();
         };
-    var unused =
-        call.answer().whenComplete((effects, failure) -> simulation.at(0, "call ends", ended));
+    var _ = call.answer().whenComplete((effects, failure) -> simulation.at(0, "call ends", ended));
   }
 
   /** A key has another version at each site, so a failed compare does not show that it changed. */

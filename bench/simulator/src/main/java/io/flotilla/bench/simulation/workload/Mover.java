@@ -152,7 +152,7 @@ public final class Mover {
 
   private void submit(CompletableFuture<?> change) {
     outstanding++;
-    var unused =
+    var _ =
         change.whenComplete((answer, failure) -> {
           outstanding--;
           Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

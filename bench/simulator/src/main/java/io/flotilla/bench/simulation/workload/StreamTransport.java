@@ -20,6 +20,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -120,7 +121,7 @@ final class StreamTransport implements PlainApi.Transport {
     }
 
     private void heard(Outcome outcome) {
-      CompletableFuture<Outcome> call = waiting.remove(outcome.getCall());
+      CompletableFuture<Outcome> call = Objects.requireNonNull(waiting.remove(outcome.getCall()));
       if (!outcome.hasRefusal()) {
         call.complete(outcome);
         return;

@@ -63,7 +63,7 @@ public final class TagLoad {
     for (int shard = 0; shard < due.length; shard++) {
       due[shard] += rates.applyAsDouble(shard) / WAVES_A_SECOND * random.nextDouble(0.5, 1.5);
       for (; due[shard] >= 1; due[shard]--) {
-        var unused =
+        var _ =
             random.nextDouble() < writtenPart
                 ? client.put(keys[shard], ByteString.EMPTY)
                 : client.get(keys[shard]);

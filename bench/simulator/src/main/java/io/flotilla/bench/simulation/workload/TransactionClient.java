@@ -48,7 +48,7 @@ final class TransactionClient {
     String id = name + "." + ++calls;
     long begun = simulation.now();
     pending.put(id, call.answer());
-    var unused =
+    var _ =
         call.answer()
             .handle((effects, failure) -> {
               pending.remove(id);

@@ -269,7 +269,7 @@ public final class WorkloadClient {
       CompletableFuture<T> answer, Consumer<T> heard, Consumer<Code> failed, Runnable then) {
     isBusy = true;
     waiting = answer;
-    var unused =
+    var _ =
         answer.whenComplete((value, failure) -> {
           isBusy = false;
           hasFailed = failure != null;

@@ -15,7 +15,7 @@ public final class MissingReports {
   public static String explain(List<String> endpoints, FlotillaClient client) {
     String fact = "no node responds at " + String.join(",", endpoints);
     try {
-      var unused = Await.end(client.withDeadline(MonitorClient.TIMEOUT).admin().status());
+      var _ = Await.end(client.withDeadline(MonitorClient.TIMEOUT).admin().status());
       return fact;
     } catch (FlotillaException failure) {
       return fact + ": " + Reasons.of(failure);

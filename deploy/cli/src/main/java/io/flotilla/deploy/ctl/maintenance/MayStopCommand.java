@@ -141,7 +141,7 @@ public final class MayStopCommand extends ClientCommand {
     }
     String obstacle = StopCheck.obstacle(node, earlier, askReports(monitor));
     if (!obstacle.isEmpty()) {
-      var unused = stops.cancel(address, holder);
+      var _ = stops.cancel(address, holder);
       // Both callers may have given way, and must not meet again.
       Await.pause(random.nextLong(2 * PAUSE_MILLIS));
     }

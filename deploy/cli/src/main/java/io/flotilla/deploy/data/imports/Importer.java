@@ -107,7 +107,7 @@ public final class Importer {
 
   private void send(long line, ImportRecord found) {
     CompletableFuture<?> before = keys.get(found.key());
-    while (before != null && keys.get(found.key()) == before) {
+    while (before != null && before.equals(keys.get(found.key()))) {
       takeOldest();
     }
     while (inFlight.size() >= portion.calls(NEAR_IN_FLIGHT_MAX)

@@ -44,7 +44,7 @@ public final class EventLogForwarder implements Consumer<String>, AutoCloseable 
   public void close() {
     writer.shutdown();
     try {
-      var unused = writer.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+      var _ = writer.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

@@ -66,7 +66,7 @@ public final class AdminLogin {
         tls.isRequired()
             ? decide(originOf(exchange), audience)
             : CompletableFuture.completedFuture(Optional.empty());
-    var unused =
+    var _ =
         verdict.thenAccept(refusal -> {
           if (refusal.isEmpty()) {
             exchange.connection().loggedIn();

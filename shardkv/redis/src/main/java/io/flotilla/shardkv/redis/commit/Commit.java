@@ -278,7 +278,7 @@ public final class Commit {
     priorities.end();
     jobs.held.release();
     for (PageKey note : notes) {
-      var unused = OrphanNotes.clear(store.client(), note);
+      var _ = OrphanNotes.clear(store.client(), note);
     }
     notes = List.of();
   }

@@ -62,7 +62,7 @@ final class SiteRole {
   void find(Runnable then) {
     waiting.add(then);
     if (waiting.size() == 1) {
-      var unused =
+      var _ =
           client
               .reservations()
               .first()

@@ -194,7 +194,7 @@ final class Topology {
     long now = loop.nanoTime();
     if (told.isNews(masters, now)) {
       RedisNodeRequest copy = RedisNodeRequest.newBuilder().addAllMasters(masters).build();
-      var unused = caller.askAll(otherNodes(), RedisCluster.DESCRIBE, copy, SURVEY_NANOS_MAX);
+      var _ = caller.askAll(otherNodes(), RedisCluster.DESCRIBE, copy, SURVEY_NANOS_MAX);
     }
     return told.add(masters, now);
   }

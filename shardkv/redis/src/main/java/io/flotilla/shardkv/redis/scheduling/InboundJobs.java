@@ -45,7 +45,7 @@ public final class InboundJobs {
     }
     return Optional.of(
         new Job(
-            job.getIsExec() ? exec(store, rules, requests, watched) : single(rules.get(0), job),
+            job.getIsExec() ? exec(rules, requests, watched) : single(rules.get(0), job),
             job.getIsExec() ? EXEC : requests.get(0),
             job.getKeysList(),
             store.newDeadlineNanos(),
@@ -59,8 +59,7 @@ public final class InboundJobs {
     return job.hasIsFirstAttempt() ? Blocking.Attempt.of(rule, job.getIsFirstAttempt()) : rule;
   }
 
-  private static Rule exec(
-      Store store, List<Rule> rules, List<Request> requests, WatchedKeys watched) {
+  private static Rule exec(List<Rule> rules, List<Request> requests, WatchedKeys watched) {
     Multi multi = new Multi(watched.keys());
     for (int i = 0; i < rules.size(); i++) {
       multi.add(rules.get(i), requests.get(i));

@@ -89,7 +89,7 @@ public final class KeyQueues {
     if (!ofSlots.containsKey(KeySlot.slot(anchor))
         && !job.keys().contains(anchor)
         && store.client().callerIds().leaderOf(anchor).isEmpty()) {
-      var unused = store.client().exists(anchor);
+      var _ = store.client().exists(anchor);
     }
   }
 

@@ -29,7 +29,7 @@ public final class OrphanNotes {
   }
 
   private static void next(FlotillaClient client, PageKey note, CompletableFuture<Boolean> done) {
-    var unused =
+    var _ =
         client
             .getVersioned(note.bytes())
             .thenCompose(row ->

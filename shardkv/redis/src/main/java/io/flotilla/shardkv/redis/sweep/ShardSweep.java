@@ -141,7 +141,7 @@ final class ShardSweep {
   }
 
   private void read(PageQuery query, Consumer<List<PageRow>> then) {
-    var unused =
+    var _ =
         shard
             .read(query)
             .thenAccept(page ->

@@ -108,7 +108,7 @@ final class Combination {
   private void readAhead(List<Element> members) {
     for (Source other : others()) {
       for (int i = 0; i < members.size() && rows.mayReadAhead(); i++) {
-        var unused = other.map().get(members.get(i).key());
+        var _ = other.map().get(members.get(i).key());
       }
     }
   }

@@ -80,7 +80,7 @@ public final class Backups implements Activity {
           "backup",
           () -> {
             if (random.nextInt(SINGLE_OF) == 0) {
-              var unused = saveGroup(run, client.replicas());
+              var _ = saveGroup(run, client.replicas());
             } else {
               saveView(run, client, PAUSE_NANOS_MAX);
             }
@@ -97,7 +97,7 @@ public final class Backups implements Activity {
         client.backupView(),
         opened ->
             opened.ifPresent(backup -> {
-              var unused = readView(client, begin, backup);
+              var _ = readView(client, begin, backup);
               run.simulation.at(
                   againNanos,
                   "view is read again",

@@ -132,7 +132,7 @@ final class EndedLeases {
       default -> holder.close();
     }
     for (CompletableFuture<HeldLock> wait : waits) {
-      var unused = wait.thenCompose(HeldLock::release);
+      var _ = wait.thenCompose(HeldLock::release);
     }
     // A lost lock is given up by itself only after a tenth of its TTL.
     Check.that(

@@ -74,7 +74,7 @@ final class ForkReaders {
     }
 
     private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
-      var unused =
+      var _ =
           call.thenAccept(next)
               .whenComplete((done, thrown) ->
                   failure = failure.or(() -> Optional.ofNullable(thrown).map(Futures::causeOf)));

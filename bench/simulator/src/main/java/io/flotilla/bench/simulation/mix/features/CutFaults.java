@@ -88,10 +88,9 @@ final class CutFaults {
     if (kind == 0 && run.exclusions.has(FaultKind.PAUSE)) {
       run.simulation.at(0, "leader stalls", () -> node.process().pause(nanos));
     } else if (kind == 1 && group != null) {
-      var unused = admin.transferLeader(group.gid(), anyOf(group.nodeIds()));
+      var _ = admin.transferLeader(group.gid(), anyOf(group.nodeIds()));
     } else if (look.getShardsCount() > 0 && run.exclusions.has(FaultKind.MOVES)) {
-      var unused =
-          admin.move(anyOf(look.getShardsList()), anyOf(List.copyOf(map.groups().keySet())));
+      var _ = admin.move(anyOf(look.getShardsList()), anyOf(List.copyOf(map.groups().keySet())));
     } else {
       return;
     }

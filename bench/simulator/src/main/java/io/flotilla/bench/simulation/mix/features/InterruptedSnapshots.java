@@ -72,7 +72,7 @@ final class InterruptedSnapshots implements Activity {
         .findFirst()
         .filter(voter -> random.nextBoolean())
         .ifPresent(voter -> {
-          var unused =
+          var _ =
               run.cluster
                   .operator()
                   .admin()

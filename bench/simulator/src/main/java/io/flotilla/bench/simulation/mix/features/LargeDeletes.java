@@ -119,7 +119,7 @@ final class LargeDeletes implements Activity {
         && run.exclusions.has(FaultKind.MOVES)
         && run.simulation.now() < endNanos) {
       int gid = others.get(random.nextInt(others.size()));
-      var unused = run.cluster.operator().admin().move(shard(run), gid);
+      var _ = run.cluster.operator().admin().move(shard(run), gid);
     }
   }
 

@@ -49,7 +49,7 @@ final class Resizes implements Activity {
   @Override
   public void start(Run run, long nanos) {
     if (run.has(Feature.PLACEMENT)) {
-      var unused = admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build());
+      var _ = admin(run).resize(ResizeRequest.newBuilder().setShrinkReplicas(FEWEST).build());
     }
     for (long at = random.nextLong(SECOND); at < nanos; at += random.nextLong(2 * SECOND)) {
       run.simulation.at(at, "resize", () -> orders.add(order(run)));
@@ -91,14 +91,13 @@ final class Resizes implements Activity {
   private static void release(Run run) {
     PlacementState settings = state(run).placement();
     if (settings.isPaused() || settings.copyRate() > 0) {
-      var unused =
+      var _ =
           admin(run)
               .steerPlacement(
                   SteerPlacementRequest.newBuilder().setPaused(false).setCopyRate(0).build());
     }
     if (!state(run).replacements().drained().isEmpty()) {
-      var unused =
-          admin(run).resize(ResizeRequest.newBuilder().setDrain(undoOfDrains(run)).build());
+      var _ = admin(run).resize(ResizeRequest.newBuilder().setDrain(undoOfDrains(run)).build());
     }
     run.simulation.at(SECOND, "end the resizes", () -> release(run));
   }

@@ -94,8 +94,7 @@ final class Transactions implements Activity {
       }
       if (writes && (use >= 4 || random.nextInt(3) == 0)) {
         List<Write> list = writes(run, key, use >= 4);
-        var unused =
-            random.nextInt(4) == 0 ? request.addAllOtherwise(list) : request.addAllThen(list);
+        var _ = random.nextInt(4) == 0 ? request.addAllOtherwise(list) : request.addAllThen(list);
       }
     }
     if (writes) {

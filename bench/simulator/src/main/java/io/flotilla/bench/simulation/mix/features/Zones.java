@@ -67,7 +67,7 @@ final class Zones implements Activity {
           random.nextLong(nanos),
           "other leader zones",
           () -> {
-            var unused = change(run);
+            var _ = change(run);
           });
     }
     boolean isCut = random.nextBoolean();

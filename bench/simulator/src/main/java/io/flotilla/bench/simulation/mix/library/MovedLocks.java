@@ -155,7 +155,7 @@ public final class MovedLocks implements Activity {
       Held blocker = hold(blocking);
       if (ends(arriving.locked()) && ends(blocker.locked())) {
         gate.close();
-        var unused = run.cluster.operator().admin().move(shard, target);
+        var _ = run.cluster.operator().admin().move(shard, target);
         boolean isDecided =
             comes(() -> run.truth.controller().orElseThrow().map().shard(shard).owner() == target);
         arriving.released().complete(true);

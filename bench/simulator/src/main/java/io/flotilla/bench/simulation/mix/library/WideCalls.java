@@ -119,7 +119,7 @@ public final class WideCalls implements Activity {
         hasCrowdedShard
             ? padded(appends.apply("l"), crowded)
             : Transaction.always().then(appends.apply("l")).otherwise(appends.apply(padding));
-    repeat(run, program, () -> client.get(PROGRESS));
+    repeat(program, () -> client.get(PROGRESS));
     List<String> possible = List.of("sl", "ls");
     try {
       program.await(client.transact(small).thenCombine(client.transact(large), List::of));
@@ -128,7 +128,7 @@ public final class WideCalls implements Activity {
       possible = List.of("sl", "ls", "s", "l", "");
     }
     TransactionResult found =
-        repeat(run, program, () -> client.transact(Transaction.always().read(keys)));
+        repeat(program, () -> client.transact(Transaction.always().read(keys)));
     List<String> values =
         keys.stream()
             .map(key -> found.get(key).map(row -> row.value().toStringUtf8()).orElse(""))
@@ -163,13 +163,13 @@ public final class WideCalls implements Activity {
                     .toList())
             .then(first.stream().map(key -> Transaction.put(key, valueOf(key))).toList())
             .then(Transaction.put(PROGRESS, copyFromUtf8("1")));
-    repeat(run, program, () -> client.transact(wide));
+    repeat(program, () -> client.transact(wide));
     requireKeys(run, program, client, first);
-    repeat(run, program, () -> client.atomically(this::extend));
+    repeat(program, () -> client.atomically(this::extend));
     List<ByteString> all = keys().toList();
     requireKeys(run, program, client, all);
     wasUnknown = false;
-    long count = repeat(run, program, () -> client.deleteRange(Range.prefix(deleted)));
+    long count = repeat(program, () -> client.deleteRange(Range.prefix(deleted)));
     List<ByteString> left = keys().filter(key -> !key.startsWith(deleted)).toList();
     int removed = all.size() - left.size();
     Check.that(
@@ -200,13 +200,13 @@ public final class WideCalls implements Activity {
     Optional<Range> rest = Optional.of(Range.prefix(PREFIX));
     while (rest.isPresent() && found.size() <= keys.size()) {
       Range range = rest.get();
-      ScanPage page = repeat(run, program, () -> client.scan(range));
+      ScanPage page = repeat(program, () -> client.scan(range));
       page.rows().stream()
           .filter(row -> row.value().value().equals(valueOf(row.key())))
           .forEach(row -> found.add(row.key()));
       rest = page.next().map(range::after);
     }
-    long count = repeat(run, program, () -> client.count(Range.prefix(PREFIX)));
+    long count = repeat(program, () -> client.count(Range.prefix(PREFIX)));
     Check.that(
         count == keys.size() && found.equals(keys.stream().sorted(KeyOrder.UNSIGNED).toList()),
         "wide calls: of %d keys, a scan finds %d and a count %d",
@@ -215,7 +215,7 @@ public final class WideCalls implements Activity {
         count);
   }
 
-  private <T> T repeat(Run run, SimProcess program, Supplier<CompletableFuture<T>> call) {
+  private <T> T repeat(SimProcess program, Supplier<CompletableFuture<T>> call) {
     while (true) {
       try {
         return program.await(call.get());

@@ -182,7 +182,7 @@ final class JudgedFeed {
 
   /** Continues in an event of its own, because a future would swallow a failed check. */
   private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           if (!isOver) {
             run.simulation.at(

@@ -240,7 +240,7 @@ public final class JudgedWatcher {
 
   /** Continues in an event of its own, because a future would swallow a failed check. */
   private <T> void then(CompletableFuture<T> call, Consumer<Throwable> failed, Consumer<T> next) {
-    var unused =
+    var _ =
         call.whenComplete((result, failure) -> {
           if (!isOver) {
             simulation.at(

@@ -74,7 +74,7 @@ final class RedisImports {
         reader,
         LOOKS,
         () -> {
-          var unused = running.thenRun(() -> simulation.at(0, "import ends", then));
+          var _ = running.thenRun(() -> simulation.at(0, "import ends", then));
         });
   }
 

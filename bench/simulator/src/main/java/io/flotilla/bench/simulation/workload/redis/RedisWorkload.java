@@ -481,7 +481,7 @@ public final class RedisWorkload {
       long begin = simulation.now();
       Effect effect = steps.appends(steps.lists(1));
       Effect.Append append = effect.appends().get(0);
-      var unused =
+      var _ =
           library
               .append(ByteString.copyFromUtf8(append.key()), ListKeys.encode(append.element()))
               .handle((none, failure) -> failure == null ? Reply.OK : Failures.of(failure))
