@@ -182,6 +182,8 @@ final class FlotillaNodeTest {
           Thread.sleep(100);
         }
         assertThat(node.notReady().orElseThrow()).contains("empty the node.dir");
+        assertThat(node.health().status()).isNotEqualTo("ok");
+        assertThat(node.health().problems()).anyMatch(line -> line.contains("different clusters"));
       }
     }
   }

@@ -73,6 +73,9 @@ final class Formation implements AutoCloseable {
     volatile String cluster = "";
     volatile boolean mayRegister;
 
+    /** Says so if the controllers belong to different clusters, each of which looks well alone. */
+    volatile String clash = "";
+
     /** Whether the instance works as a client for now, so that its node need not be ready. */
     volatile boolean isNewcomer;
 
@@ -197,11 +200,9 @@ final class Formation implements AutoCloseable {
     }
     SortedMap<Integer, String> others = clustersOf(unseen);
     unseen.keySet().removeIf(node -> cluster.equals(others.get(node)));
-    if (others.values().stream().allMatch(cluster::equals)) {
-      return "";
-    }
     others.put(settings.config().node(), cluster);
-    return separate(others);
+    progress.clash = others.values().stream().allMatch(cluster::equals) ? "" : separate(others);
+    return progress.clash;
   }
 
   private String obstacle(FlotillaClient cluster) throws IOException {

@@ -183,7 +183,12 @@ public final class HostedNode implements AutoCloseable {
     progress.birth.load(progress.cluster.isEmpty());
     ServerNode server =
         ServerNode.hosted(
-            config, new Hosting(() -> progress.mayRegister, progress.birth::isPending, owners()));
+            config,
+            new Hosting(
+                () -> progress.mayRegister,
+                progress.birth::isPending,
+                () -> progress.clash,
+                owners()));
     try {
       if (settings.hasAdminPort()) {
         server.start();

@@ -3,18 +3,21 @@ package io.flotilla.deploy.server;
 import java.net.InetSocketAddress;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
- * What the application around an embedded node decides for it. The node asks on its loop.
+ * What the application around an embedded node decides for it. Any thread.
  *
  * @param mayRegister whether an empty node may join the cluster of its controllers now
  * @param isUnborn whether its cluster is still being set up, so that calls on keys must wait
+ * @param objection why it is not ready, although its own cluster serves; empty if nothing is wrong
  * @param isOfOwner whether to serve a connection, given the caller's address and the port's
  */
 public record Hosting(
     BooleanSupplier mayRegister,
     BooleanSupplier isUnborn,
+    Supplier<String> objection,
     BiPredicate<InetSocketAddress, InetSocketAddress> isOfOwner) {
   /** A server is held back by nothing. */
-  static final Hosting NONE = new Hosting(() -> true, () -> false, (from, to) -> true);
+  static final Hosting NONE = new Hosting(() -> true, () -> false, () -> "", (from, to) -> true);
 }

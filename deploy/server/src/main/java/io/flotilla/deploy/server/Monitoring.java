@@ -58,6 +58,7 @@ final class Monitoring implements AutoCloseable {
   private static final long MEASURE_NANOS = 5_000_000_000L;
 
   private final PrometheusMeter meter;
+  private final Supplier<String> objection;
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
@@ -81,7 +82,8 @@ final class Monitoring implements AutoCloseable {
   private volatile String notServing = "recovering its log";
 
   /** Reads the earlier events. Nothing is written before the first new one. */
-  Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls) {
+  Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls, Supplier<String> objection) {
+    this.objection = objection;
     this.config = config;
     this.settings = NodeSettings.of(config);
     this.meter = meter;
@@ -235,7 +237,8 @@ final class Monitoring implements AutoCloseable {
 
   /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
   String notReady() {
-    String reason = notServing;
+    String own = notServing;
+    String reason = own.isEmpty() ? objection.get() : own;
     return reason.isEmpty() ? monitor.orElseThrow().notReady() : reason;
   }
 
