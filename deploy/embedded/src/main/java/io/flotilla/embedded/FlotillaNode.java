@@ -166,7 +166,7 @@ public final class FlotillaNode implements AutoCloseable {
   /**
    * Why the node is not ready, or empty. It is ready once every shard has a group, no restore is
    * awaited and the node has caught up, for as long as a server's {@code /readyz} would say so. A
-   * client instance is ready while the controller answers. This does not block.
+   * client instance is ready while the controller and any group answer. This does not block.
    */
   public Optional<String> notReady() {
     return Optional.of((String) readiness.get()).filter(reason -> !reason.isEmpty());

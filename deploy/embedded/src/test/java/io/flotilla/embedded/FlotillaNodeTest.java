@@ -173,6 +173,54 @@ final class FlotillaNodeTest {
   }
 
   @Test
+  void nobodyIsReadyWhileOnlyALoneControllerWorks() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      String one = "controllers=1=127.0.0.1:" + hosts.clientPort(1);
+      String two = one + ",2=127.0.0.1:" + hosts.clientPort(2);
+      FlotillaNode alone = hosts.start(1, one);
+      alone.awaitReady(PATIENCE);
+      FlotillaNode second = hosts.start(2, two);
+      second.awaitReady(PATIENCE);
+      assertThat(second.health().problems()).anyMatch(line -> line.contains("until the nodes [1]"));
+
+      alone.close();
+      FlotillaNode first = hosts.start(1, two);
+      FlotillaNode client = hosts.start(3, two);
+      AdminClient admin = client.client().withDeadline(PATIENCE).admin();
+      while (admin.nodes().join().getNodesCount() < 2
+          || !admin.placement().join().getBalanced()
+          || !client.health().status().equals("ok")) {
+        Thread.sleep(100);
+      }
+      client.awaitReady(PATIENCE);
+      second.close();
+
+      while (first.notReady().isEmpty() || client.notReady().isEmpty()) {
+        Thread.sleep(100);
+      }
+      assertThat(client.notReady()).contains("no group serves");
+    }
+  }
+
+  @Test
+  void oneControllerThatAwaitsARestoreKeepsTheNewClusterClosed() throws InterruptedException {
+    try (Hosts hosts = new Hosts(temp, 3)) {
+      String two =
+          "controllers=1=127.0.0.1:" + hosts.clientPort(1) + ",2=127.0.0.1:" + hosts.clientPort(2);
+      hosts.start(2, two, "await-restore=true");
+      FlotillaNode founder = hosts.start(1, two);
+      while (founder.notReady().filter(reason -> !reason.contains("ctl restore")).isPresent()) {
+        Thread.sleep(100);
+      }
+      assertThat(founder.notReady()).isPresent();
+
+      FlotillaNode.Health ofStranger = hosts.start(3, two, "cluster-id=" + OTHER_ID).health();
+      assertThat(ofStranger.status()).isEqualTo("unavailable");
+      assertThat(ofStranger.summary()).contains(OTHER_ID, founder.clusterId().orElseThrow());
+    }
+  }
+
+  @Test
   void nodesThatFormedAClusterEachAreNotReadyTogether() throws InterruptedException {
     try (Hosts hosts = new Hosts(temp, 2)) {
       hosts.serve("controllers=");

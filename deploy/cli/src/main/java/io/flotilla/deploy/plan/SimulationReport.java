@@ -83,7 +83,7 @@ record SimulationReport(
     SeedVerdict slowest =
         Collections.max(all, Comparator.comparingDouble(SeedVerdict::pauseMillis));
     shell.print(
-        "%nThe change has ended in %d of %s. The longest pause was %s.%n  replay: %s",
+        "%nThe change has ended in %d of %s. The longest pause was %s.%n  replay that pause: %s",
         all.stream().filter(SeedVerdict::hasEnded).count(),
         Plural.of(all.size(), "run", "runs"),
         longestPause(all),

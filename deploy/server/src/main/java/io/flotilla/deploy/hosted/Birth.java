@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Gives a new cluster its first versions, and may leave it reserved for a restore. A cluster that
@@ -36,13 +37,11 @@ final class Birth {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final Path file;
-  private final boolean awaitsRestore;
   private Optional<Long> waitingSinceNanos = Optional.empty();
   private volatile boolean isPending;
 
   Birth(HostedSettings settings) {
     this.file = settings.config().dir().resolve(FILE);
-    this.awaitsRestore = settings.awaitsRestore();
   }
 
   /** Call it before the node starts. The node syncs the directory when it writes its identity. */
@@ -64,7 +63,8 @@ final class Birth {
   }
 
   /** One attempt, once every shard has an owner. Several nodes may try, and fence each other. */
-  void advance(Reservations shards, boolean isFounder) throws IOException {
+  void advance(Reservations shards, boolean isFounder, BooleanSupplier awaitsRestore)
+      throws IOException {
     ReservationSnapshot seen = answer(shards.look());
     List<ReservationResponse> untouched =
         seen.shards().stream().filter(shard -> shard.getWriter() == 0).toList();
@@ -77,7 +77,7 @@ final class Birth {
       return;
     }
     if (isNew) {
-      boolean staysClosed = awaitsRestore || seen.isClosed();
+      boolean staysClosed = seen.isClosed() || awaitsRestore.getAsBoolean();
       ReservedWriter writer = answer(staysClosed ? shards.nextClosing(seen) : shards.next(seen));
       answer(writer.reserve(Purpose.RESTORE, VersionFloor.atBirth(System.currentTimeMillis())));
       if (!staysClosed) {

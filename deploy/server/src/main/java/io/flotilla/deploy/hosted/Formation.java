@@ -6,6 +6,7 @@ import io.flotilla.base.call.Caller;
 import io.flotilla.base.call.InternalApi;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
@@ -20,15 +21,18 @@ import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.bootstrap.Waits;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.internal.v1.HelloRequest;
+import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.host.ClusterName;
 import io.flotilla.v1.QueryRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +68,6 @@ final class Formation implements AutoCloseable {
 
   private Optional<FlotillaClient> client = Optional.empty();
   private String pin = "";
-  private Set<Integer> awaited = Set.of();
   private boolean hasServed;
 
   /** What the node and its application learn from the formation. Any thread. */
@@ -73,8 +76,8 @@ final class Formation implements AutoCloseable {
     volatile String cluster = "";
     volatile boolean mayRegister;
 
-    /** Says so if the controllers belong to different clusters, each of which looks well alone. */
-    volatile String clash = "";
+    /** What the node's health must say, because the node cannot see it by itself. */
+    volatile String objection = "";
 
     /** Whether the instance works as a client for now, so that its node need not be ready. */
     volatile boolean isNewcomer;
@@ -121,16 +124,33 @@ final class Formation implements AutoCloseable {
     return !settings.isClient() && !progress.isNewcomer && hasServed && unseen.isEmpty();
   }
 
-  /** It has no groups of its own to judge by, so it is ready while the controller answers. */
+  /** It has no groups of its own to judge by, so it asks the controller and each group. */
   private String asClient() throws IOException {
-    String obstacle = obstacle(client(settings.clusterId().orElse("")));
+    FlotillaClient cluster = client(settings.clusterId().orElse(""));
+    String obstacle = obstacle(cluster);
     if (obstacle.isEmpty() && progress.cluster.isEmpty()) {
       progress.cluster =
           settings
               .clusterId()
               .orElseGet(() -> clustersOf(controllers).values().stream().findFirst().orElse(""));
     }
-    return obstacle;
+    return obstacle.isEmpty() && !servesAnywhere(cluster) ? "no group serves" : obstacle;
+  }
+
+  private static boolean servesAnywhere(FlotillaClient cluster) {
+    var shards = answer(cluster.admin().query(-1)).shards();
+    CompletableFuture<Boolean> serves = new CompletableFuture<>();
+    Map<Integer, CompletableFuture<?>> asked = new TreeMap<>();
+    for (int shard = 0; shard < shards.size(); shard++) {
+      int slot = shard * (KeySlot.SLOTS / shards.size());
+      asked.computeIfAbsent(
+          shards.get(shard).owner(),
+          _ -> cluster.reservations().roleAt(slot).thenRun(() -> serves.complete(true)));
+    }
+    var _ =
+        CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+            .whenComplete((_, _) -> serves.complete(false));
+    return answer(serves);
   }
 
   private String asEmptyNode(String rejection) throws IOException {
@@ -176,19 +196,23 @@ final class Formation implements AutoCloseable {
       progress.birth.end();
     }
     Set<Integer> now = new Newcomer(settings, admin, new MonitorClient(rpc, HELLO_MAX)).prepare();
-    if (!now.isEmpty() && !now.equals(awaited)) {
-      LOG.info(
-          "node {} is only a client until the nodes {} run with it in their controllers",
-          settings.config().node(),
-          now);
+    String waiting =
+        now.isEmpty()
+            ? ""
+            : "it is only a client until the nodes " + now + " run with it in their controllers";
+    if (!waiting.isEmpty() && !waiting.equals(progress.objection)) {
+      LOG.info("node {}: {}", settings.config().node(), waiting);
     }
-    awaited = now;
+    progress.objection = waiting;
     progress.isNewcomer |= !now.isEmpty();
     progress.mayRegister = now.isEmpty();
   }
 
   private String asMember(String cluster) throws IOException {
-    progress.isNewcomer = false;
+    if (progress.isNewcomer) {
+      progress.objection = "";
+      progress.isNewcomer = false;
+    }
     if (!hasServed) {
       if (isFounder && !hasGroups()) {
         createGroups(cluster);
@@ -201,8 +225,8 @@ final class Formation implements AutoCloseable {
     SortedMap<Integer, String> others = clustersOf(unseen);
     unseen.keySet().removeIf(node -> cluster.equals(others.get(node)));
     others.put(settings.config().node(), cluster);
-    progress.clash = others.values().stream().allMatch(cluster::equals) ? "" : separate(others);
-    return progress.clash;
+    progress.objection = others.values().stream().allMatch(cluster::equals) ? "" : separate(others);
+    return progress.objection;
   }
 
   private String obstacle(FlotillaClient cluster) throws IOException {
@@ -210,7 +234,7 @@ final class Formation implements AutoCloseable {
       return "some shards have no group yet";
     }
     if (progress.birth.isPending()) {
-      progress.birth.advance(cluster.reservations(), isFounder);
+      progress.birth.advance(cluster.reservations(), isFounder, this::isRestoreAwaited);
     }
     if (progress.birth.isPending()) {
       return "the cluster is being set up";
@@ -220,6 +244,16 @@ final class Formation implements AutoCloseable {
     }
     hasServed = true;
     return "";
+  }
+
+  /** One controller with the setting is enough, because the founder may have been forgotten. */
+  private boolean isRestoreAwaited() {
+    return settings.awaitsRestore()
+        || answer(new MonitorClient(rpc, ANSWER_MAX).reports(settings.endpoints()))
+            .byNode()
+            .values()
+            .stream()
+            .anyMatch(NodeHealth::getAwaitsRestore);
   }
 
   /** One lost group makes no instance unready, unless it expects a restore. */

@@ -122,7 +122,7 @@ public final class HostedNode implements AutoCloseable {
 
   /** See {@link Inspection#health}. */
   public List<Object> health() {
-    return inspection().health();
+    return inspection().health(settings.clusterId().orElse(progress.cluster));
   }
 
   /** See {@link Inspection#metrics}. */
@@ -185,9 +185,10 @@ public final class HostedNode implements AutoCloseable {
         ServerNode.hosted(
             config,
             new Hosting(
+                settings.awaitsRestore(),
                 () -> progress.mayRegister,
                 progress.birth::isPending,
-                () -> progress.clash,
+                () -> progress.objection,
                 owners()));
     try {
       if (settings.hasAdminPort()) {

@@ -49,12 +49,25 @@ final class Inspection implements AutoCloseable {
                 .withoutFollowing());
   }
 
-  /** The components of {@code FlotillaNode.Health}, in their order. It asks all nodes. */
-  List<Object> health() {
+  /**
+   * The components of {@code FlotillaNode.Health}, in their order. It asks all nodes.
+   *
+   * @param cluster the only one that the instance would use; empty if it has none yet
+   */
+  List<Object> health(String cluster) {
     MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
     NodeReports reports = monitor.reports(settings.endpoints()).join();
     if (monitor.denial().isPresent()) {
       return List.of("unknown", monitor.denial().get().message(), List.of(), 0);
+    }
+    String found = reports.cluster();
+    boolean isAmongThem =
+        reports.byAddress().values().stream().anyMatch(node -> node.getCluster().equals(cluster));
+    if (!cluster.isEmpty() && !found.isEmpty() && !isAmongThem) {
+      String text =
+          "the controllers belong to cluster " + found + ", and this instance to " + cluster;
+      String problem = "critical: " + text + "; correct cluster-id, or restart it after a restore";
+      return List.of("unavailable", text, List.of(problem), 0);
     }
     AdminClient admin = client.admin();
     var role = client.reservations().first();

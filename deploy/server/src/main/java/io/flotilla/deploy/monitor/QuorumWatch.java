@@ -39,7 +39,12 @@ final class QuorumWatch {
   }
 
   void sample(long nowNanos, Map<GroupId, GroupStatus> groups, Set<Integer> linksDown) {
-    replicas = groups.size();
+    // A lone controller always works, and serves no key.
+    boolean hasLoneController =
+        groups.entrySet().stream()
+            .anyMatch(each ->
+                each.getKey().gid() == 0 && each.getValue().membership().voters().size() == 1);
+    replicas = groups.size() - (hasLoneController && groups.size() > 1 ? 1 : 0);
     failingSince.keySet().retainAll(groups.keySet());
     unavailable.keySet().retainAll(groups.keySet());
     int withoutLeader = 0;
@@ -62,12 +67,12 @@ final class QuorumWatch {
 
   /** Whether the node has replicas and none of them can serve now. */
   boolean hasNoWorkingGroup() {
-    return replicas > 0 && failingSince.size() == replicas;
+    return replicas > 0 && failingSince.size() >= replicas;
   }
 
   /** Whether none of its replicas could serve for longer than the grace period. */
   boolean isCutOff() {
-    return replicas > 0 && unavailable.size() == replicas;
+    return replicas > 0 && unavailable.size() >= replicas;
   }
 
   private static boolean lacksMajority(Membership members, Set<Integer> linksDown) {

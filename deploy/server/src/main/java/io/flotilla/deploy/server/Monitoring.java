@@ -58,7 +58,7 @@ final class Monitoring implements AutoCloseable {
   private static final long MEASURE_NANOS = 5_000_000_000L;
 
   private final PrometheusMeter meter;
-  private final Supplier<String> objection;
+  private final Hosting hosting;
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
@@ -82,8 +82,8 @@ final class Monitoring implements AutoCloseable {
   private volatile String notServing = "recovering its log";
 
   /** Reads the earlier events. Nothing is written before the first new one. */
-  Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls, Supplier<String> objection) {
-    this.objection = objection;
+  Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls, Hosting hosting) {
+    this.hosting = hosting;
     this.config = config;
     this.settings = NodeSettings.of(config);
     this.meter = meter;
@@ -237,8 +237,8 @@ final class Monitoring implements AutoCloseable {
 
   /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
   String notReady() {
-    String own = notServing;
-    String reason = own.isEmpty() ? objection.get() : own;
+    String objection = hosting.objection().get();
+    String reason = objection.isEmpty() ? notServing : objection;
     return reason.isEmpty() ? monitor.orElseThrow().notReady() : reason;
   }
 
@@ -277,6 +277,7 @@ final class Monitoring implements AutoCloseable {
         .setNode(config.node())
         .setNotReady(notReady())
         .setStartFault(startFault)
+        .setAwaitsRestore(hosting.awaitsRestore())
         .setPortFull(portFull.get().orElse(""));
   }
 

@@ -118,7 +118,7 @@ public final class ServerNode implements AutoCloseable {
                     set.files(), config.node(), set.isRequired(), config.advertised().hosts()))
             .orElse(Tls.NONE);
     this.onDeath = onDeath;
-    this.monitoring = open(new Monitoring(config, meter, tls, hosting.objection()));
+    this.monitoring = open(new Monitoring(config, meter, tls, hosting));
     this.events = monitoring.events();
     this.security = open(new SecurityWatch(config, tls, meter, events, hosting.isOfOwner()));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
