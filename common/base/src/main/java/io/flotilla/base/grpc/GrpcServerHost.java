@@ -215,15 +215,15 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
       serving(false);
       running.shutdown();
       awaitEnd(running);
-      running.shutdownNow();
-      awaitEnd(running);
     });
+    kill();
   }
 
   /** Drops all calls and connections immediately, as a process exit would. */
   public void kill() {
     server.ifPresent(running -> {
       running.shutdownNow();
+      negotiator.ifPresent(PortNegotiator::closeSockets);
       awaitEnd(running);
     });
   }

@@ -25,6 +25,8 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -44,6 +46,7 @@ public final class PortNegotiator implements ProtocolNegotiator {
   private final Optional<ByteStream.Acceptor> frames;
   private final long handshakeNanos;
   private final AtomicInteger framed = new AtomicInteger();
+  private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
 
   /**
    * @param frames takes the connections that ask for frames; without it, gRPC takes all
@@ -74,6 +77,19 @@ public final class PortNegotiator implements ProtocolNegotiator {
   /** The open connections that carry frames. Any thread. */
   public int framedConnections() {
     return framed.get();
+  }
+
+  /**
+   * Closes all sockets past their handlers. After a graceful shutdown, gRPC keeps an idle one open
+   * for a while, even if it is told to close it. It would then outlive its loop. Any thread.
+   */
+  public void closeSockets() {
+    for (Channel socket : sockets) {
+      ChannelHandlerContext first = socket.pipeline().firstContext();
+      if (first != null) {
+        var _ = first.close();
+      }
+    }
   }
 
   @Override
@@ -107,6 +123,9 @@ public final class PortNegotiator implements ProtocolNegotiator {
     if (!context.channel().isOpen()) {
       return;
     }
+    Channel socket = context.channel();
+    sockets.add(socket);
+    var _ = socket.closeFuture().addListener(_ -> sockets.remove(socket));
     connection.establishWithin(handshakeNanos);
     ChannelHandler choice = new Choice(context.channel(), connection, grpc, bare);
     context.pipeline().addAfter(context.name(), null, choice);
