@@ -73,8 +73,10 @@ public final class CurrentRun {
 
   private static Runnable set(Optional<Entry> entry) {
     Optional<Entry> before = ENTRY.get();
+    // Allocated first: an exhausted heap must not leave the thread in a run for good.
+    Runnable restore = () -> ENTRY.set(before);
     ENTRY.set(entry);
-    return () -> ENTRY.set(before);
+    return restore;
   }
 
   static void execute(Optional<RunKeys> run, Runnable code) {
