@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class RealCommandTest {
   private static final String FLOTILLA =
-      "env LC_ALL=xx_XX.UTF-8 \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\""
+      "env LC_ALL=xx_XX.UTF-8 \"$0\" --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 -cp \"$1\""
           + " io.flotilla.deploy.cli.Flotilla ";
 
   @TempDir Path temp;

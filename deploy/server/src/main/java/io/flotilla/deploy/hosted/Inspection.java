@@ -56,7 +56,8 @@ final class Inspection implements AutoCloseable {
    */
   List<Object> health(String cluster) {
     MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
-    NodeReports reports = monitor.reports(settings.endpoints()).join();
+    NodeReports reports =
+        monitor.reports(settings.endpoints().getFirst(), settings.endpoints()).join();
     if (monitor.denial().isPresent()) {
       return List.of("unknown", monitor.denial().get().message(), List.of(), 0);
     }
