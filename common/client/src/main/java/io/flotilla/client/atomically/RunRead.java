@@ -1,8 +1,11 @@
 package io.flotilla.client.atomically;
 
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.GuardedLoop;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -18,6 +21,7 @@ final class RunRead<T> {
   private final RunStages stages;
   private final CompletableFuture<Runnable> completion = new CompletableFuture<>();
   private final AtomicBoolean isDelivered = new AtomicBoolean();
+  private final List<Runnable> guards;
 
   /**
    * The caller keeps the run open meanwhile.
@@ -29,6 +33,11 @@ final class RunRead<T> {
     this.stages = stages;
     this.delivered = stages.newRead(this::deliver);
     stages.enter();
+    // A checked read has steps of its own, which end with the loop. Its function must not wait on.
+    this.guards =
+        List.of(
+            GuardedLoop.guardRead(stages.loop, completion),
+            GuardedLoop.guardRead(stages.loop, delivered));
     Futures.whenDone(
         stages.loop,
         stored,
@@ -43,10 +52,16 @@ final class RunRead<T> {
 
   /** Waits for the store, whose call has a deadline. */
   private void deliver() {
-    Runnable complete = CurrentRun.within(Optional.empty(), completion::join);
+    Runnable complete;
+    try {
+      complete = CurrentRun.within(Optional.empty(), completion::join);
+    } catch (CompletionException stopped) {
+      complete = () -> delivered.completeExceptionally(Futures.causeOf(stopped));
+    }
     if (isDelivered.compareAndSet(false, true)) {
       stages.noteCombined();
       inRun.execute(complete);
+      guards.forEach(Runnable::run);
       stages.leave();
     }
   }

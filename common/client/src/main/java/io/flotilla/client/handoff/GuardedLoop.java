@@ -88,6 +88,16 @@ public final class GuardedLoop implements EventLoop {
     return call instanceof Call<?> guarded ? guarded.entry.follow(follower) : () -> {};
   }
 
+  /** Ends any future as it would end a read, until the result is run. */
+  public static Runnable guardRead(EventLoop loop, CompletableFuture<?> read) {
+    if (!(loop instanceof GuardedLoop guarded)) {
+      return () -> {};
+    }
+    Open entry = guarded.new Open(read, Optional.empty(), NO_TIMEOUT);
+    entry.enter(Code.UNAVAILABLE);
+    return entry::leave;
+  }
+
   /** Stops the loop for good. It allocates nothing. */
   public void breakBy(Throwable cause) {
     if (error.compareAndSet(null, cause)) {

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +173,27 @@ final class RestartTest {
     assertThat(sites.failure(client.flush()).code()).isEqualTo(Code.UNKNOWN_OUTCOME);
     sites.await(client.flush());
     sites.await(admin.status());
+  }
+
+  /** The thread of a blocking function would wait for that read for ever. */
+  @Test
+  void aReadOfAFunctionEndsIfAnErrorSwallowsItsAnswer() {
+    List<CompletableFuture<?>> reads = new ArrayList<>();
+    AtomicBoolean hasStruck = new AtomicBoolean();
+    Executor exhausted = task -> {
+      if (!reads.isEmpty() && !hasStruck.getAndSet(true)) {
+        throw new OutOfMemoryError("no room for the task");
+      }
+      task.run();
+    };
+    CompletableFuture<?> call = client.withExecutor(exhausted).atomically(tx -> {
+      reads.add(tx.get("n").toCompletableFuture());
+      return reads.getFirst();
+    });
+
+    assertThat(sites.failure(call).code()).isEqualTo(Code.UNAVAILABLE);
+    simulation.runFor(SECOND);
+    assertThat(reads.getFirst()).isCompletedExceptionally();
   }
 
   @Test
