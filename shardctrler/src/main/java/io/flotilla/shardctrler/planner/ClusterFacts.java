@@ -61,7 +61,7 @@ public record ClusterFacts(
     return leaderZones.rank(node(id).domain().zone());
   }
 
-  List<GroupFacts> dataGroups() {
+  public List<GroupFacts> dataGroups() {
     return groups.stream().filter(group -> !group.isController()).toList();
   }
 

@@ -76,7 +76,10 @@ final class RebalanceService {
       return;
     }
     TreeMap<Integer, Integer> leaders = new TreeMap<>();
-    facts.receiversOfShards(steps).forEach(group -> leaders.put(group.gid(), group.leader()));
+    if (!steps.isEmpty()) {
+      // The plan counts on all leaders, and a busy one would soon return to its group's home.
+      facts.dataGroups().forEach(group -> leaders.put(group.gid(), group.leader()));
+    }
     plan.getTransfersList().forEach(step -> leaders.put(step.getGid(), step.getTo(0)));
     log.change(
         request.getByLoad() ? assigned(plan) : new CtrlCommand.Rebalance(),
