@@ -133,6 +133,7 @@ class StarterTest {
     List<String> arguments = new ArrayList<>(List.of(login));
     arguments.add("--flotilla.endpoints=" + System.getProperty("secure.endpoint"));
     arguments.add("--flotilla.deadline=1m");
+    arguments.add("--spring.application.name=prices");
     arguments.add("--flotilla.ca=" + ApplicationTest.CERTS.resolve("ca.crt"));
     return SpringApplication.run(Application.class, arguments.toArray(String[]::new));
   }
