@@ -250,13 +250,20 @@ public final class MapWatch {
         (address, answer) -> polled(address, answer, hadMap);
     if (newest.isPresent()) {
       ask(Controller.WATCH_AFTER, after(version()), POLL_NANOS, then);
-    } else if (failures == 0 || isBound) {
+    } else if (isBound || isQueryDue()) {
       ask(Controller.QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), then);
     } else {
       // Only the controller's leader knows the latest map. Without a leader any node's map will do:
       // groups still serve data, and their refusals correct stale entries.
-      ask(Controller.WATCH_AFTER, after(0), endpoints.timeoutNanos(QUERY_NANOS), then);
+      WatchRequest any = after(0).toBuilder().setAtOnce(true).build();
+      ask(Controller.WATCH_AFTER, any, endpoints.timeoutNanos(QUERY_NANOS), then);
     }
+  }
+
+  /** A cluster without groups is at version 0, which no poll gets. So every other round queries. */
+  private boolean isQueryDue() {
+    int round = failures / endpoints.count();
+    return failures == 0 || (round > 0 && round % 2 == 0);
   }
 
   private long version() {

@@ -307,9 +307,6 @@ final class Formation implements AutoCloseable {
     return clusters;
   }
 
-  /**
-   * It asks without a client, because one that starts before any leader waits for a first group.
-   */
   private boolean hasGroups() {
     String own = settings.config().advertised().client();
     QueryRequest latest = QueryRequest.newBuilder().setVersion(-1).build();

@@ -180,16 +180,20 @@ final class RestartTest {
   void aReadOfAFunctionEndsIfAnErrorSwallowsItsAnswer() {
     List<CompletableFuture<?>> reads = new ArrayList<>();
     AtomicBoolean hasStruck = new AtomicBoolean();
-    Executor exhausted = task -> {
-      if (!reads.isEmpty() && !hasStruck.getAndSet(true)) {
-        throw new OutOfMemoryError("no room for the task");
-      }
-      task.run();
-    };
-    CompletableFuture<?> call = client.withExecutor(exhausted).atomically(tx -> {
-      reads.add(tx.get("n").toCompletableFuture());
-      return reads.getFirst();
-    });
+    Executor exhausted =
+        task -> {
+          if (!reads.isEmpty() && !hasStruck.getAndSet(true)) {
+            throw new OutOfMemoryError("no room for the task");
+          }
+          task.run();
+        };
+    CompletableFuture<?> call =
+        client
+            .withExecutor(exhausted)
+            .atomically(tx -> {
+              reads.add(tx.get("n").toCompletableFuture());
+              return reads.getFirst();
+            });
 
     assertThat(sites.failure(call).code()).isEqualTo(Code.UNAVAILABLE);
     simulation.runFor(SECOND);
