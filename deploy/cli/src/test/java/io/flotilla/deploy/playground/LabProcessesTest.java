@@ -315,7 +315,15 @@ final class LabProcessesTest {
     List<CompletableFuture<?>> changes = new ArrayList<>();
     for (int shard = 0; shard < 16; shard++) {
       for (int gid = 1; gid <= 3; gid++) {
-        changes.add(lab.client().admin().move(shard, gid));
+        // The first of these may have begun its move before the next one arrives.
+        changes.add(
+            lab.client()
+                .admin()
+                .move(shard, gid)
+                .handle((_, refusal) ->
+                    refusal == null
+                        ? null
+                        : assertThat(refusal).hasMessageContaining("is in move")));
       }
     }
     changes.forEach(CompletableFuture::join);
