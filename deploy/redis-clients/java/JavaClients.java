@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import org.springframework.boot.actuate.data.redis.RedisHealthIndicator;
-import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.data.redis.health.DataRedisHealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.cache.Cache;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
@@ -108,7 +108,7 @@ public final class JavaClients {
         new LettuceConnectionFactory(
             server, LettuceClientConfiguration.builder().clientOptions(REFRESHING).build());
     connections.start();
-    expect(Status.UP, new RedisHealthIndicator(connections).health().getStatus());
+    expect(Status.UP, new DataRedisHealthIndicator(connections).health().getStatus());
     Cache cache =
         RedisCacheManager.builder(connections)
             .cacheDefaults(
