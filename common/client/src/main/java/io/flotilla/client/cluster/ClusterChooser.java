@@ -403,7 +403,11 @@ public final class ClusterChooser implements MapWatch.Guide {
     if (!isSettled()) {
       boolean hasNoChoice = !pin.isNamed() && isStarted && discovery.hasOneEndpoint();
       boolean isHarmless = !discovery.hasFoundAny() && (hasNoChoice || willRefuse);
-      return isHarmless ? Optional.empty() : objectionUntilSettled();
+      if (isHarmless) {
+        return Optional.empty();
+      }
+      watch.insist();
+      return objectionUntilSettled();
     }
     if (discovery.isUnknown(address)) {
       discovery.identify();

@@ -188,7 +188,23 @@ public final class MapWatch {
 
   /** Requests the latest map now, in addition to the long poll. The first map is on its way. */
   public void refresh() {
-    if (!isQuerying && !isClosed && newest.isPresent()) {
+    if (newest.isPresent()) {
+      query();
+    }
+  }
+
+  /**
+   * Repeats a first query that has failed. The polls after it wait for a map above version 0, which
+   * a cluster without groups does not have.
+   */
+  public void insist() {
+    if (newest.isEmpty() && failures > 0) {
+      query();
+    }
+  }
+
+  private void query() {
+    if (!isQuerying && !isClosed) {
       isQuerying = true;
       ask(Controller.QUERY, latest(), QUERY_NANOS, this::queried);
       wake();
@@ -250,20 +266,13 @@ public final class MapWatch {
         (address, answer) -> polled(address, answer, hadMap);
     if (newest.isPresent()) {
       ask(Controller.WATCH_AFTER, after(version()), POLL_NANOS, then);
-    } else if (isBound || isQueryDue()) {
+    } else if (failures == 0 || isBound) {
       ask(Controller.QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), then);
     } else {
       // Only the controller's leader knows the latest map. Without a leader any node's map will do:
       // groups still serve data, and their refusals correct stale entries.
-      WatchRequest any = after(0).toBuilder().setAtOnce(true).build();
-      ask(Controller.WATCH_AFTER, any, endpoints.timeoutNanos(QUERY_NANOS), then);
+      ask(Controller.WATCH_AFTER, after(0), endpoints.timeoutNanos(QUERY_NANOS), then);
     }
-  }
-
-  /** A cluster without groups is at version 0, which no poll gets. So every other round queries. */
-  private boolean isQueryDue() {
-    int round = failures / endpoints.count();
-    return failures == 0 || (round > 0 && round % 2 == 0);
   }
 
   private long version() {
