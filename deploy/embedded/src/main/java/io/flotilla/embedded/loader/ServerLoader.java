@@ -46,7 +46,8 @@ final class ServerLoader extends URLClassLoader {
 
   /** jdeps does not look into nested jars, so a runtime that jlink has made may lack these. */
   private static final List<String> MODULES =
-      List.of("java.logging", "java.management", "java.naming", "jdk.unsupported");
+      List.of(
+          "java.logging", "java.management", "java.naming", "jdk.management", "jdk.unsupported");
 
   private static Optional<ClassLoader> shared = Optional.empty();
 
