@@ -138,7 +138,7 @@ final class RedisMemoryTest {
     for (List<Command> some : Lists.partition(commands, COMMANDS_AT_ONCE)) {
       List<List<Request>> crowd = new ArrayList<>();
       for (Command command : some) {
-        List<Form> forms = formsOf(command);
+        List<Form> forms = formsOf(command, 2);
         for (int i = 0; i < CROWD * COMMANDS_AT_ONCE / some.size(); i++) {
           crowd.add(pipeline(command, any(forms)));
         }
@@ -167,7 +167,7 @@ final class RedisMemoryTest {
   }
 
   /** Tries random arguments on tiny keys. If none fit, the crowd sends those that did not. */
-  private List<Form> formsOf(Command command) throws IOException {
+  private List<Form> formsOf(Command command, int retries) throws IOException {
     List<Form> tried = Stream.generate(() -> randomForm(command)).limit(TRIALS).toList();
     // Inside a transaction, no command blocks.
     List<Request> exec = new ArrayList<>(List.of(Request.of("MULTI")));
@@ -186,6 +186,9 @@ final class RedisMemoryTest {
       IntStream.range(0, TRIALS)
           .filter(i -> !(replies.items().get(places.get(i)) instanceof Reply.Failure))
           .forEach(i -> fitting.add(tried.get(i)));
+    }
+    if (fitting.isEmpty() && retries > 0) {
+      return formsOf(command, retries - 1);
     }
     if (fitting.isEmpty()) {
       withoutForm.add(command.name());
