@@ -92,6 +92,10 @@ final class CountedCostTest {
       assertThat(moved).isCompleted();
     }
     new Load(clients, Kind.PUT).run(256);
+    if (operation == Kind.GET) {
+      // The JVM allocates when it links the path, which is no cost of a call.
+      new Load(clients, operation).run(outstanding);
+    }
     simulation.runFor(TICK);
     long syncsBefore = simulation.meter().counted("flotilla_wal_batches_total");
     long framesBefore = simulation.meter().counted("flotilla_raft_frames_sent_total");
