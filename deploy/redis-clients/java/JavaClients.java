@@ -117,7 +117,7 @@ public final class JavaClients {
             .getCache(name);
     expect("loaded", cache.get("a", () -> "loaded"));
     expect("loaded", cache.putIfAbsent("a", "other").get());
-    cache.clear();
+    cache.invalidate();
     expect(null, cache.get("a"));
     count(
         name,

@@ -2,6 +2,7 @@
 const assert = require("node:assert/strict");
 const { once } = require("node:events");
 const { default: KeyvRedis } = require("@keyv/redis");
+const { RedisStore: SessionStore } = require("connect-redis");
 const express = require("express");
 const { rateLimit } = require("express-rate-limit");
 const session = require("express-session");
@@ -38,7 +39,6 @@ async function commands(url) {
 
 /** @param {string} url */
 async function sessions(url) {
-  const { RedisStore: SessionStore } = await import("connect-redis");
   const store = new SessionStore({ client: await connect(url) });
   const app = express().use(session({ store, resave: false, saveUninitialized: false, secret: "test" }));
   app.get("/visit", (request, response) => {
