@@ -61,7 +61,7 @@ async function sessions(url) {
 
 /** @param {string} url */
 async function cache(url) {
-  const keyv = new Keyv(new KeyvRedis(url));
+  const keyv = new Keyv(new KeyvRedis(url), { namespace: "keyv" });
   await keyv.set("a", 1, 600_000);
   await keyv.set("b", 2);
   await keyv.delete("b");
