@@ -96,7 +96,7 @@ public final class WideCalls implements Activity {
             round++;
             program.pause(Duration.ofSeconds(1));
           }
-          work(run, program, client);
+          work(program, client);
         },
         () -> Application.requireSuccess(program));
   }
@@ -155,7 +155,7 @@ public final class WideCalls implements Activity {
     return padded;
   }
 
-  private void work(Run run, SimProcess program, FlotillaClient client) {
+  private void work(SimProcess program, FlotillaClient client) {
     Transaction wide =
         Transaction.when(
                 Stream.concat(Stream.of(PROGRESS), first.stream())
@@ -164,10 +164,10 @@ public final class WideCalls implements Activity {
             .then(first.stream().map(key -> Transaction.put(key, valueOf(key))).toList())
             .then(Transaction.put(PROGRESS, copyFromUtf8("1")));
     repeat(program, () -> client.transact(wide));
-    requireKeys(run, program, client, first);
+    requireKeys(program, client, first);
     repeat(program, () -> client.atomically(this::extend));
     List<ByteString> all = keys().toList();
-    requireKeys(run, program, client, all);
+    requireKeys(program, client, all);
     wasUnknown = false;
     long count = repeat(program, () -> client.deleteRange(Range.prefix(deleted)));
     List<ByteString> left = keys().filter(key -> !key.startsWith(deleted)).toList();
@@ -177,7 +177,7 @@ public final class WideCalls implements Activity {
         "range deletes: %d keys were removed, and %d were counted",
         removed,
         count);
-    requireKeys(run, program, client, left);
+    requireKeys(program, client, left);
   }
 
   /** Its commit compares a range of nearly a thousand keys. */
@@ -194,8 +194,7 @@ public final class WideCalls implements Activity {
             });
   }
 
-  private void requireKeys(
-      Run run, SimProcess program, FlotillaClient client, List<ByteString> keys) {
+  private void requireKeys(SimProcess program, FlotillaClient client, List<ByteString> keys) {
     List<ByteString> found = new ArrayList<>();
     Optional<Range> rest = Optional.of(Range.prefix(PREFIX));
     while (rest.isPresent() && found.size() <= keys.size()) {
