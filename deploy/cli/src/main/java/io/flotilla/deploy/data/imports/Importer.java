@@ -105,9 +105,10 @@ public final class Importer {
     return imported.get();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void send(long line, ImportRecord found) {
     CompletableFuture<?> before = keys.get(found.key());
-    while (before != null && before.equals(keys.get(found.key()))) {
+    while (before != null && keys.get(found.key()) == before) {
       takeOldest();
     }
     while (inFlight.size() >= portion.calls(NEAR_IN_FLIGHT_MAX)
