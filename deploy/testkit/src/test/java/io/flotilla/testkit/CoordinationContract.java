@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,37 @@ interface CoordinationContract {
               failure -> assertThat(failure.code()).isEqualTo(Code.LEASE_EXPIRED));
       close.run();
     }
+  }
+
+  @Test
+  default void aReleaseReportsALossOnceIfItsHolderHasNotSeenIt() {
+    HeldLock lock = store().coordination().lock("released").join();
+    KeptLease kept = store().coordination().lease(copyFromUtf8("released")).join();
+    store().delete(lock.fence().getKey()).join();
+    store().revoke(kept.lease()).join();
+
+    for (Supplier<CompletableFuture<Void>> release :
+        List.<Supplier<CompletableFuture<Void>>>of(lock::release, kept::release)) {
+      assertThatThrownBy(release.get()::join)
+          .cause()
+          .isInstanceOfSatisfying(
+              FlotillaException.class,
+              failure -> assertThat(failure.code()).isEqualTo(Code.LEASE_EXPIRED));
+      release.get().join();
+    }
+    lock.close();
+    kept.close();
+  }
+
+  @Test
+  default void aReleaseReportsALossThatTheClientHasNoticedBefore() {
+    HeldLock lock = store().coordination().lock("noticed").join();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    lock.onEnd(() -> ended.complete(null));
+    store().delete(lock.fence().getKey()).join();
+    ended.join();
+
+    assertThatThrownBy(lock.release()::join).hasMessageContaining("the lock noticed was lost");
   }
 
   @Test

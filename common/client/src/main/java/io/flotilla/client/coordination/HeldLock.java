@@ -60,9 +60,12 @@ public final class HeldLock implements AutoCloseable {
     return lease.lost();
   }
 
-  /** Passes the lock on. It never frees the lock of a later holder, and reports no loss. */
+  /**
+   * Passes the lock on, and never frees the lock of a later holder. The future fails with
+   * LEASE_EXPIRED where {@link #close} would throw.
+   */
   public CompletableFuture<Void> release() {
-    return lease.release();
+    return lease.releaseLock(name, key, token);
   }
 
   /**

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -52,7 +52,7 @@ public final class KeptLease implements AutoCloseable {
   /** Why it was lost; empty if it is alive, or has ended by a release or with its client. */
   private volatile Optional<FlotillaException> loss = Optional.empty();
 
-  /** Whether the holder has been told of a loss, so that a close need not tell it. */
+  /** Whether the holder has been told of a loss, so that a release need not tell it. */
   private volatile boolean isLossSeen;
 
   private volatile boolean isLossAwaited;
@@ -149,21 +149,57 @@ public final class KeptLease implements AutoCloseable {
 
   /**
    * Stops the renewals, and removes the lease with its keys. If the future fails or is cancelled,
-   * the client goes on trying in the background.
+   * the client goes on trying in the background. It fails with LEASE_EXPIRED where {@link #close}
+   * would throw.
    */
   public CompletableFuture<Void> release() {
-    return release(() -> revoke(REVOKES_MAX), existed -> null);
+    return release("the lease", this::revoke);
   }
 
-  private <T> CompletableFuture<T> release(
-      Supplier<CompletableFuture<Boolean>> removal, Function<Boolean, T> result) {
+  CompletableFuture<Void> releaseLock(String name, ByteString key, long version) {
+    return release("the lock " + name, () -> removeLock(key, version));
+  }
+
+  private CompletableFuture<Void> release(
+      String what, Supplier<CompletableFuture<Boolean>> removal) {
+    boolean wasSure;
+    try {
+      wasSure = isSure();
+    } finally {
+      // Even on an exhausted heap the renewals must end, because nobody will release it again.
+      markReleased();
+    }
+    if (wasSure) {
+      return remove(
+          removal,
+          (released, existed) ->
+              report(what, lossAtRemoval(existed))
+                  .ifPresentOrElse(released::completeExceptionally, () -> released.complete(null)));
+    }
+    Optional<FlotillaException> unseen = report(what, earlierLoss());
+    CompletableFuture<Void> released = removeQuietly();
+    // The outage that has caused the loss would otherwise delay the report, and then replace it.
+    return unseen.isPresent() ? CompletableFuture.failedFuture(unseen.get()) : released;
+  }
+
+  private void markReleased() {
     isReleased = true;
     isOver.set(true);
+  }
+
+  /**
+   * @param removal its result is false if the cluster had already ended what it removes
+   * @param finish completes the future after that result
+   */
+  private <T> CompletableFuture<T> remove(
+      Supplier<CompletableFuture<Boolean>> removal,
+      BiConsumer<CompletableFuture<T>, Boolean> finish) {
+    markReleased();
     CompletableFuture<T> released =
         GuardedLoop.newWrite(tasks.loop.current(), GuardedLoop.NO_TIMEOUT, new AtomicReference<>());
     CompletableFuture<Boolean> first = removal.get();
     Futures.onFailure(first, released::completeExceptionally);
-    Futures.onResult(tasks.loop, first, existed -> released.complete(result.apply(existed)));
+    Futures.onResult(tasks.loop, first, existed -> finish.accept(released, existed));
     stop();
     return released;
   }
@@ -177,45 +213,64 @@ public final class KeptLease implements AutoCloseable {
    */
   @Override
   public void close() {
-    close("the lease", () -> revoke(REVOKES_MAX));
+    close("the lease", this::revoke);
   }
 
-  /** Closes a lock. Only removing its key shows whether that was still there. */
   void closeLock(String name, ByteString key, long version) {
-    close(
-        "the lock " + name,
-        () -> {
-          CompletableFuture<Boolean> removal =
-              CurrentRun.apart(() -> store.deleteIfVersion(key, version));
-          Runnable revoke = () -> revokeAgain(REVOKES_MAX);
-          tasks.then(removal, existed -> revoke.run(), failure -> revoke.run());
-          return removal;
-        });
+    close("the lock " + name, () -> removeLock(key, version));
   }
 
-  /**
-   * @param removal its result is false if the cluster had already ended what it removes
-   */
+  /** Only removing a lock's key shows whether that was still there. */
+  private CompletableFuture<Boolean> removeLock(ByteString key, long version) {
+    CompletableFuture<Boolean> removal =
+        CurrentRun.apart(() -> store.deleteIfVersion(key, version));
+    Runnable revoke = () -> revokeAgain(REVOKES_MAX);
+    tasks.then(removal, existed -> revoke.run(), failure -> revoke.run());
+    return removal;
+  }
+
   private void close(String what, Supplier<CompletableFuture<Boolean>> removal) {
-    Optional<FlotillaException> unseen = Optional.empty();
+    Optional<FlotillaException> cause = Optional.empty();
     if (!isSure()) {
-      unseen = loss.filter(any -> !isLossAwaited);
+      cause = earlierLoss();
       if (!tasks.isClosed()) {
         // The application has stopped its work, so the margin after a loss is over.
         leaveOnce();
       }
     } else if (tasks.loop.inLoop()) {
       leave();
-    } else if (release(removal, existed -> !existed).exceptionally(failure -> false).join()) {
-      unseen = Optional.of(ended()).filter(any -> !tasks.isClosed());
+    } else {
+      boolean existed =
+          this.<Boolean>remove(removal, CompletableFuture::complete)
+              .exceptionally(failure -> true)
+              .join();
+      cause = lossAtRemoval(existed);
     }
-    if (unseen.isPresent() && !isLossSeen) {
-      lossSeen();
-      throw new FlotillaException(
-          Code.LEASE_EXPIRED,
-          what + " was lost before it was closed, so others may have taken over meanwhile",
-          unseen.get());
+    Optional<FlotillaException> unseen = report(what, cause);
+    if (unseen.isPresent()) {
+      throw unseen.get();
     }
+  }
+
+  private Optional<FlotillaException> earlierLoss() {
+    return loss.filter(any -> !isLossAwaited);
+  }
+
+  private Optional<FlotillaException> lossAtRemoval(boolean existed) {
+    return existed || tasks.isClosed() ? Optional.empty() : Optional.of(ended());
+  }
+
+  /** The error that tells the holder of a loss, unless it knows already. */
+  private Optional<FlotillaException> report(String what, Optional<FlotillaException> cause) {
+    if (cause.isEmpty() || isLossSeen) {
+      return Optional.empty();
+    }
+    lossSeen();
+    return Optional.of(
+        new FlotillaException(
+            Code.LEASE_EXPIRED,
+            what + " was lost before it was closed, so others may have taken over meanwhile",
+            cause.get()));
   }
 
   /**
@@ -260,13 +315,21 @@ public final class KeptLease implements AutoCloseable {
 
   /** Releases the lease without waiting. */
   void leave() {
-    var _ = release();
+    var _ = removeQuietly();
+  }
+
+  private CompletableFuture<Void> removeQuietly() {
+    return remove(this::revoke, (released, existed) -> released.complete(null));
   }
 
   private void leaveOnce() {
     if (!isReleased) {
       leave();
     }
+  }
+
+  private CompletableFuture<Boolean> revoke() {
+    return revoke(REVOKES_MAX);
   }
 
   private CompletableFuture<Boolean> revoke(int triesLeft) {
