@@ -418,6 +418,26 @@ final class RestoreTest {
         .contains("3 users are not restored, because users need TLS");
   }
 
+  @Test
+  void onlyAnAdminReplacesAllKeys() throws IOException {
+    try (SingleNode target = new SingleNode(temp.resolve("target"), true)) {
+      for (String line :
+          new String[] {"put a/1 live", "ctl user add ada", "ctl user grant ada write "}) {
+        secure(target, "target", "", line).succeeded();
+      }
+      String ada = secure(target, "target", "", "ctl user token ada").out().strip();
+
+      CommandResult refused =
+          secure(target, "target", ada, "ctl restore " + backup + " --replace-all");
+
+      assertThat(refused.exit()).isOne();
+      assertThat(refused.err()).contains("log in as an admin", "--prefix with --replace");
+      assertThat(secure(target, "target", ada, "get a/1").out()).isEqualTo("live");
+      secure(target, "target", ada, "ctl restore " + backup + " --prefix=a/ --replace").succeeded();
+      assertThat(secure(target, "target", ada, "get a/1").out()).isEqualTo("secret");
+    }
+  }
+
   /** Only its owner can read a temporary file. */
   private Path keyFile(String digits) throws IOException {
     return Files.writeString(Files.createTempFile(temp, "key", ""), digits.repeat(32));
@@ -437,7 +457,9 @@ final class RestoreTest {
             "FLOTILLA_CA", certs.resolve("ca.crt").toString(),
             "FLOTILLA_TOKEN", token);
     return CommandResult.run(
-        env, new byte[0], Stream.concat(Stream.of(line.split(" ")), login).toArray(String[]::new));
+        env,
+        new byte[0],
+        Stream.concat(Stream.of(line.split(" ", -1)), login).toArray(String[]::new));
   }
 
   private static long versionOfNewWrite(SingleNode node) {

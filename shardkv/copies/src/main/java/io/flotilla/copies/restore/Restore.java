@@ -340,10 +340,13 @@ public final class Restore {
   private Destination replacing(SavedBackup backup) {
     SurplusKeys surplus = new SurplusKeys(client, seams, options.target(), backup, collections);
     if (options.accepts(RestoreRisk.OUTAGE) && options.prefix().isEmpty()) {
-      if (new Reserving(client, seams).isAllowed()) {
-        return new ClosedDestination(client, seams, surplus, writer.salt());
+      if (!new Reserving(client, seams).isAllowed()) {
+        throw CopyFailure.refused(
+            "%s, so clients could not be kept out, and nothing was changed; log in as an admin, or"
+                + " give --prefix with --replace",
+            Reserving.NO_ADMIN);
       }
-      seams.warn(Reserving.NO_ADMIN + ", so clients are not kept out");
+      return new ClosedDestination(client, seams, surplus, writer.salt());
     }
     return new PrefixDestination(client, seams, writer, surplus);
   }
