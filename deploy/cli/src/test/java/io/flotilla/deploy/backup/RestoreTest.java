@@ -414,8 +414,17 @@ final class RestoreTest {
       assertThat(secure(target, "target", ada, "ctl restore " + saved).err())
           .contains("log in as an admin, or give --overwrite");
     }
-    assertThat(old.run("ctl", "restore", saved, "--overwrite").succeeded().err())
-        .contains("3 users are not restored, because users need TLS");
+    try (SingleNode open = new SingleNode(temp.resolve("open"))) {
+      for (String mode : new String[] {"--dry-run", "--overwrite", "--timeout=10s"}) {
+        CommandResult refused = open.run("ctl", "restore", saved, mode);
+        assertThat(refused.exit()).as(mode).isOne();
+        assertThat(refused.err()).contains("3 users, and users need TLS", "--no-users");
+      }
+      assertThat(open.run("export").succeeded().out()).isEmpty();
+
+      open.run("ctl", "restore", saved, "--no-users").succeeded();
+      assertThat(open.run("get", "a/1").out()).isEqualTo("v");
+    }
   }
 
   @Test

@@ -155,7 +155,7 @@ final class ReleaseSamplesTest {
   @Test
   void backupIsRestored() throws IOException {
     try (SingleNode node = SingleNode.withRedis(temp.resolve("new"))) {
-      node.run("ctl", "restore", path("backup")).succeeded();
+      node.run("ctl", "restore", path("backup"), "--no-users").succeeded();
       assertHoldsTheRecords(node);
       assertThat(node.run("ctl", "verify-backup", path("backup")).succeeded().out())
           .contains("records  " + node.run("count").out().strip() + "\n");
@@ -167,7 +167,14 @@ final class ReleaseSamplesTest {
     assumeTrue(hasFormatAtLeast(4));
     try (SingleNode node = SingleNode.withRedis(temp.resolve("new"))) {
       byte[] key = Files.readAllBytes(temp.resolve("archive.key"));
-      node.run(key, "ctl", "restore", path("archive"), "--to=latest", "--encryption-key=-")
+      node.run(
+              key,
+              "ctl",
+              "restore",
+              path("archive"),
+              "--to=latest",
+              "--encryption-key=-",
+              "--no-users")
           .succeeded();
       assertHoldsTheRecords(node);
     }

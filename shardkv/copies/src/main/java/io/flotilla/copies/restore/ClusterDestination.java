@@ -42,6 +42,7 @@ final class ClusterDestination implements Destination {
   private final ByteString name;
 
   private final boolean isAdmin;
+  private final UserList users;
   private Optional<ReservedWriter> writer = Optional.empty();
   private Optional<RestoredParts> parts = Optional.empty();
   private boolean mayBeReserved;
@@ -64,6 +65,7 @@ final class ClusterDestination implements Destination {
         ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
     this.isAdmin = new Reserving(client, seams).isAllowed();
     look();
+    this.users = usersToRestore();
   }
 
   @Override
@@ -234,23 +236,30 @@ final class ClusterDestination implements Destination {
     parts = Optional.of(stored);
   }
 
+  /** Refuses a cluster in which the keys would lose the protection of their users. */
+  private UserList usersToRestore() {
+    UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
+    if (!isAdmin || !options.withUsers() || saved.getUsersCount() == 0) {
+      return UserList.getDefaultInstance();
+    }
+    if (SavedUsers.export(client, seams).isEmpty()) {
+      throw CopyFailure.refused(
+          "the backup has %s, and users need TLS, so nothing was restored; connect to a cluster"
+              + " with TLS, or give --no-users to restore the keys without their protection",
+          Plural.of(saved.getUsersCount(), "user"));
+    }
+    return saved;
+  }
+
   /** The first user turns the checks on and may lock this command out, so it must come last. */
   private void beginUsers() {
-    UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
-    if (!options.withUsers() || saved.getUsersCount() == 0) {
+    if (users.getUsersCount() == 0) {
       return;
     }
-    Optional<UserList> own = SavedUsers.export(client, seams);
-    if (own.isEmpty()) {
-      seams.warn(
-          "the backup's "
-              + Plural.of(saved.getUsersCount(), "user is", "users are")
-              + " not restored, because users need TLS; without it, anyone who reaches"
-              + " the cluster has full access");
-    } else if (own.get().getUsersCount() == 0) {
-      usersAtTheEnd = saved;
+    if (seams.await(client.admin().exportUsers()).getUsersCount() == 0) {
+      usersAtTheEnd = users;
     } else {
-      SavedUsers.restore(client, saved, seams);
+      SavedUsers.restore(client, users, seams);
     }
   }
 
