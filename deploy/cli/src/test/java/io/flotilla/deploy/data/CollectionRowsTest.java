@@ -411,7 +411,10 @@ final class CollectionRowsTest {
     Reservations shards = client.reservations();
     ReservedWriter writer = shards.reserve(shards.look().join(), Purpose.RESTORE, 0).join();
     try {
-      assertThat(run("ctl", "verify", "--wait", "--timeout=3s").succeeded().err())
+      CommandResult strict = run("ctl", "verify", "--wait", "--timeout=3s");
+      assertThat(strict.exit()).isEqualTo(3);
+      assertThat(strict.err()).contains("the collections were not checked", "--no-strict");
+      assertThat(run("ctl", "verify", "--no-strict", "--timeout=3s").succeeded().err())
           .contains("the collections were not checked");
     } finally {
       writer.release(0).join();

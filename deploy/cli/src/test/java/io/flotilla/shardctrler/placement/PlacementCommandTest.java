@@ -269,7 +269,9 @@ final class PlacementCommandTest {
     }
     assertThat(run("ctl placement").out()).contains("is paused", "create-group");
     assertThat(json("ctl status").get("groups")).isEmpty();
-    assertThat(run("ctl verify --timeout 2s").err()).contains("nothing was compared");
+    CommandResult verified = run("ctl verify --timeout 2s");
+    assertThat(verified.err()).contains("nothing was compared");
+    assertThat(verified.exit()).isEqualTo(3);
   }
 
   @Test

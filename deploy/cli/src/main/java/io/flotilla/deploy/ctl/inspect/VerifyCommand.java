@@ -44,15 +44,26 @@ import picocli.CommandLine.Option;
           + " The controller's replicas are not compared.",
       "",
       "The exit code is 1 if replicas differ, a key directory was wrong, a collection is"
-          + " broken or a node may not be able to start again. Otherwise it is 3 if something could not be checked."
+          + " broken, a node has found damage or may not be able to start again. Otherwise it is 3 if"
+          + " something could not be checked, such as a silent node or a shard that moved meanwhile."
     })
 public final class VerifyCommand extends ListingCommand {
   private static final long RETRY_MILLIS = 1_000;
 
   @Option(
       names = "--wait",
-      description = "Retry until every replica has been compared, with no timeout.")
+      description = "Retry until every replica and shard has been compared, with no timeout.")
   private boolean wait;
+
+  @Option(
+      names = "--no-strict",
+      description =
+          "Only warn of repaired damage, moved shards, silent nodes without data, a cluster without"
+              + " groups, and unchecked collections in a cluster that is not a primary.")
+  private boolean isLenient;
+
+  /** Whether a warning has named something that was not checked. */
+  private boolean hasMissed;
 
   /** Whether a warning has named a fault that the table need not show. */
   private boolean hasFoundFault;
@@ -68,6 +79,33 @@ public final class VerifyCommand extends ListingCommand {
   protected int run(FlotillaClient client) throws IOException {
     ShardMap map = await(client.admin().query(-1));
     NodeReports atStart = reports();
+    Pass pass = compareAll(client, map);
+    while (wait && pass.isEqual && VerifyWarnings.moved(map, pass.mapAtEnd) > 0) {
+      shell().say("shards have moved during the check, so it begins again");
+      map = pass.mapAtEnd;
+      pass = compareAll(client, map);
+    }
+    print(pass.table);
+    warnOfCircumstances(map, pass.mapAtEnd, atStart);
+    boolean hasChecked = checkCollections(client, wait && pass.isEqual);
+    if (!pass.isEqual || hasFoundFault) {
+      return Exit.NO;
+    }
+    if (!pass.isComplete) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
+    }
+    if (hasChecked && hasMissed && !isLenient) {
+      throw CommandFailure.of(
+          Exit.UNAVAILABLE, "not everything could be checked; --no-strict accepts that");
+    }
+    return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
+  }
+
+  /** One comparison of all groups. */
+  private record Pass(Table table, boolean isEqual, boolean isComplete, ShardMap mapAtEnd) {}
+
+  private Pass compareAll(FlotillaClient client, ShardMap map) {
     Table table =
         new Table(
             "group", "node", "index", "shards", "rows", "sessions", "digest", "verdict", "what");
@@ -95,17 +133,9 @@ public final class VerifyCommand extends ListingCommand {
       groups++;
     }
     progress.end("compared", rows);
-    print(table);
-    warnOfCircumstances(client, map, atStart);
-    boolean hasChecked = checkCollections(client, wait && isEqual);
-    if (isEqual && !hasFoundFault && !isComplete) {
-      throw CommandFailure.of(
-          Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
-    }
-    if (!isEqual || hasFoundFault) {
-      return Exit.NO;
-    }
-    return hasChecked ? Exit.DONE : Exit.UNAVAILABLE;
+    // The comparison stands even if the controller no longer answers.
+    ShardMap latest = await(client.admin().query(-1).exceptionally(silence -> map));
+    return new Pass(table, isEqual, isComplete, latest);
   }
 
   private NodeReports reports() {
@@ -114,15 +144,21 @@ public final class VerifyCommand extends ListingCommand {
     }
   }
 
-  /** The comparison stands even if the controller no longer answers. */
-  private void warnOfCircumstances(FlotillaClient client, ShardMap map, NodeReports atStart) {
-    ShardMap latest = await(client.admin().query(-1).exceptionally(silence -> map));
+  private void warnOfCircumstances(ShardMap map, ShardMap latest, NodeReports atStart) {
     NodeReports atEnd = reports();
-    VerifyWarnings.ofShards(map, latest).forEach(shell()::warn);
-    VerifyWarnings.ofNodes(atStart, atEnd).forEach(shell()::warn);
+    VerifyWarnings.ofShards(map, latest).forEach(this::missed);
+    VerifyWarnings.ofSilence(atEnd).forEach(this::missed);
+    List<String> damages = VerifyWarnings.ofDamage(atStart, atEnd);
+    damages.forEach(shell()::warn);
+    hasFoundFault |= !damages.isEmpty() && !isLenient;
     List<Problem> faults = Problem.of(Condition.START_FAULT, atEnd);
     faults.forEach(fault -> shell().warn(Printable.of(fault.text())));
     hasFoundFault |= !faults.isEmpty();
+  }
+
+  private void missed(String warning) {
+    hasMissed = true;
+    shell().warn(warning);
   }
 
   /** Ends the command if one is broken. Returns false if a fault has kept them from being read. */
@@ -138,6 +174,7 @@ public final class VerifyCommand extends ListingCommand {
         }
         shell().warn("the collections were not checked: " + Reasons.of(failure));
         if (isReserved(client)) {
+          hasMissed = true;
           return true;
         } else if (!retries) {
           return false;

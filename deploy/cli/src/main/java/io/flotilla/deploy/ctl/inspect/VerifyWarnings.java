@@ -3,7 +3,6 @@ package io.flotilla.deploy.ctl.inspect;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.internal.v1.NodeHealth;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -17,28 +16,36 @@ final class VerifyWarnings {
     if (atStart.groups().isEmpty()) {
       return List.of("the cluster has no groups, so nothing was compared");
     }
-    long moved =
-        IntStream.range(0, atStart.shardCount())
-            .filter(shard -> atStart.shard(shard).epoch() != atEnd.shard(shard).epoch())
-            .count();
+    long moved = moved(atStart, atEnd);
     return moved == 0
         ? List.of()
         : List.of(moved + " of the shards moved during the check, and may not have been compared");
   }
 
+  /** How many shards have moved between two maps. */
+  static long moved(ShardMap atStart, ShardMap atEnd) {
+    return IntStream.range(0, atStart.shardCount())
+        .filter(shard -> atStart.shard(shard).epoch() != atEnd.shard(shard).epoch())
+        .count();
+  }
+
+  /** A silent node cannot tell whether it has found damage, or could start again. */
+  static List<String> ofSilence(NodeReports atEnd) {
+    Map<Integer, NodeHealth> reports = atEnd.byNode();
+    return atEnd.addresses().keySet().stream()
+        .filter(node -> !reports.containsKey(node))
+        .map(node -> "node " + node + " does not respond")
+        .toList();
+  }
+
   /** A replica repairs the damage that the comparison runs into, and is then equal. */
-  static List<String> ofNodes(NodeReports atStart, NodeReports atEnd) {
-    List<String> lines = new ArrayList<>();
+  static List<String> ofDamage(NodeReports atStart, NodeReports atEnd) {
     Map<Integer, NodeHealth> before = atStart.byNode();
-    Map<Integer, NodeHealth> after = atEnd.byNode();
-    for (int node : atEnd.addresses().keySet()) {
-      NodeHealth report = after.get(node);
-      if (report == null) {
-        lines.add("node " + node + " does not respond");
-      } else if (report.getDamages() > before.getOrDefault(node, report).getDamages()) {
-        lines.add("node " + node + " has found damage during the check; see 'ctl events'");
-      }
-    }
-    return lines;
+    return atEnd.byNode().values().stream()
+        .filter(report ->
+            report.getDamages() > before.getOrDefault(report.getNode(), report).getDamages())
+        .map(report ->
+            "node " + report.getNode() + " has found damage during the check; see 'ctl events'")
+        .toList();
   }
 }

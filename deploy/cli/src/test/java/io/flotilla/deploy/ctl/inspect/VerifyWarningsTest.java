@@ -14,10 +14,9 @@ final class VerifyWarningsTest {
     NodeReports atStart = new NodeReports(Map.of("a", node(1, 4), "b", node(2, 0)));
     NodeReports atEnd = new NodeReports(Map.of("a", node(1, 4), "b", node(2, 1)));
 
-    assertThat(VerifyWarnings.ofNodes(atStart, atEnd))
-        .containsExactly(
-            "node 2 has found damage during the check; see 'ctl events'",
-            "node 3 does not respond");
+    assertThat(VerifyWarnings.ofDamage(atStart, atEnd))
+        .containsExactly("node 2 has found damage during the check; see 'ctl events'");
+    assertThat(VerifyWarnings.ofSilence(atEnd)).containsExactly("node 3 does not respond");
   }
 
   private static NodeHealth node(int id, long damages) {
