@@ -148,7 +148,7 @@ final class ExpiryCommandsTest {
   }
 
   @Test
-  void anImportKeepsALaterDeadlineOrWarns() throws IOException {
+  void anImportShortensADeadlineOnlyIfItIsTold() throws IOException {
     node.run("put", "d/renewed", "live", "--ttl", "30d").succeeded();
     node.run("put", "d/permanent", "live").succeeded();
     node.run("put", "d/short", "live", "--ttl", "1h").succeeded();
@@ -160,6 +160,13 @@ final class ExpiryCommandsTest {
             .toList();
     String file = Files.write(temp.resolve("deadlines.jsonl"), lines).toString();
 
+    CommandResult refused = node.run("import", file);
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.err())
+        .contains("2 live keys expire sooner", "--keep-later-deadlines", "--as-written");
+    assertThat(node.run("scan", "--prefix", "d/").out().lines())
+        .containsExactly("d/permanent\tlive", "d/renewed\tlive", "d/short\tlive");
+
     assertThat(node.run("import", file, "--keep-later-deadlines").succeeded().err())
         .doesNotContain("warning");
     assertThat(node.run("get", "d/renewed").out()).isEqualTo("v");
@@ -170,13 +177,15 @@ final class ExpiryCommandsTest {
         .isEmpty();
 
     assertThat(node.run("import", file, "--dry-run").err()).contains("2 live keys expire sooner");
-    assertThat(node.run("import", file).succeeded().err()).contains("2 live keys expire sooner");
+    assertThat(node.run("import", file, "--as-written").succeeded().err())
+        .doesNotContain("warning");
     assertThat(ttl("d/renewed").asLong()).isLessThan(2 * day);
+    node.run("import", file).succeeded();
     node.run("delete", "--prefix", "d/").succeeded();
   }
 
   @Test
-  void anImportLeavesAKeyToItsLeaseOrWarns() throws IOException {
+  void anImportLeavesAKeyToItsLeaseOrRefuses() throws IOException {
     String lease = grant("leased");
     node.run("put", "leased", "live", "--lease", lease).succeeded();
     String tomorrow = Long.toString(System.currentTimeMillis() + 86_400_000);

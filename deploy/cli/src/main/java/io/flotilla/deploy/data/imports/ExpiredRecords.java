@@ -24,6 +24,7 @@ final class ExpiredRecords {
 
   private long leftOut;
   private long outdated;
+  private boolean hasDeadlines;
 
   ExpiredRecords(ClusterClock clock) {
     this.clock = clock;
@@ -32,6 +33,7 @@ final class ExpiredRecords {
   /** Call it with each record, while the file is checked. */
   void add(ImportRecord record) {
     replaced.add(record);
+    hasDeadlines |= record.expiresAt() != 0;
     if (clock.isAlive(record.change())) {
       collections.remove(record.key());
     } else if (record.change().pagesId() != 0) {
@@ -44,8 +46,15 @@ final class ExpiredRecords {
     replaced.find(file, ReplacedRecords.KEY_BYTES_MAX);
   }
 
-  /** The records that are to be imported. */
+  /** Whether any record has an expiry time. */
+  boolean hasDeadlines() {
+    return hasDeadlines;
+  }
+
+  /** The records that are to be imported. The report counts the last pass. */
   RecordReader filter(RecordReader all) {
+    leftOut = 0;
+    outdated = 0;
     return new RecordReader() {
       @Override
       public Optional<ImportRecord> next() throws IOException {

@@ -39,7 +39,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Store every record of FILE (- is standard input). tsv and csv have a key and a value in each row. jsonl has"
             + " {\"key\":..,\"value\":..} on each line, with key_b64 and value_b64 for bytes that are not"
-            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid or doubtful."
+            + " UTF-8. The whole file is checked first, and nothing is stored if a line is invalid or doubtful,"
+            + " or would make a live key expire sooner."
             + " A file of lost writes is replayed only if none of its keys has changed since."
             + " With --from, copy all keys of a Redis whose writers are stopped, compare them, and list those that differ or were left out."
             + " The exit code is then 1 if a key is listed, or if the source changed during the import.")
@@ -104,6 +105,9 @@ public final class ImportCommand extends DataCommand {
     if (skipsConflicts && overwritesConflicts) {
       throw CommandFailure.usage("give --skip-conflicts or --overwrite-conflicts, not both");
     }
+    if (keepsLaterDeadlines && options.isAsWritten()) {
+      throw CommandFailure.usage("give --keep-later-deadlines or --as-written, not both");
+    }
     if (into.filter(String::isEmpty).isPresent()) {
       throw CommandFailure.usage("--into-prefix must not be empty");
     }
@@ -111,31 +115,43 @@ public final class ImportCommand extends DataCommand {
       ClusterClock clock = new ClusterClock(client, prefix(), new ShellSeams(shell()));
       Checked checked = check(file, input, clock);
       if (checked.lost.isPresent()) {
-        if (keepsLaterDeadlines) {
+        if (keepsLaterDeadlines || options.isAsWritten()) {
           throw CommandFailure.usage(
-              "--keep-later-deadlines does not apply to lost writes, where such a key is a conflict");
+              "%s does not apply to lost writes, where a renewed key is a conflict",
+              keepsLaterDeadlines ? "--keep-later-deadlines" : "--as-written");
         }
         LostWritesInput lost = checked.lost.get();
         return replay(
             client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
       }
 
-      checked.collections.nameMissingHeads(shell()::warn);
-      RecordReader records =
-          checked.expired.filter(new CountedRecords(reread(file, input), checked.records));
-      LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
-      try {
-        if (isDryRun) {
-          new ImportPreview(shell()).ofRecords(client, records, deadlines);
-        } else {
-          store(new Importer(client, file.toString(), deadlines), file, records, checked.records);
-        }
-      } finally {
-        deadlines.report(shell());
-      }
-      checked.expired.report(shell());
+      load(client, file, input, checked);
     }
     return Exit.DONE;
+  }
+
+  private void load(FlotillaClient client, InputFile file, RereadableInput input, Checked checked)
+      throws IOException {
+    checked.collections.nameMissingHeads(shell()::warn);
+    LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
+    if (checked.expired.hasDeadlines() && !keepsLaterDeadlines && !options.isAsWritten()) {
+      try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
+        stop.arm();
+        deadlines.requireNone(checked.expired.filter(reread(file, input)), file);
+      }
+    }
+    RecordReader records =
+        checked.expired.filter(new CountedRecords(reread(file, input), checked.records));
+    try {
+      if (isDryRun) {
+        new ImportPreview(shell()).ofRecords(client, records, deadlines);
+      } else {
+        store(new Importer(client, file.toString(), deadlines), file, records, checked.records);
+      }
+    } finally {
+      deadlines.report(shell());
+    }
+    checked.expired.report(shell());
   }
 
   private int copyRedis(FlotillaClient client) {

@@ -43,7 +43,9 @@ final class ImportOptions {
 
   @Option(
       names = "--as-written",
-      description = "tsv, csv: store doubtful cells as they are, such as those with outer spaces.")
+      description =
+          "tsv, csv: store doubtful cells as they are, such as those with outer spaces. jsonl: store"
+              + " each expiry time, even if the live key would last longer.")
   private boolean isAsWritten;
 
   @Option(names = "--quoted", description = "tsv: cells may be quoted, as spreadsheets do it.")
@@ -74,16 +76,18 @@ final class ImportOptions {
         || isEscaped;
   }
 
+  boolean isAsWritten() {
+    return isAsWritten;
+  }
+
   boolean hasFormat(InputFile file) {
     return format.isPresent() || RecordFormat.of(file.argument()).isPresent();
   }
 
   /** Ends the command if the options do not fit together or do not fit the file. */
   void check(InputFile file) {
-    if (format(file) == RecordFormat.JSONL
-        && (hasHeader || lacksHeader || isQuoted || isAsWritten)) {
-      throw CommandFailure.usage(
-          "--header, --no-header, --quoted and --as-written are for tsv and csv only");
+    if (format(file) == RecordFormat.JSONL && (hasHeader || lacksHeader || isQuoted)) {
+      throw CommandFailure.usage("--header, --no-header and --quoted are for tsv and csv only");
     }
     if (hasHeader && lacksHeader) {
       throw CommandFailure.usage("give --header or --no-header, not both");

@@ -1,28 +1,36 @@
 package io.flotilla.deploy.data.imports;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.InputFile;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Notices the live keys that would outlast their records, such as sessions that have been renewed
- * since an export. It keeps their deadlines, or warns. A key with a lease lives as long as its
- * owner, which no deadline can express, so it is kept whole. Any thread.
+ * since an export. It keeps their deadlines, or refuses the file. A key with a lease lives as long
+ * as its owner, which no deadline can express, so it is kept whole. Any thread.
  */
 final class LaterDeadlines {
+  private static final int READS_MAX = 512;
+
   private final FlotillaClient client;
   private final boolean areKept;
   private final BusyRepeats repeats = new BusyRepeats();
-  private final AtomicLong found = new AtomicLong();
   private final AtomicLong leased = new AtomicLong();
 
   LaterDeadlines(FlotillaClient client, boolean areKept) {
@@ -30,36 +38,66 @@ final class LaterDeadlines {
     this.areKept = areKept;
   }
 
-  /** The record as it is to be written, if at all. Only one with a deadline needs a read. */
-  CompletableFuture<Optional<JsonLine.Change>> adjust(JsonLine.Change record) {
-    if (record.expiresAt() == 0 || PageKey.is(record.key())) {
-      return CompletableFuture.completedFuture(Optional.of(record));
+  /** Ends the command if the records would make a live key expire sooner. One thread. */
+  void requireNone(RecordReader records, InputFile file) throws IOException {
+    ArrayDeque<CompletableFuture<Boolean>> reads = new ArrayDeque<>();
+    long shortened = 0;
+    for (var next = records.next(); next.isPresent(); next = records.next()) {
+      JsonLine.Change record = next.get().change();
+      if (hasDeadline(record)) {
+        long deadline = record.expiresAt();
+        reads.add(read(record.key()).thenApply(live -> outlasts(live, deadline)));
+      }
+      if (reads.size() == READS_MAX && Await.end(reads.remove())) {
+        shortened++;
+      }
     }
-    GetRequest get = GetRequest.newBuilder().setKey(record.key()).setOmitValue(true).build();
-    return repeats
-        .call(() ->
-            client.call(
-                record.key(), () -> Operation.newBuilder().setGet(get), live -> live.getGet()))
-        .thenApply(live -> adjusted(record, live));
+    shortened += reads.stream().filter(Await::end).count();
+    if (shortened > 0) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "%s: would make %s expire sooner, which may undo a renewal, so nothing was imported;"
+              + " --keep-later-deadlines keeps their expiry times, and --as-written stores those of"
+              + " the file",
+          file,
+          Plural.of(shortened, "live key"));
+    }
+  }
+
+  /** The record as it is to be written, if at all. */
+  CompletableFuture<Optional<JsonLine.Change>> adjust(JsonLine.Change record) {
+    return areKept && hasDeadline(record)
+        ? read(record.key()).thenApply(live -> adjusted(record, live))
+        : CompletableFuture.completedFuture(Optional.of(record));
+  }
+
+  private static boolean hasDeadline(JsonLine.Change record) {
+    return record.expiresAt() != 0 && !PageKey.is(record.key());
+  }
+
+  private CompletableFuture<GetResponse> read(ByteString key) {
+    GetRequest get = GetRequest.newBuilder().setKey(key).setOmitValue(true).build();
+    return repeats.call(
+        () -> client.call(key, () -> Operation.newBuilder().setGet(get), live -> live.getGet()));
+  }
+
+  private static boolean outlasts(GetResponse live, long deadline) {
+    return live.getFound()
+        && (live.getLease() != 0 || live.getExpiresAtMs() == 0 || live.getExpiresAtMs() > deadline);
   }
 
   private Optional<JsonLine.Change> adjusted(JsonLine.Change record, GetResponse live) {
-    long deadline = live.getExpiresAtMs();
-    boolean isLeased = live.getLease() != 0;
-    if (!live.getFound() || (!isLeased && deadline != 0 && deadline <= record.expiresAt())) {
-      return Optional.of(record);
-    }
-    found.incrementAndGet();
-    if (!areKept) {
+    if (!outlasts(live, record.expiresAt())) {
       return Optional.of(record);
     }
     // The pages of a large collection are written whatever becomes of its head.
-    if (isLeased && record.pagesId() == 0) {
+    if (live.getLease() != 0 && record.pagesId() == 0) {
       leased.incrementAndGet();
       return Optional.empty();
     }
     return Optional.of(
-        new JsonLine.Change(record.key(), record.value(), deadline, record.isCollection()));
+        new JsonLine.Change(
+            record.key(), record.value(), live.getExpiresAtMs(), record.isCollection()));
   }
 
   /** How many records were left out for the leases of their keys. */
@@ -75,12 +113,6 @@ final class LaterDeadlines {
               leftOut(),
               "key stays as it is, because its lease is",
               "keys stay as they are, because their leases are"));
-    }
-    if (!areKept && found.get() > 0) {
-      shell.warn(
-          "the file makes "
-              + Plural.of(found.get(), "live key")
-              + " expire sooner, which may undo a renewal; --keep-later-deadlines prevents that");
     }
   }
 }
