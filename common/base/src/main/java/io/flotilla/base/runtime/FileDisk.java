@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -12,8 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,6 +41,11 @@ public final class FileDisk implements Disk {
 
   private static final String NO_INODES = "; bytes are free, so check inodes (df -i) and quotas";
 
+  /** The root may have to stay open to the host's other users, as /tmp does. */
+  private static final FileAttribute<?>[] NEW_FILE = mode("rw-rw----");
+
+  private static final FileAttribute<?>[] NEW_DIRECTORY = mode("rwxrwx---");
+
   private final Path root;
   private final Share share;
   private volatile Limits limits;
@@ -59,6 +68,15 @@ public final class FileDisk implements Disk {
     this.root = root;
     this.limits = limits;
     this.share = share;
+  }
+
+  /** The umask lowers it further. */
+  private static FileAttribute<?>[] mode(String permissions) {
+    return FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
   }
 
   /** A disk over {@code root}, created if missing. */
@@ -168,7 +186,7 @@ public final class FileDisk implements Disk {
   @Override
   public void createDirectories(String path) throws DiskException {
     Path directory = resolve(path);
-    perform("create directory", path, () -> Files.createDirectories(directory));
+    perform("create directory", path, () -> Files.createDirectories(directory, NEW_DIRECTORY));
   }
 
   @Override
@@ -326,11 +344,11 @@ public final class FileDisk implements Disk {
 
   private DiskFile channel(String path, String what, OpenOption... how) throws DiskException {
     Path name = resolve(path);
-    List<OpenOption> options = new ArrayList<>(List.of(how));
+    Set<OpenOption> options = new LinkedHashSet<>(List.of(how));
     options.add(StandardOpenOption.READ);
     options.add(StandardOpenOption.WRITE);
     try {
-      FileChannel channel = FileChannel.open(name, options.toArray(new OpenOption[0]));
+      FileChannel channel = FileChannel.open(name, options, NEW_FILE);
       DiskFile file = new ChannelFile(this, path, channel);
       files.add(file);
       return file;

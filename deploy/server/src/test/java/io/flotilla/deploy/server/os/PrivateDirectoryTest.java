@@ -2,10 +2,12 @@ package io.flotilla.deploy.server.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +29,7 @@ final class PrivateDirectoryTest {
 
   @AfterEach
   void delete() throws IOException {
-    Files.delete(dir);
-    Files.delete(parent);
+    MoreFiles.deleteRecursively(parent);
   }
 
   @Test
@@ -40,8 +41,22 @@ final class PrivateDirectoryTest {
   }
 
   @Test
-  void aDirectoryForAllStaysOpenWithAWarningUnlessItsParentIsClosed() throws IOException {
+  void aDirectoryForAllStaysOpenAndOnlyTheNodesEntriesAreClosed() throws IOException {
     Files.setAttribute(dir, "unix:mode", 0b001_111_111_111);
+    Path log = permit(Files.createDirectory(dir.resolve("wal")), "rwxr-xr-x");
+    Path users = permit(Files.createFile(dir.resolve("users")), "rw-r--r--");
+    Path foreign = permit(Files.createFile(dir.resolve("notes")), "rw-r--r--");
+
+    assertThat(PrivateDirectory.protect(dir)).isEmpty();
+    assertThat(Stream.of(dir, log, users, foreign))
+        .map(path -> PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+        .containsExactly("rwxrwxrwx", "rwxr-x---", "rw-r-----", "rw-r--r--");
+  }
+
+  @Test
+  void dataThatStaysOpenGetsAWarningUnlessAParentIsClosed() throws IOException {
+    Files.setAttribute(dir, "unix:mode", 0b001_111_111_111);
+    Files.setAttribute(Files.createDirectory(dir.resolve("logs")), "unix:mode", 0b001_111_111_111);
     assertThat(PrivateDirectory.protect(dir).orElseThrow()).contains(dir.toString(), "chmod o-rwx");
     assertThat(permissions()).isEqualTo("rwxrwxrwx");
 
