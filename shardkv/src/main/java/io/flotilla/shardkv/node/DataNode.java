@@ -30,6 +30,7 @@ import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.endpoint.KvService;
+import io.flotilla.shardkv.service.gate.LockMemory;
 import io.flotilla.shardkv.service.gate.Shortages;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
@@ -99,7 +100,7 @@ public final class DataNode {
     stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
     this.nodeState =
         new NodeState(seams.loop(), seams.meter(), node.level()::value, node.host()::distanceNanos);
-    Shortages shortages = shortages(space, stores);
+    Shortages shortages = shortages(space, stores, new LockMemory(nodeState, store.memoryBytes()));
     this.operations = new Operations(seams.loop(), seams.meter(), nodeState, clocks, shortages);
     this.usage = new UsageService(scope, seams.random(), nodeState);
     this.stored = new StoredBytes(nodeState, usage);
@@ -309,11 +310,12 @@ public final class DataNode {
     return nodeState.map().map(ShardMap::version).orElse(-1L) < map.version();
   }
 
-  private static Shortages shortages(DiskSpace space, StoreSeams stores) {
+  private static Shortages shortages(DiskSpace space, StoreSeams stores, LockMemory locks) {
     return new Shortages(
         space::shortage,
         space::logShortage,
-        () -> Math.max(space.logPressure(), stores.pressure()));
+        () -> Math.max(space.logPressure(), stores.pressure()),
+        locks::admits);
   }
 
   private StoreSeams storeSeams(StoreSizes sizes) {

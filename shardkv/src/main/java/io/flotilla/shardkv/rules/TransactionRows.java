@@ -50,6 +50,7 @@ public final class TransactionRows {
   /** The sizes of the locks that count for more than the minimum. */
   private final TreeMap<Lock.Id, Integer> largeLocks = new TreeMap<>();
 
+  private long largeLockBytes;
   private final BitSet indexed = new BitSet();
   private Listener listener = shard -> {};
   private boolean isLoaded;
@@ -72,6 +73,16 @@ public final class TransactionRows {
   /** The locks, for queries. */
   public LockIndex index() {
     return locks;
+  }
+
+  /** The sizes of the locks above {@link Limits#LOCK_BYTES_MIN}. */
+  public Map<Lock.Id, Integer> largeLocks() {
+    return Collections.unmodifiableMap(largeLocks);
+  }
+
+  /** The sum of the {@link #largeLocks}. */
+  public long largeLockBytes() {
+    return largeLockBytes;
   }
 
   public Collection<Decision> decisions() {
@@ -121,6 +132,7 @@ public final class TransactionRows {
       decisions.keySet().removeIf(id -> id.home() == shard);
       lockBytes.remove(shard);
       largeLocks.keySet().removeIf(id -> id.shard() == shard);
+      largeLockBytes = largeLocks.values().stream().mapToLong(Integer::longValue).sum();
     } else if (state.tally().sessions() > 0) {
       read(state.namespace(shard));
     }
@@ -199,6 +211,7 @@ public final class TransactionRows {
   void free(Lock lock) {
     locks.remove(lock);
     lockBytes.merge(lock.id().shard(), (long) -bytesOf(lock.id()), Long::sum);
+    largeLockBytes -= largeLocks.getOrDefault(lock.id(), 0);
     largeLocks.remove(lock.id());
     remove(lock.id().shard(), key(lock.prepare()));
     lock.portions().forEach(portion -> remove(portion.shard(), key(portion)));
@@ -217,6 +230,7 @@ public final class TransactionRows {
     int bytes = Math.max(Limits.LOCK_BYTES_MIN, row.value().size());
     int total = bytes + (held.isPresent() ? bytesOf(id) : 0);
     if (total > Limits.LOCK_BYTES_MIN) {
+      largeLockBytes += total - largeLocks.getOrDefault(id, 0);
       largeLocks.put(id, total);
     }
     lockBytes.merge(id.shard(), (long) bytes, Long::sum);

@@ -23,7 +23,9 @@ public final class LoneOperations {
 
   public static Operations on(
       EventLoop loop, Meter meter, WallClock clock, DoubleSupplier pressure) {
-    Shortages room = new Shortages(group -> Optional.empty(), group -> Optional.empty(), pressure);
+    Shortages room =
+        new Shortages(
+            group -> Optional.empty(), group -> Optional.empty(), pressure, write -> true);
     return new Operations(
         loop,
         meter,

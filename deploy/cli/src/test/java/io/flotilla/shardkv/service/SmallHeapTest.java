@@ -8,6 +8,8 @@ import io.flotilla.bench.simulation.workload.SmallRequests;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.deploy.playground.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +45,24 @@ final class SmallHeapTest {
 
         assertThat(cluster.isReady(1)).as("ready after %s", burst.name()).isTrue();
       }
+    }
+  }
+
+  @Test
+  void itCommitsTransactionsWhoseLocksTogetherExceedItsHeap(@TempDir Path dir) throws IOException {
+    try (RealCluster cluster = new RealCluster(1, 4, 1, 256, dir).startProcesses("-Xmx256m");
+        FlotillaClient client =
+            FlotillaClient.connect(
+                ClientConfig.of(cluster.endpoints()).withDeadline(Duration.ofMinutes(5)))) {
+      List<CompletableFuture<TransactionResult>> commits =
+          Lists.partition(IntStream.range(0, 240).boxed().toList(), 15).stream()
+              .map(some -> some.stream().map(i -> ByteString.copyFromUtf8("large/" + i)))
+              .map(keys -> keys.map(key -> Transaction.put(key, VALUE)).toList())
+              .map(puts -> client.transact(Transaction.always().then(puts)))
+              .toList();
+
+      assertThat(commits).allMatch(commit -> commit.join().succeeded());
+      assertThat(cluster.isReady(1)).isTrue();
     }
   }
 

@@ -21,8 +21,9 @@ import io.flotilla.v1.Write;
 import java.util.Optional;
 
 /**
- * Refuses writes that add data while their user or a disk of their group is above its quota, and
- * all writes while the logs of a majority cannot grow. Owned by the loop.
+ * Refuses writes that add data while their user or a disk of their group is above its quota, all
+ * writes while the logs of a majority cannot grow, and prepares beyond the {@link LockMemory}.
+ * Owned by the loop.
  *
  * <p>A write with an id may be a retry. It is refused only if no earlier attempt has taken effect
  * or waits in the log. The check writes nothing, so refused calls cannot fill the disk.
@@ -56,6 +57,10 @@ public final class SpaceGate {
       return true;
     }
     Operation request = operation.request();
+    if (!shortages.hasLockMemory().test(request)) {
+      operation.complete(Refusals.busy("too many large transactions are unfinished"));
+      return false;
+    }
     Optional<String> shortage = shortageOf(group, request);
     if (shortage.isEmpty()) {
       Optional<String> fullLog = shortages.ofLog(group.raft());

@@ -7,6 +7,7 @@
  * AppendGate            refuses transactions whose appends would store too much
  * WriteThrottle         slows writes that outpace a copy or the files
  * SpaceGate, Shortages  refuse new data above a quota
+ * └ LockMemory          bounds the locks of large transactions by the heap
  * ExpiryGate            removes due keys first, and holds calls meanwhile
  * └ Deadlines           tells due keys from those that a lock keeps alive
  * </pre>

@@ -76,7 +76,8 @@ final class WaitingRoomTest {
           Meter.NONE,
           new NodeState(loop, Meter.NONE, () -> FeatureLevel.LATEST, () -> 0),
           new Clocks(),
-          new Shortages(any -> Optional.empty(), any -> Optional.empty(), () -> pressure));
+          new Shortages(
+              any -> Optional.empty(), any -> Optional.empty(), () -> pressure, write -> true));
   private final SoloGroup log = new SoloGroup(1, loop);
   private final OpenGroup group = log.open(operations.nodeState().room());
 
