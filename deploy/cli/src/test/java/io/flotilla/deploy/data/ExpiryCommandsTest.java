@@ -163,7 +163,8 @@ final class ExpiryCommandsTest {
     CommandResult refused = node.run("import", file);
     assertThat(refused.exit()).isOne();
     assertThat(refused.err())
-        .contains("2 live keys expire sooner", "--keep-later-deadlines", "--as-written");
+        .contains(
+            "2 live keys expire sooner", "d/renewed", "--keep-later-deadlines", "--as-written");
     assertThat(node.run("scan", "--prefix", "d/").out().lines())
         .containsExactly("d/permanent\tlive", "d/renewed\tlive", "d/short\tlive");
 

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data.imports;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.PageKey;
+import io.flotilla.base.text.KeyText;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.handoff.BusyRepeats;
@@ -40,28 +41,36 @@ final class LaterDeadlines {
 
   /** Ends the command if the records would make a live key expire sooner. One thread. */
   void requireNone(RecordReader records, InputFile file) throws IOException {
-    ArrayDeque<CompletableFuture<Boolean>> reads = new ArrayDeque<>();
+    ArrayDeque<CompletableFuture<Optional<ByteString>>> reads = new ArrayDeque<>();
+    Optional<ByteString> first = Optional.empty();
     long shortened = 0;
-    for (var next = records.next(); next.isPresent(); next = records.next()) {
-      JsonLine.Change record = next.get().change();
-      if (hasDeadline(record)) {
-        long deadline = record.expiresAt();
-        reads.add(read(record.key()).thenApply(live -> outlasts(live, deadline)));
-      }
-      if (reads.size() == READS_MAX && Await.end(reads.remove())) {
-        shortened++;
+    Optional<ImportRecord> next = records.next();
+    while (next.isPresent() || !reads.isEmpty()) {
+      if (next.isPresent() && reads.size() < READS_MAX) {
+        next.map(ImportRecord::change)
+            .filter(LaterDeadlines::hasDeadline)
+            .ifPresent(record -> reads.add(keyIfShortened(record.key(), record.expiresAt())));
+        next = records.next();
+      } else {
+        Optional<ByteString> key = Await.end(reads.remove());
+        shortened += key.isPresent() ? 1 : 0;
+        first = first.or(() -> key);
       }
     }
-    shortened += reads.stream().filter(Await::end).count();
-    if (shortened > 0) {
+    if (first.isPresent()) {
       throw CommandFailure.of(
           Exit.NO,
-          "%s: would make %s expire sooner, which may undo a renewal, so nothing was imported;"
+          "%s: would make %s expire sooner, first %s, which may undo a renewal, so nothing was imported;"
               + " --keep-later-deadlines keeps their expiry times, and --as-written stores those of"
               + " the file",
           file,
-          Plural.of(shortened, "live key"));
+          Plural.of(shortened, "live key"),
+          KeyText.quoted(first.get()));
     }
+  }
+
+  private CompletableFuture<Optional<ByteString>> keyIfShortened(ByteString key, long deadline) {
+    return read(key).thenApply(live -> Optional.of(key).filter(any -> outlasts(live, deadline)));
   }
 
   /** The record as it is to be written, if at all. */
