@@ -237,7 +237,9 @@ public final class KeyPriorities {
   /** Ends the remaining priorities. One that this misses ends by its time. */
   public void end() {
     hasEnded = true;
-    var _ = release();
+    if (!held.isEmpty()) {
+      var _ = release();
+    }
   }
 
   private CompletableFuture<?> release() {

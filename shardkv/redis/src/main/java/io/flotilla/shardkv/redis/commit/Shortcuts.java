@@ -3,8 +3,10 @@ package io.flotilla.shardkv.redis.commit;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.commands.Counters;
 import io.flotilla.shardkv.redis.commands.Expiries;
@@ -17,6 +19,7 @@ import io.flotilla.shardkv.redis.rows.Rule;
 import io.flotilla.shardkv.redis.store.HeldValues;
 import io.flotilla.shardkv.redis.store.Store;
 import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutWithRequest;
@@ -98,6 +101,7 @@ final class Shortcuts {
           job.keys().size() == 1
               ? Optional.of(store.client().delete(job.keys().get(0)).thenApply(Shortcuts::count))
               : Optional.empty();
+      case "get" -> job.keys().size() == 1 ? Optional.of(get(store, job, held)) : Optional.empty();
       case "mget" ->
           job.keys().size() > 1 ? Optional.of(snapshot(store, job, held)) : Optional.empty();
       case "expire", "pexpire", "expireat", "pexpireat" -> touch(store, job.request());
@@ -106,6 +110,19 @@ final class Shortcuts {
           Optional.of(create(store, job.request(), Deadline.NEVER).thenApply(Shortcuts::count));
       default -> Optional.empty();
     };
+  }
+
+  /** A row of a collection is left to the rule, because it may be a large string. */
+  private static CompletableFuture<Reply> get(Store store, Job job, HeldValues held) {
+    ByteString key = job.keys().get(0);
+    return held.counting(List.of(store.call(key, Requests.get(key, ReadLevel.LINEARIZABLE))))
+        .thenApply(outcomes -> {
+          GetResponse row = outcomes.get(0).getGet();
+          if (row.getCollection()) {
+            throw Requests.invalid("the key holds a collection");
+          }
+          return row.getFound() ? Reply.of(row.getValue()) : Reply.NIL;
+        });
   }
 
   /**
