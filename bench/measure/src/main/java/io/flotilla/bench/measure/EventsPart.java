@@ -7,7 +7,7 @@ import java.util.Map;
 final class EventsPart {
   private EventsPart() {}
 
-  /** Restarts a node, doubles the cluster, and kills one of its nodes. */
+  /** Restarts a node, doubles the cluster, and silences one of its nodes and kills another. */
   static void measure(Testbed testbed, Section section) throws Exception {
     Servers cluster = testbed.startWarm(Setup.PLAIN);
     int count = cluster.ids().size();
@@ -27,6 +27,15 @@ final class EventsPart {
           for (int node = count + 1; node <= 2 * count; node++) {
             cluster.launch(node);
           }
+          cluster.awaitBalance();
+        });
+    events.put(
+        "a node is silent for 6 s",
+        () -> {
+          cluster.signal(2, "STOP");
+          testbed.pause(6).run();
+          cluster.signal(2, "CONT");
+          cluster.scope.await("the node is ready", () -> cluster.isReady(2));
           cluster.awaitBalance();
         });
     events.put(

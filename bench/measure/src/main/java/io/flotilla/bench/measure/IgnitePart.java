@@ -2,6 +2,7 @@ package io.flotilla.bench.measure;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.Target;
+import io.flotilla.bench.load.Workload;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,9 @@ final class IgnitePart {
 
   /** With more, the first puts of a cold Ignite would wait longer than a transaction may last. */
   private static final int FILL_OUTSTANDING = 256;
+
+  /** Most applications have about so many reads in flight. */
+  private static final List<Integer> FEW_GETS = List.of(4, 16);
 
   private static final Setup LEASED =
       Setup.PLAIN.named("Flotilla, lease").with("raft:\n  lease: true");
@@ -91,9 +95,11 @@ final class IgnitePart {
     String put = "put, 1 in flight";
     addHeadline(put, compare(put, List.of(ignite, ours), Load.PUT_ONE, SINGLE_CALLS), 1);
     String get = "get, 1 in flight";
-    List<Turns> gets = compare(get, List.of(ignite, ours, leased), Load.GET_ONE, SINGLE_CALLS);
-    addHeadline(get, gets, 1);
-    addHeadline(get + ", lease", gets, 2);
+    addHeadline(get, compare(get, List.of(ignite, ours, leased), Load.GET_ONE, SINGLE_CALLS), 1);
+    for (int inFlight : FEW_GETS) {
+      String few = "get, " + inFlight + " in flight";
+      compare(few, List.of(ignite, ours), Load.of(Workload.GET, inFlight), SINGLE_CALLS);
+    }
     section.add("Each store holds {} keys with {}-byte values.", keys, VALUE_BYTES);
     section.add(table);
   }

@@ -173,6 +173,12 @@ final class Servers {
     scope.kill(Objects.requireNonNull(nodes.get(node)));
   }
 
+  /** STOP silences a node, whose connections stay open, unlike those of a killed one. */
+  void signal(int node, String name) throws IOException, InterruptedException {
+    long pid = Objects.requireNonNull(nodes.get(node)).pid();
+    scope.run("signal", "kill", "-" + name, Long.toString(pid));
+  }
+
   /** Waits until all nodes lead that should, and neither replicas nor shards are left to move. */
   void awaitBalance() throws Exception {
     scope.await(
