@@ -41,6 +41,24 @@ public interface RaftGroup<R> {
   void readAnywhere(ReadCallback callback);
 
   /**
+   * Like {@link #readIndex}, but without a round, because the reader collects the confirmation. The
+   * read is linearizable if this replica and its <i>witnesses</i> are a quorum of the membership in
+   * force now. A witness is a replica whose {@link #followedTerm}, at any time after the read
+   * began, is the term that this one has now.
+   *
+   * @return false, without a call of {@code callback}, unless it leads and has committed an entry
+   *     of its term
+   */
+  default boolean readProvisionally(ReadCallback callback) {
+    return false;
+  }
+
+  /** The term of the leader that this replica follows; 0 if it follows none. It wakes nothing. */
+  default long followedTerm() {
+    return 0;
+  }
+
+  /**
    * Changes the membership to {@code target}: new voters catch up as learners, then the group
    * passes through joint consensus (section 6). One change at a time. {@code callback} is called
    * once; {@link GroupStatus#membership} shows each step.

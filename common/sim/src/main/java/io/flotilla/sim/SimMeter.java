@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import io.flotilla.base.Meter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 /** A meter to assert on: counters, last values and sample counts by name. One thread. */
 public final class SimMeter implements Meter {
   private final Map<String, long[]> counters = new LinkedHashMap<>();
+  private final Map<List<String>, Long> labelled = new LinkedHashMap<>();
   private final Map<String, double[]> gauges = new LinkedHashMap<>();
 
   /** A meter that starts at zero. */
@@ -17,6 +19,12 @@ public final class SimMeter implements Meter {
   @Override
   public void count(String name, long increment) {
     counters.computeIfAbsent(name, absent -> new long[1])[0] += increment;
+  }
+
+  @Override
+  public void count(String name, String labelValue, long increment) {
+    count(name, increment);
+    labelled.merge(List.of(name, labelValue), increment, Long::sum);
   }
 
   @Override
@@ -33,6 +41,11 @@ public final class SimMeter implements Meter {
   public long counted(String name) {
     long[] counter = counters.get(name);
     return counter == null ? 0 : counter[0];
+  }
+
+  /** The part of that which had this label. */
+  public long counted(String name, String labelValue) {
+    return labelled.getOrDefault(List.of(name, labelValue), 0L);
   }
 
   /** The last value of a gauge, 0 if it was never set. */

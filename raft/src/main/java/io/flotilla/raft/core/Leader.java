@@ -153,6 +153,12 @@ final class Leader implements Role {
     reads.add(readId);
   }
 
+  /** See {@link RaftCore#provisionalReadIndex}. */
+  long provisionalReadIndex() {
+    // Before its no-op, a leader may not know all that earlier terms have committed.
+    return commitment.hasBegun() ? log.commitIndex() : 0;
+  }
+
   /** More of the local log is durable; the leader counts like any other voter. */
   void persisted() {
     commitment.advance();

@@ -225,6 +225,23 @@ public final class RaftCore {
   }
 
   /**
+   * The index for a read whose caller finds out whether this replica still leads; 0 unless it leads
+   * and has committed an entry of its term.
+   */
+  public long provisionalReadIndex() {
+    return replica.role() instanceof Leader leader ? leader.provisionalReadIndex() : 0;
+  }
+
+  /**
+   * The term whose leader this replica follows; 0 if there is none. A replica that has lost a part
+   * of its log may also have lost a later term, so it does not say.
+   */
+  public long followedTerm() {
+    boolean follows = replica.role() instanceof Follower follower && follower.leader() != 0;
+    return follows && !replica.lostLog().isActive() ? replica.term() : 0;
+  }
+
+  /**
    * Nodes of voters that could take over from this leader without delay; none if it does not lead.
    */
   public List<Integer> successors() {

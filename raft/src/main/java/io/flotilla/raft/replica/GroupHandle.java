@@ -142,6 +142,20 @@ final class GroupHandle<R> implements RaftGroup<R> {
   }
 
   @Override
+  public boolean readProvisionally(ReadCallback callback) {
+    long index = isClosed ? 0 : core.provisionalReadIndex();
+    if (index != 0 && reads.awaitApplied(index, callback)) {
+      wake.run();
+    }
+    return index != 0;
+  }
+
+  @Override
+  public long followedTerm() {
+    return isClosed ? 0 : core.followedTerm();
+  }
+
+  @Override
   public Optional<? extends RoundTiming> proposalRound() {
     return rounds.next();
   }

@@ -66,6 +66,16 @@ final class ReadBatcher {
     return true;
   }
 
+  /** Takes a read that needs no round, and waits only for {@code index}; false as above. */
+  boolean await(long index, ReadCallback read) {
+    if (waiting >= maxWaiting) {
+      return false;
+    }
+    waiting++;
+    granted.add(new Granted(index, read));
+    return true;
+  }
+
   /** Whether no round is under way. */
   boolean isIdle() {
     return rounds.isEmpty();

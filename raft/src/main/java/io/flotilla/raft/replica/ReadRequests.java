@@ -69,6 +69,21 @@ final class ReadRequests {
     return ask(status.leader() != 0, forwarded, status, read);
   }
 
+  /** Answers a leader's read once {@code index} is applied; true if it has to wait for that. */
+  boolean awaitApplied(long index, ReadCallback read) {
+    LogPosition applied = applier.applied();
+    // SAFETY provisional-reads-wait-for-apply: a follower may already have served that index
+    if (applied.index() >= index) {
+      read.onResult(new ReadResult.Ready(applied));
+      return false;
+    }
+    boolean isAccepted = own.await(index, read);
+    if (!isAccepted) {
+      read.onResult(new ReadResult.Busy());
+    }
+    return isAccepted;
+  }
+
   private static boolean ask(
       boolean may, ReadBatcher reads, GroupStatus status, ReadCallback read) {
     if (may && reads.ask(read)) {

@@ -42,6 +42,36 @@ class ReadIndexTest {
   }
 
   @Test
+  void provisionalReadsBeginWithTheNoOpOfTheTerm() {
+    OneCore one = new OneCore(CoreCluster.CONFIG, 3, new HardState(4, 0, 1), entries(1, 1, 4));
+    one.elect();
+    one.readyAndPersist();
+    assertThat(one.core().provisionalReadIndex()).isZero();
+
+    one.step(2, AppendReply.accepted(5, 3));
+    assertThat(one.core().provisionalReadIndex()).isEqualTo(3);
+    assertThat(one.core().followedTerm()).isZero();
+  }
+
+  @Test
+  void aWitnessNamesOnlyATermWhoseLeaderItHasHeard() {
+    OneCore one = new OneCore(CoreCluster.CONFIG, 3, new HardState(4, 2, 1), entries(1, 1, 4));
+    assertThat(one.core().followedTerm()).isZero();
+
+    one.step(2, new Heartbeat(4, 1, 0));
+    assertThat(one.core().followedTerm()).isEqualTo(4);
+  }
+
+  @Test
+  void aReplicaThatHasLostEntriesIsNoWitness() {
+    OneCore one = new OneCore(CoreCluster.CONFIG, 3, new HardState(4, 2, 1), entries(1, 1, 4));
+    one.core().lost(new LogPosition(4, 9), List.of(2));
+
+    one.step(2, new Heartbeat(4, 1, 0));
+    assertThat(one.core().followedTerm()).isZero();
+  }
+
+  @Test
   void readIsGrantedOnlyAfterAQuorumHasAnsweredItsRound() {
     OneCore one = new OneCore(5, 0).electAndCommitNoOp();
     one.core().readIndex(7);

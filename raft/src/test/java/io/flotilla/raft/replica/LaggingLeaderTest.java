@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.StateMachine.Room;
 import io.flotilla.raft.host.LowMemoryMachine;
 import io.flotilla.raft.host.SimBootstrap;
@@ -53,6 +54,30 @@ final class LaggingLeaderTest {
     leader.room = Room.ENOUGH;
     simulation.runFor(CONFIG.heartbeatNanos());
     assertThat(answersAlone(leader)).isTrue();
+  }
+
+  @Test
+  void aProvisionalReadWaitsUntilTheCommitIndexIsApplied() {
+    SimBootstrap.initialize(simulation, nodes);
+    simulation.runFor(2 * SECOND);
+    LowMemoryMachine leader =
+        machines.stream().filter(each -> each.group.status().isLeader()).findFirst().orElseThrow();
+    List<ReadResult> results = new ArrayList<>();
+    onLoop(
+        leader,
+        () -> {
+          leader.group.propose(ByteString.EMPTY, result -> {});
+          leader.room = Room.NONE;
+        });
+    simulation.runFor(2 * CONFIG.heartbeatNanos());
+
+    onLoop(leader, () -> leader.group.readProvisionally(results::add));
+    simulation.runFor(CONFIG.heartbeatNanos());
+    assertThat(results).isEmpty();
+
+    leader.room = Room.ENOUGH;
+    simulation.runFor(CONFIG.heartbeatNanos());
+    assertThat(results).containsExactly(new ReadResult.Ready(leader.group.status().last()));
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.endpoint.Invitations;
 import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.service.gate.LockMemory;
 import io.flotilla.shardkv.service.gate.Shortages;
@@ -140,6 +141,7 @@ public final class DataNode {
             operations,
             scans,
             node.host()::cutOffPeers,
+            new Invitations(seams.loop(), node.config().raft().leases()),
             recorder);
     kv.bind(server);
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.TimeBounds;
+import io.flotilla.shardkv.service.call.Confirmation;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.ShardGate;
@@ -62,16 +63,17 @@ final class Reads {
   /**
    * Reads under the lease, or else at a read index. Scans never use the lease. They may be long,
    * and the read-index path bounds the work per turn. A read that its transaction will prove needs
-   * neither.
+   * neither, and one whose caller asks witnesses needs no round.
    */
   void readOnLeader(OpenGroup group, PendingOperation operation) {
     if (operation.request().hasGet() && group.raft().holdsLease()) {
+      operation.confirmedBy(Confirmation.LEASE);
       get(group, operation, true);
     } else if (operation.request().hasGet() && operation.request().getUnconfirmed()) {
       get(group, operation, false);
     } else if (operation.request().getScan().getUnconfirmed()) {
       scan(group, operation);
-    } else {
+    } else if (!operation.request().getWitnessed() || !readProvisionally(group, operation)) {
       readByIndex(group, operation);
     }
   }
@@ -95,7 +97,13 @@ final class Reads {
     }
   }
 
+  private boolean readProvisionally(OpenGroup group, PendingOperation operation) {
+    operation.leftToWitnesses(group.asLeader());
+    return group.raft().readProvisionally(result -> confirmed(group, operation, result));
+  }
+
   private void readByIndex(OpenGroup group, PendingOperation operation) {
+    operation.confirmedBy(Confirmation.ROUND);
     group.raft().readIndex(result -> confirmed(group, operation, result));
     operation.joined(group.raft().readRound());
   }

@@ -282,6 +282,8 @@ class OperationsTest {
                 2L,
                 "flotilla_shard_read_seconds",
                 1L,
+                "flotilla_shard_leader_reads_total",
+                1L,
                 "flotilla_shard_errors_total",
                 1L));
   }

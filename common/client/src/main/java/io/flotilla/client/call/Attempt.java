@@ -2,6 +2,7 @@ package io.flotilla.client.call;
 
 import io.flotilla.client.routing.ShardRouter.Route;
 import io.flotilla.v1.Operation;
+import java.util.Optional;
 
 /**
  * One try of a call on one node. When it falls due, the client decides whether to keep waiting for
@@ -28,6 +29,9 @@ final class Attempt extends DueHeap.Entry {
 
   /** Whether its node was chosen for being in the client's zone. */
   final boolean isNear;
+
+  /** Present if witnesses were asked for it. */
+  Optional<WitnessedReads.Inquiry> inquiry = Optional.empty();
 
   private final Lane lane;
   private State state = State.QUEUED;
@@ -111,6 +115,7 @@ final class Attempt extends DueHeap.Entry {
             .setGroup(route.gid())
             .setForwardTo(isForwarded() ? route.node().node() : 0)
             .setFollowerMayAnswer(isNear)
+            .setWitnessed(inquiry.isPresent())
             .setEpoch(route.epoch())
             .setShard(call.shard())
             .setShardCount(call.shardCount())

@@ -56,6 +56,7 @@ public final class Calls {
   private final NodeStreams streams;
   private final Refusals refusals;
   private final NearReads near;
+  private final WitnessedReads witnessed;
   private final Failover failover;
   private final TimeoutCauses causes;
   private final DueHeap<PendingCall> pending = new DueHeap<>();
@@ -83,6 +84,7 @@ public final class Calls {
     this.streams = new NodeStreams(seams, endpoints, watch::cluster, new StreamEvents());
     this.refusals = new Refusals(this, router, sessions, watch);
     this.near = new NearReads(loop, zone, router, this::submit, this::resume);
+    this.witnessed = new WitnessedReads(loop, router, streams, new WitnessEvents());
     this.failover = new Failover(this);
     this.causes = new TimeoutCauses(router, sessions, watch, streams, failover);
     this.sweep = new Alarm(loop, this::sweep);
@@ -124,6 +126,7 @@ public final class Calls {
     if (!hasSameGroups) {
       streams.keepOnly(map);
       near.groupsChanged(map);
+      witnessed.forgetNodes();
     }
     resume();
   }
@@ -152,6 +155,7 @@ public final class Calls {
     refuse();
     waiting.clear();
     sweep.cancel();
+    witnessed.close();
     streams.close();
   }
 
@@ -183,7 +187,7 @@ public final class Calls {
     Optional<Route> nearby = near.route(call, now);
     if (nearby.isPresent()) {
       call.nearGroup = nearby.get().gid();
-      send(call, nearby.get(), true, now + near.patienceNanos(call, now, ATTEMPT_NANOS));
+      send(call, nearby.get(), true, now, near.patienceNanos(call, now, ATTEMPT_NANOS));
       return;
     }
     Optional<Route> route =
@@ -194,7 +198,7 @@ public final class Calls {
       watch.refresh();
       park(call, now);
     } else {
-      send(call, route.get(), false, now + ATTEMPT_NANOS);
+      send(call, route.get(), false, now, ATTEMPT_NANOS);
     }
   }
 
@@ -214,19 +218,29 @@ public final class Calls {
     return true;
   }
 
-  private void send(PendingCall call, Route route, boolean isNear, long dueNanos) {
+  private void send(PendingCall call, Route route, boolean isNear, long now, long patienceNanos) {
     NodeStream stream = streams.to(route.node().client());
-    Attempt attempt = new Attempt(++lastAttempt, call, route, stream, isNear, dueNanos);
+    Attempt attempt = new Attempt(++lastAttempt, call, route, stream, isNear, now + patienceNanos);
     call.attempted(attempt).forEach(old -> old.stream.forget(old));
     awaited.add(attempt);
     sweep.ringBy(attempt.dueNanos());
     stream.send(attempt);
+    witnessed.askFor(attempt, pending.size(), now);
   }
 
   private void answered(Attempt attempt, Outcome outcome) {
     awaited.remove(attempt);
     PendingCall call = attempt.call;
     call.over(attempt);
+    if (outcome.hasProvisional() && attempt.inquiry.isPresent()) {
+      attempt.inquiry.get().leaderAnswered(outcome.getProvisional());
+    } else {
+      take(attempt, outcome);
+    }
+  }
+
+  private void take(Attempt attempt, Outcome outcome) {
+    PendingCall call = attempt.call;
     if (call.isDone()) {
       return;
     }
@@ -363,6 +377,7 @@ public final class Calls {
     router.forget();
     sessions.forget();
     near.forget();
+    witnessed.forgetNodes();
     failover.leaveCluster(reason);
     streams.close();
   }
@@ -411,6 +426,20 @@ public final class Calls {
   /** Whether a write may have taken effect, and has no answer yet. */
   public boolean hasOpenWrites() {
     return pending.entries().stream().anyMatch(PendingCall::mayHaveHappened);
+  }
+
+  private final class WitnessEvents implements WitnessedReads.Listener {
+    @Override
+    public void onConfirmed(Attempt attempt, Outcome outcome) {
+      take(attempt, outcome);
+    }
+
+    @Override
+    public void onUnconfirmed(Attempt attempt) {
+      if (!attempt.isGivenUp()) {
+        dispatch(attempt.call);
+      }
+    }
   }
 
   /** Handles stream events. Streams hold no attempts of completed calls. */

@@ -13,11 +13,13 @@ import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.WitnessAnswer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The batched stream to one node. Queued attempts are sent as one frame when the stream is ready
@@ -56,6 +58,7 @@ final class NodeStream {
   private final ArrayDeque<Attempt> queue = new ArrayDeque<>();
   private final AttemptTable sent = new AttemptTable();
   private final FramePace pace = new FramePace();
+  private final Questions questions = new Questions();
 
   /** Sent attempts that their node need not finish. */
   private final List<Long> cancelled = new ArrayList<>();
@@ -78,6 +81,7 @@ final class NodeStream {
   private boolean isAlarmSet;
   private boolean isAccepted;
   private boolean isOver;
+  private boolean invitesWitnesses;
 
   NodeStream(
       String address,
@@ -151,6 +155,29 @@ final class NodeStream {
     flushSoon();
   }
 
+  /** Whether the node has last said that its reads should have witnesses. */
+  boolean invitesWitnesses() {
+    return invitesWitnesses;
+  }
+
+  /** Asks the node as a witness at the end of this turn. There may be no answer. */
+  void ask(int gid, Consumer<WitnessAnswer> listener) {
+    questions.ask(gid, listener);
+    flushSoon();
+  }
+
+  /** Finds out how long the node takes to answer, unless it still owes an answer. */
+  void probe(int gid) {
+    if (questions.isIdle()) {
+      ask(gid, answer -> {});
+    }
+  }
+
+  /** See {@link Questions#delayNanos}. */
+  long witnessDelayNanos(long nowNanos) {
+    return isOver || !stream.isReady() ? Questions.UNKNOWN : questions.delayNanos(nowNanos);
+  }
+
   /** Withdraws {@code attempt}. Returns true if it was still queued and will never be sent. */
   boolean withdraw(Attempt attempt) {
     if (!attempt.isQueued()) {
@@ -216,12 +243,17 @@ final class NodeStream {
   private void flush() {
     isFlushQueued = false;
     long waitNanos = pace.waitNanos(queue.size() - withdrawn, loop.nanoTime());
-    if (waitNanos == 0 || !cancelled.isEmpty()) {
+    if (waitNanos == 0 || hasUrgent()) {
       sendAll();
     } else if (!isAlarmSet && !queue.isEmpty()) {
       isAlarmSet = true;
       loop.schedule(waitNanos, this::alarm);
     }
+  }
+
+  /** A read at another node waits for a question, and a cancelled scan wastes the node's time. */
+  private boolean hasUrgent() {
+    return questions.hasUnsent() || !cancelled.isEmpty();
   }
 
   private void alarm() {
@@ -230,7 +262,7 @@ final class NodeStream {
   }
 
   private void sendAll() {
-    while (!isOver && !(queue.isEmpty() && cancelled.isEmpty()) && stream.isReady()) {
+    while (!isOver && (!queue.isEmpty() || hasUrgent()) && stream.isReady()) {
       BatchRequest.Builder frame = BatchRequest.newBuilder().addAllCancelled(cancelled);
       cancelled.clear();
       long now = loop.nanoTime();
@@ -254,7 +286,10 @@ final class NodeStream {
         pace.sent(first, frame.getOperationsCount(), now);
         silentSince = silentSince.isPresent() ? silentSince : Optional.of(now);
       }
-      if (bytes > 0 || frame.getCancelledCount() > 0) {
+      if (questions.hasUnsent()) {
+        frame.setQuestion(questions.send(now));
+      }
+      if (bytes > 0 || frame.getCancelledCount() > 0 || frame.hasQuestion()) {
         stream.send(frame.setCluster(cluster).build().toByteString());
         cluster = "";
       }
@@ -273,6 +308,12 @@ final class NodeStream {
         for (long id : waiting.getCallsList()) {
           sent.get(id).ifPresent(attempt -> attempt.waits(waiting.getWhat(), now));
         }
+      }
+      if (response.getWaitingCount() == 0) {
+        invitesWitnesses = response.getInvitesWitnesses();
+      }
+      if (response.hasAnswer()) {
+        questions.answered(response.getAnswer(), now);
       }
       for (Outcome outcome : response.getOutcomesList()) {
         pace.answered(outcome.getCall());
@@ -307,6 +348,9 @@ final class NodeStream {
       return;
     }
     isOver = true;
+    if (lanes.isEmpty()) {
+      return; // It was only a witness, so its end says nothing about the map.
+    }
     List<Attempt> unsent = withdrawAll();
     List<Attempt> given = sent.removeAll();
     if (mayHaveArrived) {

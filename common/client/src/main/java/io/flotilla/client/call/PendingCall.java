@@ -88,6 +88,8 @@ public final class PendingCall extends DueHeap.Entry {
   /** The node that this call only probes; 0 for the call of an application. */
   int probedNode;
 
+  boolean hadWitnesses;
+
   private final Optional<CallTrace> trace;
   private final int slot;
   private final List<Attempt> open = new ArrayList<>(1);
@@ -170,6 +172,16 @@ public final class PendingCall extends DueHeap.Entry {
     return request.hasGet()
         ? request.getPriority() == 0
         : isScan() && !request.getScan().getCountOnly();
+  }
+
+  /** Whether it is a read that its leader would confirm, and that leaves nothing behind. */
+  boolean isForWitnesses() {
+    return switch (request.getRequestCase()) {
+      case GET -> !isForAnyReplica() && !request.getUnconfirmed() && request.getPriority() == 0;
+      case SCAN -> !request.getScan().getUnconfirmed();
+      case LOOK -> true;
+      default -> false;
+    };
   }
 
   /** Scans can be expensive, so unneeded attempts are cancelled on the server. */

@@ -8,6 +8,9 @@
  * ├ Failover                holds and restarts calls while the client changes clusters
  * ├ TimeoutCauses           says why a call has timed out
  * ├ NearReads, Zone         send reads to a replica in the client's zone
+ * ├ WitnessedReads          asks followers to confirm a leader's read
+ * │ ├ WitnessChoice         which followers
+ * │ └ WitnessRule           whether their answers prove it
  * ├ PendingCall, Attempt    a call, and one try of it
  * ├ DueHeap                 their timeouts
  * └ NodeStreams             one link for each node
@@ -16,6 +19,7 @@
  *   └ NodeStream            batches attempts into frames
  *     ├ FramePace           decides when to send a frame
  *     ├ AttemptTable        the attempts that were sent
+ *     ├ Questions           the questions to its node as a witness
  *     └ Lane                tells queued attempts from lost ones
  * </pre>
  */

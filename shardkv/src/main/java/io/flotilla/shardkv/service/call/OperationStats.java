@@ -26,6 +26,7 @@ public final class OperationStats {
 
   private static final long SECOND_NANOS = 1_000_000_000L;
   private static final List<Refusal.Code> CODES = List.of(Refusal.Code.values());
+  private static final List<Confirmation> CONFIRMATIONS = List.of(Confirmation.values());
 
   private final LongSupplier clock;
   private final Meter meter;
@@ -36,6 +37,7 @@ public final class OperationStats {
   private final DoubleConsumer scans;
   private final ArrayDeque<PendingOperation> finished = new ArrayDeque<>();
   private final int[] refusals = new int[CODES.size()];
+  private final int[] confirmed = new int[CONFIRMATIONS.size()];
   private long slowNanos = Long.MAX_VALUE;
   private Consumer<SlowOperation> slowLog = slow -> {};
   private long windowStartNanos;
@@ -70,6 +72,9 @@ public final class OperationStats {
     finished.add(operation);
     if (outcome.hasRefusal() || operation.isForwarded() || LoadMeter.isProbe(operation.request())) {
       return;
+    }
+    if (operation.confirmation().isPresent()) {
+      confirmed[CONFIRMATIONS.indexOf(operation.confirmation().get())]++;
     }
     load.served(operation.request(), outcome);
     if (hotKeys.isOn()) {
@@ -112,6 +117,12 @@ public final class OperationStats {
     }
     if (slow > 0) {
       meter.count("flotilla_shard_slow_operations_total", slow);
+    }
+    for (int i = 0; i < confirmed.length; i++) {
+      if (confirmed[i] > 0) {
+        meter.count("flotilla_shard_leader_reads_total", CONFIRMATIONS.get(i).name(), confirmed[i]);
+        confirmed[i] = 0;
+      }
     }
   }
 

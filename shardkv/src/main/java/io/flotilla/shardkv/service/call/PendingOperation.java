@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.call;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ProvisionalOutcome;
 import io.flotilla.v1.Refusal;
 import java.util.Optional;
 
@@ -36,6 +37,8 @@ public final class PendingOperation {
   private long lifetimeNanos = Long.MAX_VALUE;
   private long admittedNanos = RoundTiming.NEVER;
   private Optional<? extends RoundTiming> round = Optional.empty();
+  private Optional<Confirmation> confirmation = Optional.empty();
+  private Optional<ProvisionalOutcome.Leader> unconfirmedLeader = Optional.empty();
   private Refusal.Code refusal = Refusal.Code.CODE_UNSPECIFIED;
 
   /**
@@ -97,8 +100,37 @@ public final class PendingOperation {
       refusal = outcome.getRefusal().getCode();
     }
     stats.finished(this, outcome);
+    // SAFETY provisional-outcomes-are-wrapped: a caller that asks no witness must not see the value
+    if (unconfirmedLeader.isPresent() && endsTheCall(outcome)) {
+      ProvisionalOutcome.Builder provisional =
+          ProvisionalOutcome.newBuilder().setLeader(unconfirmedLeader.get()).setOutcome(outcome);
+      caller.answer(
+          Outcome.newBuilder().setCall(request.getCall()).setProvisional(provisional).build());
+      return;
+    }
     boolean isNumbered = outcome.getCall() == request.getCall();
     caller.answer(isNumbered ? outcome : outcome.toBuilder().setCall(request.getCall()).build());
+  }
+
+  /** The other refusals only cause a retry, so it does no harm if they are outdated. */
+  private static boolean endsTheCall(Outcome outcome) {
+    return !outcome.hasRefusal() || outcome.getRefusal().getCode() == Refusal.Code.INVALID_ARGUMENT;
+  }
+
+  /** The leader confirms this read by itself. */
+  public void confirmedBy(Confirmation own) {
+    confirmation = Optional.of(own);
+    unconfirmedLeader = Optional.empty();
+  }
+
+  /** The outcome of this read holds only if the caller's witnesses follow {@code leader}. */
+  public void leftToWitnesses(ProvisionalOutcome.Leader leader) {
+    confirmation = Optional.of(Confirmation.WITNESS);
+    unconfirmedLeader = Optional.of(leader);
+  }
+
+  Optional<Confirmation> confirmation() {
+    return confirmation;
   }
 
   /** Whether the deadline has passed or the client has gone. */

@@ -16,14 +16,17 @@ import io.flotilla.shardkv.service.message.Charges;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.WitnessQuestion;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -71,6 +74,8 @@ final class BatchConnection implements RpcStream.Listener {
   private final Charges charges = new Charges();
   private final OperationStats stats;
   private final StepObserver observer;
+  private final Invitations invitations;
+  private final Testimony testimony;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
 
   /** Scans under way, by call number. Of several with one number, the last can be cancelled. */
@@ -94,7 +99,8 @@ final class BatchConnection implements RpcStream.Listener {
       String cluster,
       EventLoop loop,
       Backlogs backlogs,
-      OperationStats stats,
+      NodeState nodeState,
+      Invitations invitations,
       StepObserver observer) {
     this.observer = observer;
     this.stream = stream;
@@ -105,7 +111,9 @@ final class BatchConnection implements RpcStream.Listener {
 
     this.backlogs = backlogs;
     this.backlog = backlogs.new Backlog();
-    this.stats = stats;
+    this.stats = nodeState.stats();
+    this.invitations = invitations;
+    this.testimony = new Testimony(nodeState);
   }
 
   @Override
@@ -185,14 +193,29 @@ final class BatchConnection implements RpcStream.Listener {
         scan.isCancelled = true;
       }
     }
-    long now = loop.nanoTime();
     Access access = stream.access();
+    if (request.getOperationsCount() > 0) {
+      invitations.countFrame();
+    }
+    start(request.getOperationsList(), access);
+    Optional<RpcFailure> failure = access.checkLogin();
+    failure.filter(RpcFailure::isDenial).ifPresent(denial -> drain(() -> stream.fail(denial)));
+    if (request.hasQuestion()) {
+      // Without any answer, the client would never ask this node again.
+      WitnessQuestion question = request.getQuestion();
+      testimony.add(question.getNumber(), failure.isEmpty() ? question.getGroupsList() : List.of());
+      flushSoon();
+    }
+  }
+
+  private void start(List<Operation> operations, Access access) {
+    long now = loop.nanoTime();
     if (sender.user() != access.number()) {
       sender = new Sender(access.number(), sender.connection());
     }
     boolean isShared = backlogs.isShared(sender, now);
     boolean isChecked = !(access instanceof Access.Unrestricted);
-    for (Operation operation : request.getOperationsList()) {
+    for (Operation operation : operations) {
       if (isChecked && !admit(operation, access)) {
         continue;
       }
@@ -212,12 +235,6 @@ final class BatchConnection implements RpcStream.Listener {
       PendingOperation pending = new PendingOperation(marked, now, deadline, caller, stats);
       pending.onWait(onWait);
       backlog.execute(pending, isShared, now);
-    }
-    if (isChecked) {
-      access
-          .checkLogin()
-          .filter(RpcFailure::isDenial)
-          .ifPresent(denial -> drain(() -> stream.fail(denial)));
     }
   }
 
@@ -281,7 +298,13 @@ final class BatchConnection implements RpcStream.Listener {
       discard();
       stream.fail(
           new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "the caller does not read its outcomes"));
-    } else if (!isFlushQueued) {
+    } else {
+      flushSoon();
+    }
+  }
+
+  private void flushSoon() {
+    if (!isFlushQueued) {
       isFlushQueued = true;
       loop.execute(this::flush);
     }
@@ -305,8 +328,12 @@ final class BatchConnection implements RpcStream.Listener {
   private void flush() {
     isFlushQueued = false;
     stats.flush();
-    while (!isClosed && !outbox.isEmpty() && stream.isReady()) {
-      BatchResponse.Builder frame = BatchResponse.newBuilder();
+    while (!isClosed && (!outbox.isEmpty() || testimony.isOwed()) && stream.isReady()) {
+      BatchResponse.Builder frame =
+          BatchResponse.newBuilder().setInvitesWitnesses(invitations.areOpen());
+      if (testimony.isOwed()) {
+        frame.setAnswer(testimony.give());
+      }
       int bytes = 0;
       while (!outbox.isEmpty() && bytes < FRAME_BYTES) {
         Outcome outcome = outbox.remove();

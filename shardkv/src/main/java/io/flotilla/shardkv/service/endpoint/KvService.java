@@ -57,6 +57,7 @@ public final class KvService {
   private final Forwarding forwarding;
   private final Backlogs backlogs;
   private final UnaryRetries retries;
+  private final Invitations invitations;
   private final StepObserver observer;
   private final LeaderCache leaders = new LeaderCache();
   private long forwardedBytes;
@@ -72,7 +73,9 @@ public final class KvService {
       Operations operations,
       FlotillaClient scans,
       Supplier<Set<Integer>> cutOffPeers,
+      Invitations invitations,
       StepObserver observer) {
+    this.invitations = invitations;
     this.observer = observer;
     this.cutOffPeers = cutOffPeers;
     this.cluster = cluster;
@@ -107,7 +110,7 @@ public final class KvService {
 
   private RpcStream.Listener accept(RpcStream stream, long readBytesMax) {
     return new BatchConnection(
-        stream, readBytesMax, cluster, loop, backlogs, nodeState.stats(), observer);
+        stream, readBytesMax, cluster, loop, backlogs, nodeState, invitations, observer);
   }
 
   private void unary(Operation.Builder operation, Reply<?> reply) {
@@ -136,6 +139,7 @@ public final class KvService {
             .setGroup(map.get().shard(shard).owner())
             .setEpoch(map.get().shard(shard).epoch())
             .setRemainingNanos(remainingNanos)
+            .setWitnessed(false)
             .build();
     Optional<String> problem = Intake.problemOf(routed, map.get().shardCount());
     if (problem.isPresent()) {

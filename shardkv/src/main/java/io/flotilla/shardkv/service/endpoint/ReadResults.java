@@ -12,7 +12,10 @@ final class ReadResults {
 
   /** Whether the outcome carries values that the client can ask for again. */
   static boolean isRefusable(Outcome outcome) {
-    return outcome.hasGet() || outcome.hasScan() || outcome.hasLook() || outcome.hasPrepare();
+    return switch (outcome.getResultCase()) {
+      case GET, SCAN, LOOK, PREPARE, PROVISIONAL -> true;
+      default -> false;
+    };
   }
 
   static boolean fits(Outcome outcome, CallerMemory memory) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.replica;
 
+import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
@@ -11,7 +12,9 @@ import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.ProvisionalOutcome;
 import io.flotilla.v1.ReservedStepRequest;
+import io.flotilla.v1.WitnessAnswer;
 import java.util.Optional;
 
 /**
@@ -39,6 +42,32 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
   /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
     return raft.isLeader();
+  }
+
+  /** What the witnesses of a read at this replica must confirm. */
+  public ProvisionalOutcome.Leader asLeader() {
+    GroupStatus status = raft.status();
+    return ProvisionalOutcome.Leader.newBuilder()
+        .setIncarnation(raft.id().incarnation())
+        .setTerm(status.term())
+        .setReplica(raft.replica())
+        .addAllVoters(status.membership().voters())
+        .addAllOutgoing(status.membership().outgoing())
+        .build();
+  }
+
+  /** What the replica can tell as a witness; empty if it follows no leader. */
+  public Optional<WitnessAnswer.Follower> asFollower() {
+    long term = raft.followedTerm();
+    return term == 0
+        ? Optional.empty()
+        : Optional.of(
+            WitnessAnswer.Follower.newBuilder()
+                .setGroup(gid())
+                .setIncarnation(raft.id().incarnation())
+                .setTerm(term)
+                .setReplica(raft.replica())
+                .build());
   }
 
   /** Whether the replica has applied all entries of earlier terms. */

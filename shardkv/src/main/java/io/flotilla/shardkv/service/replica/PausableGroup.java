@@ -193,6 +193,16 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   @Override
+  public boolean readProvisionally(ReadCallback callback) {
+    return raft.readProvisionally(callback);
+  }
+
+  @Override
+  public long followedTerm() {
+    return raft.followedTerm();
+  }
+
+  @Override
   public void changeMembers(Membership target, ChangeCallback callback) {
     raft.changeMembers(target, callback);
   }

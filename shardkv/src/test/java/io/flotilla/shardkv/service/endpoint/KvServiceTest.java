@@ -144,7 +144,15 @@ class KvServiceTest {
   }
 
   private KvService service() {
-    return new KvService("c", loop, own, operations, scans, Set::of, (step, access, to) -> to);
+    return new KvService(
+        "c",
+        loop,
+        own,
+        operations,
+        scans,
+        Set::of,
+        new Invitations(loop, false),
+        (step, access, to) -> to);
   }
 
   private static ByteString puts(int firstCall, int count) {

@@ -69,7 +69,15 @@ class PlainScanTest {
     FlotillaClient scans =
         FlotillaClient.over(
             new ClientSeams(loop, own, node.random("scans")), ClientConfig.of(List.of(ADDRESS)));
-    new KvService("c", loop, own, operations, scans, Set::of, (step, access, caller) -> caller)
+    new KvService(
+            "c",
+            loop,
+            own,
+            operations,
+            scans,
+            Set::of,
+            new Invitations(loop, false),
+            (step, access, caller) -> caller)
         .bind(new LoopServer(loop, server));
     for (SoloGroup group : groups) {
       int shard = group.id().gid() - 1;

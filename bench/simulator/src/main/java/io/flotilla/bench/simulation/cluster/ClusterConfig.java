@@ -81,6 +81,10 @@ public record ClusterConfig(
         otherNodes, otherGroups, replicas, shards, raft, wal, controller, moves, store);
   }
 
+  public ClusterConfig withReplicas(int other) {
+    return new ClusterConfig(nodes, groups, other, shards, raft, wal, controller, moves, store);
+  }
+
   public ClusterConfig withShards(int other) {
     return new ClusterConfig(nodes, groups, replicas, other, raft, wal, controller, moves, store);
   }

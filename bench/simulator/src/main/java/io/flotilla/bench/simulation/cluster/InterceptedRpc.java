@@ -66,7 +66,7 @@ public final class InterceptedRpc implements ForwardingRpc {
         : inner.open(address, method, listener);
   }
 
-  private static <T> T parse(Parser<T> parser, ByteString frame) {
+  static <T> T parse(Parser<T> parser, ByteString frame) {
     try {
       return parser.parseFrom(frame);
     } catch (InvalidProtocolBufferException malformed) {

@@ -12,6 +12,7 @@
  * OpenedMachines                       reports each state machine that opens
  * SimStandby                           a second cluster, and the commands between the two
  * TappedWire, MoveTap, InterceptedRpc  observe what a node or a client sends
+ * TappedBatches                        changes or holds back the frames of a client
  * CutRounds                            intercepts the rounds of cuts, and checks their limits
  * RelaySwitch                          turns the detours through a node off
  * FailingNetwork                       lets what a node sends fail within its process

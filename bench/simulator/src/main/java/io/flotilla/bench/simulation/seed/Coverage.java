@@ -60,7 +60,11 @@ final class Coverage implements Judge, Truth.Listener {
     PUT_WITH_A_HINT,
     DIRECTORY_OF_KEYS_BUILT,
     READ_ON_A_FOLLOWER,
-    READ_PASSED_ON_BY_A_FOLLOWER;
+    READ_PASSED_ON_BY_A_FOLLOWER,
+    READ_WITH_WITNESSES,
+    READ_WITH_WITNESSES_WHILE_SHARDS_MOVED,
+    READ_WITH_WITNESSES_WHILE_MEMBERS_CHANGED,
+    READ_WITH_WITNESSES_AFTER_A_LOST_DISK;
 
     /** The name in reports. */
     String label() {
@@ -76,6 +80,7 @@ final class Coverage implements Judge, Truth.Listener {
   private final TreeSet<Long> replaced = new TreeSet<>();
   private final TreeMap<Place, TreeSet<Long>> countedMoves = new TreeMap<>();
   private long snapshotsSeen;
+  private long witnessedSeen;
 
   Coverage(Truth truth, SimMeter meter) {
     this.truth = truth;
@@ -116,6 +121,9 @@ final class Coverage implements Judge, Truth.Listener {
 
   @Override
   public void sent(ReplicaIdentity from, int to, GroupId group, Message message, long term) {
+    if (message instanceof Message.Heartbeat) {
+      truth.controller().ifPresent(this::countWitnessedReads);
+    }
     if (message instanceof Message.LentChunk lent && lent.chunk().offset() == 0) {
       reached(Place.SNAPSHOT_LENT);
     }
@@ -123,6 +131,25 @@ final class Coverage implements Judge, Truth.Listener {
         && !group.equals(ControllerRole.GROUP)
         && append.entries().stream().anyMatch(Coverage::isHintedPut)) {
       counts.put(Place.PUT_WITH_A_HINT, 1L);
+    }
+  }
+
+  /** Counts the reads since the last heartbeat of any group, by what goes on now. */
+  private void countWitnessedReads(ControllerState controller) {
+    long reads = meter.counted("flotilla_shard_leader_reads_total", "WITNESS") - witnessedSeen;
+    if (reads == 0) {
+      return;
+    }
+    witnessedSeen += reads;
+    counts.merge(Place.READ_WITH_WITNESSES, reads, Long::sum);
+    if (!controller.moves().isEmpty()) {
+      counts.merge(Place.READ_WITH_WITNESSES_WHILE_SHARDS_MOVED, reads, Long::sum);
+    }
+    if (!controller.replacements().live().isEmpty()) {
+      counts.merge(Place.READ_WITH_WITNESSES_WHILE_MEMBERS_CHANGED, reads, Long::sum);
+    }
+    if (controller.replacements().ended().stream().anyMatch(Replacement::isOfLostDisk)) {
+      counts.merge(Place.READ_WITH_WITNESSES_AFTER_A_LOST_DISK, reads, Long::sum);
     }
   }
 

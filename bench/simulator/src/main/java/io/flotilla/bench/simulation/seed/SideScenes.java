@@ -45,6 +45,11 @@ final class SideScenes {
         DisksInTurn.judge(seed);
         run.reached("side scene of replaced disks", 1);
       }
+      case 3, 11 -> {
+        for (ReplacedLeaders.Trap trap : ReplacedLeaders.Trap.values()) {
+          run.reached("provisional read in a side scene", ReplacedLeaders.judge(seed, trap));
+        }
+      }
       case 13 -> run.reached("lagging voter reported", HealthPromise.judge(seed) ? 1 : 0);
       case 7, 15 -> {
         HotNode.Beside beside =

@@ -10,6 +10,7 @@
  * │   ├ SmallStore, StoreRows     a store against a sorted map
  * │   ├ RedisPipelines            the Redis port against a RedisModel
  * │   ├ MembershipFaults          lost changes of members, and broken snapshots
+ * │   ├ ReplacedLeaders           reads with witnesses at a leader that lacks a write
  * │   ├ DivergedReplicas          a flipped bit during a move or a replacement
  * │   ├ Twins                     a second machine with the id or an address of a node
  * │   ├ HealthPromise             the verdict of health against the next failure

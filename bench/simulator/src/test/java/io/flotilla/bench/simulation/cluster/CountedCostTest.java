@@ -61,9 +61,9 @@ final class CountedCostTest {
           """
           groups, leading nodes, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
                1,             3,       1,          64,       PUT,            60,             83,        13500
-               1,             3,       1,          64,       GET,             0,             83,         4700
+               1,             3,       1,          64,       GET,             0,              5,         7400
                8,             2,       1,          64,       PUT,           160,            215,        18000
-               8,             2,       1,          64,       GET,             0,            205,         6400
+               8,             2,       1,          64,       GET,             0,              8,         7800
               64,             3,       1,         256,       PUT,            62,             90,        18500
               64,             3,       1,         256,       GET,             0,             98,         6700
              256,             3,       1,         256,       PUT,            60,             95,        26000
@@ -113,21 +113,25 @@ final class CountedCostTest {
     assertThat(allocated).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
   }
 
-  /** A call takes four tasks of the client and its network. A timer would be a fifth. */
-  @Test
-  void aClientWithOneCallAtATimeRarelyNeedsItsTimer() {
+  /**
+   * A call takes four tasks of the client and its network, and a witness four more. A timer would
+   * add one to each call. Only a get that has to wait for its witness may set one.
+   */
+  @ParameterizedTest
+  @CsvSource({"PUT, 400, 420", "GET, 800, 899"})
+  void aClientWithOneCallAtATimeRarelyNeedsItsTimer(Kind kind, long tasksMin, long tasksMax) {
     FlotillaClient client = serving(1, 1).get(0);
-    new Load(List.of(client), Kind.GET).run(64);
+    new Load(List.of(client), kind).run(64);
     simulation.runFor(20 * SECOND);
     long before = simulation.node("client0").tasks();
 
     for (int i = 0; i < 100; i++) {
-      CompletableFuture<?> answer = client.get(VALUE);
+      CompletableFuture<?> answer = kind.call.apply(client, VALUE);
       simulation.runFor(SECOND / 40);
       assertThat(answer).isCompleted();
     }
 
-    assertThat(simulation.node("client0").tasks() - before).isBetween(400L, 420L);
+    assertThat(simulation.node("client0").tasks() - before).isBetween(tasksMin, tasksMax);
   }
 
   /**

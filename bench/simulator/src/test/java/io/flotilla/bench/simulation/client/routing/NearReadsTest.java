@@ -177,7 +177,7 @@ final class NearReadsTest {
     FlotillaClient reader = client("reader", "b", "");
     scene.await(reader.get(KEY));
     assertFar(() -> reader.get(KEY));
-    assertThat(trips(() -> reader.get(KEY))).isEqualTo(2);
+    assertThat(trips(() -> reader.get(KEY))).as("with its near replica as witness").isEqualTo(1);
   }
 
   @Test
@@ -352,7 +352,7 @@ final class NearReadsTest {
     GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
     scene.node(2).lag(900 * MILLI);
     stream(reader, 15, 100 * MILLI, ReadLevel.LINEARIZABLE);
-    assertThat(stream(reader, 20, 100 * MILLI, ReadLevel.LINEARIZABLE)).containsOnly(2L);
+    assertThat(stream(reader, 20, 100 * MILLI, ReadLevel.LINEARIZABLE)).containsOnly(1L);
     assertThat(trips(() -> ask(plain, 2, PublicApi.Kv.GET, get))).isEqualTo(2);
 
     scene.node(2).lag(0);
@@ -363,7 +363,7 @@ final class NearReadsTest {
     scene.forbidDetours();
     simulation.network().partition(List.of(scene.node(2)), scene.others(2));
     stream(reader, 20, 100 * MILLI, ReadLevel.LINEARIZABLE);
-    assertThat(stream(reader, 20, 100 * MILLI, ReadLevel.LINEARIZABLE)).containsOnly(2L);
+    assertThat(stream(reader, 20, 100 * MILLI, ReadLevel.LINEARIZABLE)).containsOnly(1L);
     assertThat(stream(reader, 20, 100 * MILLI, ReadLevel.STALE)).containsOnly(0L);
   }
 
