@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * about one node after the other, and stops the first one for which the answer is yes. Each group
  * of three or more replicas that has acknowledged writes until then must do so again.
  *
- * <p>The judge does not know which faults are harmful, and does not look at them. It only believes
- * the verdict, as a rolling restart does.
+ * <p>The judge does not know which faults are harmful. It only believes the verdict, as a rolling
+ * restart does.
  */
 public final class AgreedStop {
   private static final long SECOND = 1_000_000_000L;
@@ -79,7 +79,7 @@ public final class AgreedStop {
   private final Simulation simulation;
   private final RandomGenerator random;
   private final HealthRounds health;
-  private final FlotillaClient client;
+  private FlotillaClient client;
   private final Map<Integer, ByteString> keys = new TreeMap<>();
 
   /** By group, when the latest write that it has acknowledged was sent. */
@@ -89,6 +89,7 @@ public final class AgreedStop {
   private final boolean isBusy;
 
   private long askedNanos;
+  private int crawlingDisks;
 
   private AgreedStop(SimCluster cluster, ShardMap map) {
     this.cluster = cluster;
@@ -120,7 +121,9 @@ public final class AgreedStop {
     for (int left = 1 + random.nextInt(FAULTS_MAX); left > 0; left--) {
       pass(SECOND);
       List<FaultKind> kinds = random.nextBoolean() ? HALF_BROKEN : ALL;
-      nemesis.hold(kinds.get(random.nextInt(kinds.size())), HELD_NANOS);
+      FaultKind kind = kinds.get(random.nextInt(kinds.size()));
+      crawlingDisks += kind == FaultKind.CRAWLING_DISK ? 1 : 0;
+      nemesis.hold(kind, HELD_NANOS);
     }
     pass(Nemesis.DELAY_NANOS_MAX);
     // A fault that begins after the answer is not covered by it.
@@ -161,6 +164,10 @@ public final class AgreedStop {
     }
     node.process().crash(random.nextBoolean());
     long goneNanos = simulation.now();
+    // monitoring.md: "A disk may be up to twice as slow as that of the stopping" node.
+    if (crawlingDisks > 1) {
+      client = client.withDeadline(TIMEOUT.multipliedBy(2));
+    }
     for (int gid : promised) {
       while (!hasServedSince(gid, goneNanos)) {
         Check.that(
