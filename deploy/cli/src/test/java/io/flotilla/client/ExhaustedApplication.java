@@ -138,10 +138,18 @@ final class ExhaustedApplication {
           rows.add(new byte[bytes]);
         }
       } catch (OutOfMemoryError expected) {
-        Thread.sleep(20);
+        pause();
       }
     }
     rows.clear();
+  }
+
+  private static void pause() throws InterruptedException {
+    try {
+      Thread.sleep(20);
+    } catch (OutOfMemoryError ofTheSleep) {
+      // Java 25 allocates an event for a sleep.
+    }
   }
 
   private void judge(int writer) {
