@@ -62,6 +62,8 @@ final class ZoneCalls {
 
   void fill(Target client) {
     Driver.fill(KEYS, OUTSTANDING, number -> put(client, number));
+    // A function needs a second look to check an absent key.
+    Driver.fill(KEYS / 2, OUTSTANDING, number -> client.put(partner(number), value(number)));
     Driver.fill(ORDER_ROWS, OUTSTANDING, row -> client.put(ORDERS.concat(key(row)), value(row)));
     Driver.fill(
         LARGE_KEYS, OUTSTANDING, row -> client.put(large(row), Driver.value(LARGE_BYTES, row)));
