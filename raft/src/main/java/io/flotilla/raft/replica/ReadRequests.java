@@ -73,10 +73,14 @@ final class ReadRequests {
   boolean awaitApplied(long index, ReadCallback read) {
     LogPosition applied = applier.applied();
     // SAFETY provisional-reads-wait-for-apply: a follower may already have served that index
-    if (applied.index() >= index) {
-      read.onResult(new ReadResult.Ready(applied));
-      return false;
+    if (applied.index() < index) {
+      return queue(index, read);
     }
+    read.onResult(new ReadResult.Ready(applied));
+    return false;
+  }
+
+  private boolean queue(long index, ReadCallback read) {
     boolean isAccepted = own.await(index, read);
     if (!isAccepted) {
       read.onResult(new ReadResult.Busy());
