@@ -16,10 +16,10 @@ final class WitnessRule {
   private WitnessRule() {}
 
   static boolean confirms(Leader leader, List<Follower> witnesses) {
+    boolean hasOldQuorum =
+        leader.getOutgoingCount() == 0 || isMajority(leader.getOutgoingList(), leader, witnesses);
     // SAFETY witnesses-are-a-joint-quorum: either side may elect a leader with the other's minority
-    return isMajority(leader.getVotersList(), leader, witnesses)
-        && (leader.getOutgoingCount() == 0
-            || isMajority(leader.getOutgoingList(), leader, witnesses));
+    return isMajority(leader.getVotersList(), leader, witnesses) && hasOldQuorum;
   }
 
   /** Whether {@code witness} counts for the leader at all. */
