@@ -16,6 +16,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.cache.Cache;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.cache.RedisCacheWriter;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
@@ -109,8 +110,11 @@ public final class JavaClients {
             server, LettuceClientConfiguration.builder().clientOptions(REFRESHING).build());
     connections.start();
     expect(Status.UP, new DataRedisHealthIndicator(connections).health().getStatus());
+    // By default a put does not wait for its reply, so the next get could overtake it.
+    RedisCacheWriter writer =
+        RedisCacheWriter.create(connections, options -> options.immediateWrites());
     Cache cache =
-        RedisCacheManager.builder(connections)
+        RedisCacheManager.builder(writer)
             .cacheDefaults(
                 RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofMinutes(10)))
             .build()
