@@ -64,6 +64,11 @@ final class Attempt extends DueHeap.Entry {
     return !stream.address.equals(route.node().client());
   }
 
+  /** Whether a thin link is busy with its node, or with a witness that it waits for. */
+  boolean isArriving() {
+    return stream.isCarrying() || inquiry.filter(WitnessedReads.Inquiry::isArriving).isPresent();
+  }
+
   boolean isQueued() {
     return state == State.QUEUED;
   }

@@ -230,11 +230,10 @@ public final class Calls {
 
   private void answered(Attempt attempt, Outcome outcome) {
     awaited.remove(attempt);
-    PendingCall call = attempt.call;
-    call.over(attempt);
     if (outcome.hasProvisional() && attempt.inquiry.isPresent()) {
       attempt.inquiry.get().leaderAnswered(outcome.getProvisional());
     } else {
+      attempt.call.over(attempt);
       take(attempt, outcome);
     }
   }

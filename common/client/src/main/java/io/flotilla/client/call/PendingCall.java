@@ -196,7 +196,7 @@ public final class PendingCall extends DueHeap.Entry {
 
   /** Whether it outlives its deadline, because its request or its answer may be arriving. */
   boolean isArriving() {
-    return isBulk() && open.stream().anyMatch(attempt -> attempt.stream.isCarrying());
+    return isBulk() && open.stream().anyMatch(Attempt::isArriving);
   }
 
   /** Computes the call's shard from the shard count. */

@@ -100,8 +100,12 @@ final class WitnessedReads {
     long now = loop.nanoTime();
     while (!waiting.isEmpty() && waiting.first().isDue(now)) {
       Inquiry late = waiting.first();
-      late.end();
-      listener.onUnconfirmed(late.attempt);
+      if (late.isArriving()) {
+        waiting.postpone(late, now + PATIENCE_NANOS);
+      } else {
+        late.end();
+        listener.onUnconfirmed(late.attempt);
+      }
     }
     if (!waiting.isEmpty()) {
       alarm.ringBy(waiting.first().dueNanos());
@@ -113,7 +117,7 @@ final class WitnessedReads {
   /** Collects the leader's outcome and the witnesses' answers for one attempt, in any order. */
   final class Inquiry extends DueHeap.Entry {
     private final Attempt attempt;
-    private final int asked;
+    private final List<NodeStream> asked = new ArrayList<>(1);
     private final long patienceNanos;
     private final List<Heard> heard = new ArrayList<>(1);
     private final List<Follower> followers = new ArrayList<>(1);
@@ -125,8 +129,15 @@ final class WitnessedReads {
     private Inquiry(Attempt attempt, List<Witness> witnesses, long nowNanos) {
       super(nowNanos);
       this.attempt = attempt;
-      this.asked = witnesses.size();
+      witnesses.forEach(witness -> asked.add(witness.stream()));
       this.patienceNanos = PATIENCE_NANOS + witnesses.getLast().delayNanos(nowNanos);
+    }
+
+    /** On a thin link, an answer may be behind a large page, and a repetition would be too. */
+    boolean isArriving() {
+      return attempt.call.isBulk()
+          && provisional.isPresent()
+          && asked.stream().anyMatch(NodeStream::isCarrying);
     }
 
     void leaderAnswered(ProvisionalOutcome outcome) {
@@ -151,7 +162,7 @@ final class WitnessedReads {
       if (WitnessRule.confirms(outcome.getLeader(), followers)) {
         end();
         listener.onConfirmed(attempt, outcome.getOutcome());
-      } else if (heard.size() == asked) {
+      } else if (heard.size() == asked.size()) {
         setAside(outcome.getLeader());
         end();
         listener.onUnconfirmed(attempt);
@@ -173,6 +184,7 @@ final class WitnessedReads {
     private void end() {
       provisional = Optional.empty();
       waiting.remove(this);
+      attempt.call.over(attempt);
     }
   }
 }
