@@ -28,6 +28,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -148,6 +150,30 @@ interface WatchContract {
   }
 
   @Test
+  default void aStageCannotBeCancelledWhileChangesPassThroughTheOneBefore() {
+    ByteString key = copyFromUtf8("passing");
+    Thread waiter = Thread.currentThread();
+    AtomicBoolean hasChanges = new AtomicBoolean();
+    try (Watch watch = store().watch(WatchSpec.key(key)).join()) {
+      CompletableFuture<List<KeyChange>> first =
+          watch
+              .next()
+              .thenApply(changes -> {
+                hasChanges.set(true);
+                yieldUntil(() -> waiter.getState() != Thread.State.RUNNABLE);
+                return changes;
+              });
+      var put = CompletableFuture.runAsync(() -> store().put(key, A).join());
+      yieldUntil(hasChanges::get);
+      CompletableFuture<List<String>> last = first.thenApply(WatchContract::values);
+      last.cancel(false);
+      put.join();
+
+      assertThat(last.join()).containsExactly("a");
+    }
+  }
+
+  @Test
   default void changesThatOnlyAnAbandonedStageHasGotComeAgainUntilTheyAreRead() throws Exception {
     WatchSpec spec = WatchSpec.key(copyFromUtf8("unread"));
     try (Watch watch = store().watch(spec).join()) {
@@ -263,6 +289,12 @@ interface WatchContract {
   default void theTokenOfAnotherClusterIsTooOld() {
     WatchToken token = WatchToken.of("another cluster", 0, new long[16]);
     assertFails(store().watch(WatchSpec.prefix("tokens").from(token)), Code.TOO_OLD);
+  }
+
+  private static void yieldUntil(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      Thread.yield();
+    }
   }
 
   @SuppressWarnings("unchecked")

@@ -181,9 +181,24 @@ public final class ChangeBuffer {
   /** Offers in a stage of the loop's own future, so that the application's stages may block. */
   private void offer(NextCall call) {
     CompletableFuture<Void> turn = new DeferredFuture<>(loop);
+    AtomicBoolean hasEnded = new AtomicBoolean();
     // The JDK runs this stage after the next one, or on the loop's new thread if that one blocks.
-    Futures.onResult(loop, turn, any -> call.future.runOtherStages());
-    Futures.onResult(loop, turn, any -> call.offer(call.future::isAwaited));
+    // After the offer it must run nothing: a wait could end while a stage has the changes.
+    Futures.onResult(
+        loop,
+        turn,
+        any -> {
+          if (!hasEnded.get()) {
+            call.future.runOtherStages();
+          }
+        });
+    Futures.onResult(
+        loop,
+        turn,
+        any -> {
+          call.offer(call.future::isAwaited);
+          hasEnded.set(true);
+        });
     turn.complete(null);
   }
 

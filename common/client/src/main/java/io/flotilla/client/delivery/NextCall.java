@@ -29,7 +29,9 @@ final class NextCall {
 
   /** Somebody has begun to await the future. */
   void awaited() {
-    buffer.enlist(this);
+    if (isOpen()) {
+      buffer.enlist(this);
+    }
   }
 
   /** The application has looked at {@code asked}. If that has the changes, they count as read. */

@@ -67,10 +67,8 @@ final class NextFuture<T> extends LoopFuture<T> {
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    if (!call.isOpen()) {
-      call.seen(this);
-      return super.newIncompleteFuture();
-    }
+    call.seen(this);
+    // Also after the changes have come: they may be on their way through an earlier stage.
     NextFuture<U> stage = new NextFuture<>(loop, call);
     stage.isCallback = true;
     stages.add(stage);
