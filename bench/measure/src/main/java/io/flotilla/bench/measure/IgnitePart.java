@@ -90,12 +90,10 @@ final class IgnitePart {
       new LargeKeySet(keys, VALUE_BYTES).into(store, FILL_OUTSTANDING);
     }
     List<Store> busy = Stream.of(ignite, unary, ours).map(store -> Apart.of(store, keys)).toList();
-    addHeadline("put, unbatched", compare("put", busy, Load.PUT_MANY, PUTS), 1);
-    addHeadline("get, unbatched", compare("get", busy, Load.GET_MANY, GETS), 1);
-    String put = "put, 1 in flight";
-    addHeadline(put, compare(put, List.of(ignite, ours), Load.PUT_ONE, SINGLE_CALLS), 1);
-    String get = "get, 1 in flight";
-    addHeadline(get, compare(get, List.of(ignite, ours, leased), Load.GET_ONE, SINGLE_CALLS), 1);
+    addHeadline("put, unbatched", compare("put", busy, Load.PUT_MANY, PUTS));
+    addHeadline("get, unbatched", compare("get", busy, Load.GET_MANY, GETS));
+    compare("put, 1 in flight", List.of(ignite, ours), Load.PUT_ONE, SINGLE_CALLS);
+    compare("get, 1 in flight", List.of(ignite, ours, leased), Load.GET_ONE, SINGLE_CALLS);
     for (int inFlight : FEW_GETS) {
       String few = "get, " + inFlight + " in flight";
       compare(few, List.of(ignite, ours), Load.of(Workload.GET, inFlight), SINGLE_CALLS);
@@ -123,8 +121,8 @@ final class IgnitePart {
     return all;
   }
 
-  private void addHeadline(String call, List<Turns> all, int side) {
-    Turns ours = all.get(side);
+  private void addHeadline(String call, List<Turns> all) {
+    Turns ours = all.get(1);
     headline.row(
         testbed.versionOf(Peers.IGNITE),
         call,

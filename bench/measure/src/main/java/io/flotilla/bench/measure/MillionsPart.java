@@ -293,14 +293,7 @@ final class MillionsPart {
   }
 
   private void compareSingle(String call, Load load) throws InterruptedException {
-    addHeadlines(call, compare(call, stores(), overAll(load), new TurnSchedule(30, 1, 35)));
-  }
-
-  /** Adds the usual client beside both rivals. */
-  private void addHeadlines(String call, Map<String, Turns> turns) {
-    Turns ours = Objects.requireNonNull(turns.get(Setup.PLAIN.name()));
-    addHeadline(call, ours, turns, Peers.RHEA_KV);
-    addHeadline(call, ours, turns, Peers.ETCD);
+    compare(call, stores(), overAll(load), new TurnSchedule(30, 1, 35));
   }
 
   private void addHeadline(String call, Turns ours, Map<String, Turns> turns, String rival) {
@@ -323,10 +316,7 @@ final class MillionsPart {
     for (int digits : List.of(2, 1)) {
       List<Store> readers = stores().stream().map(store -> scanning(store, digits)).toList();
       String call = "scan of " + IntMath.pow(10, digits) + " rows";
-      Map<String, Turns> turns = compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
-      if (digits == 2) {
-        addHeadlines(call, turns);
-      }
+      compare(call, readers, scans(), new TurnSchedule(40, 2, 65));
     }
   }
 
