@@ -8,14 +8,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster whose third node runs release 0.9, or an earlier one. */
+/** A cluster whose third node runs another release. */
 final class ReleaseCheckTest {
   private final SimControllers cluster = new SimControllers(7);
   private final SimServer third = cluster.servers.get(2);
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.9.0", "0.9.12"})
-  void thePreviousReleaseVotesAndFollows(String release) {
+  @ValueSource(strings = {"0.9.0", "0.9.12", "0.10.0", "0.11.1", "1.0.0"})
+  void aReleaseFromTheLastOneOnVotesAndFollows(String release) {
     cluster.join(1);
     third.actAs(release);
     third.install(FeatureLevel.LATEST);
