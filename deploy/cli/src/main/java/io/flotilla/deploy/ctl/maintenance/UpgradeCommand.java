@@ -110,7 +110,7 @@ public final class UpgradeCommand extends ClientCommand {
       header = "Enable the new release's features permanently.",
       description = {
         "Enable the features of the new release. After this, no node can be downgraded to"
-            + " the old release.",
+            + " a release with a lower feature level.",
         "",
         "The command refuses with exit code 1 if a node blocks the upgrade or does not respond,"
             + " if the nodes run different releases, or if a standby has not finished"

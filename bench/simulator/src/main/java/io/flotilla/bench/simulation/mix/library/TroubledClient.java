@@ -179,7 +179,7 @@ public final class TroubledClient implements Activity {
     });
   }
 
-  /** docs/use/clients.md: "Held locks, leases, watches and caches go on". */
+  /** docs/use/clients.md says what outlives a restart of the client. */
   @Override
   public void afterVerdict(Run run) {
     Guest calm = Guest.start(run, "calm " + NAME);
