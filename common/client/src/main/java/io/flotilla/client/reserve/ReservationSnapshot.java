@@ -41,6 +41,11 @@ public record ReservationSnapshot(List<ReservationResponse> shards) {
     return shards.get(0).getMemo();
   }
 
+  /** Whether the memo is that of a standby, which outlasts its promotion. */
+  public boolean hasStandbyMemo() {
+    return memo().startsWith(ClusterRole.STANDBY_MARK);
+  }
+
   /** How the cluster is related to others, according to shard 0. */
   public Lineage lineage() {
     return shards.get(0).getLineage();

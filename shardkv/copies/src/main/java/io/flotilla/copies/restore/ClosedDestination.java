@@ -49,7 +49,10 @@ final class ClosedDestination implements Destination {
     Restore.refuseSecondary(seen.role());
     isMixed = seen.role() == ClusterRole.RESTORING;
     writer = Optional.of(new Reserving(client, seams).reserve(seen, 0, /* closes= */ true));
-    seams.await(writer.get().remember(NAME, 0, /* isReached= */ false));
+    // The way back from a promotion needs that memo, to find lost writes and removed users.
+    if (!seen.hasStandbyMemo()) {
+      seams.await(writer.get().remember(NAME, 0, /* isReached= */ false));
+    }
     positions =
         seams.await(client.reservations().look()).shards().stream()
             .map(ReservationResponse::getCounter)
@@ -59,6 +62,11 @@ final class ClosedDestination implements Destination {
   @Override
   public boolean replacesLiveKeys() {
     return true;
+  }
+
+  @Override
+  public boolean keepsLeases() {
+    return false;
   }
 
   @Override

@@ -232,7 +232,7 @@ final class ClusterDestination implements Destination {
     if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {
       stored.inherit(seen);
     }
-    stored.begin();
+    stored.begin(seen);
     parts = Optional.of(stored);
   }
 

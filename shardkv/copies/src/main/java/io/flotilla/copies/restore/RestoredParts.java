@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * The {@code SavedBackup.parts} that a reserved cluster holds whole, so that a repeated restore can
  * leave them out. They are kept in the memo, which a disk at its quota still takes: the name of the
  * restore, a zero byte, the writer's id, the salt, the number of records, and a bit for each part.
+ * A promoted cluster needs its memo for the way back, so a repetition there writes all parts again.
  * Any thread.
  */
 final class RestoredParts {
@@ -27,6 +28,8 @@ final class RestoredParts {
 
   /** Changes the ids of collections. It is set before the first part, and is the same for all. */
   private long salt;
+
+  private boolean hasMemo;
 
   private record Done(BigInteger parts, long records) {}
 
@@ -80,7 +83,8 @@ final class RestoredParts {
   }
 
   /** Marks the reservation with the name, and with the parts that it has inherited. */
-  void begin() {
+  void begin(ReservationSnapshot seen) {
+    hasMemo = !seen.hasStandbyMemo();
     store(done());
   }
 
@@ -90,6 +94,9 @@ final class RestoredParts {
 
   /** Memos may overtake each other, which only makes the next restore write a part again. */
   private void store(Done now) {
+    if (!hasMemo) {
+      return;
+    }
     byte[] bits = now.parts().toByteArray();
     ByteBuffer rest = ByteBuffer.allocate(HEAD_BYTES + bits.length);
     rest.put(END_OF_NAME).putLong(writer.id()).putLong(salt).putLong(now.records()).put(bits);

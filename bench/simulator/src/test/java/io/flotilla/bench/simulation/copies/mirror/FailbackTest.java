@@ -5,18 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.copies.SimStandby;
+import io.flotilla.bench.simulation.copies.SimStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.copies.backup.BackupJob;
+import io.flotilla.copies.backup.BackupSeries;
+import io.flotilla.copies.restore.Restore;
+import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.v1.Purpose;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An old primary is fenced, and becomes a standby only when its lost writes are saved. */
@@ -52,6 +62,28 @@ final class FailbackTest extends TwoSites {
     assertThat(review())
         .containsExactlyInAnyOrder(
             "k1=east was old", "k2=east conflicts", "new=east was absent", "k3 deleted was old");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REPLACE, OUTAGE", "CLUSTER, OVERWRITE"})
+  void aRestoreIntoTheSuccessorKeepsTheWayBack(Restore.Mode mode, RestoreRisk risk) {
+    SimStore bucket = new SimStore(simulation, simulation.random("bucket"), true);
+    put(east, "k0", "saved");
+    run("backup", east, (job, process) -> job.addTo(bucket.series(process), Optional.empty()));
+    diverge();
+    Restore.Options options = new Restore.Options(mode, Set.of(risk), false);
+    run(
+        "restore",
+        west,
+        (job, process) ->
+            new Restore(job.client(), process, options)
+                .run(BackupSeries.choose(bucket.series(process)), Restore.Sequel.NONE));
+
+    mirrorAndUndo(west, east);
+    awaitCuts();
+
+    assertThat(lost).containsExactlyInAnyOrder("k1=east", "k2=east", "new=east", "k3 deleted");
+    assertThat(rows(east)).isEqualTo(rows(west)).contains("k0=saved");
   }
 
   @Test
@@ -283,6 +315,19 @@ final class FailbackTest extends TwoSites {
   }
 
   /** A mirror without a file for lost writes stops at the first one. */
+  private interface Command {
+    void run(BackupJob job, SimProcess process) throws IOException;
+  }
+
+  private void run(String name, SimCluster cluster, Command command) {
+    Duration timeout = Duration.ofMinutes(1);
+    SimProcess process = new SimProcess(simulation, name);
+    BackupJob job = new BackupJob(cluster.client(name, timeout), process, timeout);
+    process.start(() -> command.run(job, process), () -> {});
+    until(() -> !process.isRunning());
+    assertThat(process.failure()).isEmpty();
+  }
+
   private void goBackWithoutLoss() {
     follow();
     assertThat(rows(east)).containsExactly("address=east");

@@ -345,6 +345,22 @@ final class LiveRestoreTest {
   }
 
   @Test
+  void restoreOfAllKeysReplacesALeasedKey() {
+    Lease lease =
+        scene.await(scene.client.grantLease(copyFromUtf8("p/changed"), Duration.ofSeconds(5)));
+    scene.await(scene.client.put("p/changed", "leased", PutOptions.lease(lease)));
+    Restore.Options options =
+        new Restore.Options(Restore.Mode.REPLACE, Set.of(RestoreRisk.OUTAGE), false);
+
+    scene.run((job, series) ->
+        new Restore(job.client(), job.seams(), options)
+            .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.simulation.runFor(Duration.ofSeconds(7).toNanos());
+
+    assertThat(get("p/changed")).contains("saved");
+  }
+
+  @Test
   void repeatedRestoreBorrowsNoDeadlineFromItsFirstRun() {
     ByteString key = copyFromUtf8("p/shortened");
     scene.await(scene.client.put(key, copyFromUtf8("saved"), PutOptions.ttl(Duration.ofDays(1))));
