@@ -41,7 +41,7 @@ record RowChange<V>(
       Optional<ByteString> entry = value.flatMap(decoded -> layout.entry(index, row, decoded));
       Optional<Write> put = entry.map(key -> layout.put(index, key, row, lifetime));
       if (stored.find(index).isPresent()) {
-        Optional<ByteString> old = layout.storedEntry(index, row, before);
+        Optional<ByteString> old = oldEntry(index, stored);
         moves.add(
             new Move<>(index, old.filter(any -> !old.equals(entry)).map(Transaction::delete), put));
       }
@@ -62,6 +62,22 @@ record RowChange<V>(
       move.put.ifPresent(writes::add);
     }
     return writes;
+  }
+
+  /**
+   * The entry of an unreadable row cannot be found, and would stay behind and be counted. Only a
+   * build removes it, so only an index that awaits one lets the row change.
+   */
+  private Optional<ByteString> oldEntry(Index<V> index, TableDefinition stored) {
+    try {
+      return layout.storedEntry(index, write.getKey(), before);
+    } catch (FlotillaException unreadable) {
+      if (stored.ready(index).isEmpty()) {
+        return Optional.empty();
+      }
+      String remedy = "; to replace the row, build " + index + " before and after";
+      throw new FlotillaException(unreadable.code(), unreadable.getMessage() + remedy, unreadable);
+    }
   }
 
   private void requireAll(TableDefinition stored) {

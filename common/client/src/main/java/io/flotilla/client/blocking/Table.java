@@ -187,7 +187,10 @@ public final class Table<K, V> extends TableReader<K, V> {
     return guess.indexes().stream().allMatch(each -> !each.isUnique() && layout.declares(each));
   }
 
-  /** One read and one commit. Empty if the write needs more reads, or a compare has failed. */
+  /**
+   * One read and one commit. Empty if the write needs more reads, is refused, or has a failed
+   * compare.
+   */
   private Optional<PutResult> writeAtOnce(
       ByteString row, Decision decision, TableDefinition guess) {
     Optional<VersionedValue> before = source.get(row);
@@ -198,11 +201,17 @@ public final class Table<K, V> extends TableReader<K, V> {
       return Optional.empty();
     }
     RowChange<V> change = new RowChange<>(layout, before, write.get(), write.get().getExpiry());
+    List<Write> writes;
+    try {
+      writes = change.writes(change.moves(guess));
+    } catch (FlotillaException refusal) {
+      // The guess may be out of date, so a function decides.
+      return Optional.empty();
+    }
     List<Compare> compares = new ArrayList<>(List.of(Transaction.version(row, versionOf(before))));
     // SAFETY definitions-fence-writers: a build may have added an index that this write skips
     compares.add(Transaction.value(layout.copyFor(row), guess.bytes()));
-    Transaction commit =
-        Transaction.when(compares).then(change.writes(change.moves(guess))).report(row);
+    Transaction commit = Transaction.when(compares).then(writes).report(row);
     TransactionResult result = store.waits().write(() -> store.store().transact(commit));
     return Optional.of(result)
         .filter(TransactionResult::succeeded)

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The keys of a table, and the entries of its rows; see docs/formats/tables.md. Pure. */
 final class TableLayout<K, V> {
@@ -97,6 +98,10 @@ final class TableLayout<K, V> {
   /** The entries of a range of tuples. */
   Range entries(Index<V> index, Range tuples) {
     ScanRequest given = tuples.request();
+    if (!Stream.of(given.getPrefix(), given.getFrom(), given.getTo())
+        .allMatch(TupleEncoding::mayBegin)) {
+      throw Requests.invalid(index + " is sorted by tuples, so take the range from its bounds()");
+    }
     ScanRequest.Builder escaped =
         given.toBuilder()
             .clearValueBytes()

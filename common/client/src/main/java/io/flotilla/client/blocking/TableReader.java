@@ -1,9 +1,11 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Requests;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,7 +65,7 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
   /** The rows whose tuple is in a range of {@link Index#bounds}, or in {@link Range#all}. */
   public Stream<Row<K, V>> find(Index<V> index, Range tuples) {
     return Pages.streamWhole(
-        layout.rows, layout.entries(index, tuples), new IndexQuery<>(this, index)::page);
+        layout.rows, entries(index, tuples), new IndexQuery<>(this, index)::page);
   }
 
   /** The first 1 to 10,000 of those rows. A page is full unless it is the last, or has 16 MiB. */
@@ -81,13 +83,26 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
   }
 
   private Page<K, V> page(Index<V> index, Range tuples, int rows, Optional<String> cursor) {
-    Range entries = layout.entries(index, tuples);
+    Range entries = entries(index, tuples);
     return Pages.pageWhole(layout.rows, entries, rows, cursor, new IndexQuery<>(this, index)::page);
   }
 
   /** Counts the rows of a query. It scans their entries, and reads only rows with a lifetime. */
   public long count(Index<V> index, Range tuples) {
-    return new IndexQuery<>(this, index).count(layout.entries(index, tuples));
+    return new IndexQuery<>(this, index).count(entries(index, tuples));
+  }
+
+  private Range entries(Index<V> index, Range tuples) {
+    Range entries = layout.entries(index, tuples);
+    if (source instanceof TableSource.OfRun && !KeySlot.hasTag(entries.request().getPrefix())) {
+      throw Requests.invalid(
+          "in a transaction, a query on "
+              + index
+              + " needs a {tag} in the prefix of "
+              + layout
+              + ", or Tuple.tag as the first part of its tuple");
+    }
+    return entries;
   }
 
   Optional<TableDefinition> guess() {

@@ -70,6 +70,16 @@ final class TupleEncoding {
     return tuple.substring(0, tuple.size() - TERMINATOR_BYTES);
   }
 
+  /**
+   * Whether the bytes are empty or begin as a tuple does, which no printable text but a tag's does.
+   */
+  static boolean mayBegin(ByteString bytes) {
+    if (bytes.size() > 1 && bytes.byteAt(0) == TAG) {
+      return bytes.byteAt(1) == '0';
+    }
+    return bytes.isEmpty() || (bytes.byteAt(0) >= TEXT && bytes.byteAt(0) <= PLAIN_TAG);
+  }
+
   private static void writeLong(long bits, ByteArrayOutputStream out) {
     out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(bits).array());
   }
