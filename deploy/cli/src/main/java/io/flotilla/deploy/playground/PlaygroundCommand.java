@@ -59,7 +59,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Directory for all files (default: a temporary directory).")
+      description = "Directory for all files (default: one that is deleted at the end).")
   private Optional<Path> dir = Optional.empty();
 
   @Option(
@@ -141,7 +141,10 @@ public final class PlaygroundCommand extends FlotillaCommand {
       playground.greet(shell(), System.getProperty("flotilla.command", "flotilla"));
       int verdict = demo ? new Demo(playground, shell()).run() : Exit.DONE;
       if (!exit) {
-        shell().say("INT (Ctrl-C) or TERM stops it");
+        shell()
+            .say(
+                "INT (Ctrl-C) or TERM stops it%s",
+                dir.isEmpty() ? " and deletes its data; --dir DIR keeps that" : "");
         SignalStop.sleepForEver();
       }
       return verdict;

@@ -97,6 +97,7 @@ public final class Checkup implements JsonText {
     Stream.of(Condition.values())
         .filter(condition -> condition.line().isLatent())
         .forEach(condition -> problems.addAll(Problem.of(condition, reports)));
+    checkReleases();
     problems.addAll(SettingsComparison.of(reports).problems());
     checkRedundancy();
 
@@ -279,11 +280,24 @@ public final class Checkup implements JsonText {
     if (controller.nodes().getNodesList().stream()
         .anyMatch(node -> node.getFeatureLevel() > used)) {
       String obstacle = new UpgradeCheck(controller.nodes()).obstacle();
+      String when =
+          used < FeatureLevel.FLOOR
+              ? "the level rises by itself, or at once with"
+              : "when you no longer want to go back";
       add(
           Urgency.NOTE,
           "an upgrade is not finished, so the cluster still uses feature level " + used,
-          (obstacle.isEmpty() ? "when you no longer want to go back" : obstacle + "; then")
-              + ": flotilla ctl upgrade finish");
+          (obstacle.isEmpty() ? when : obstacle + "; then") + ": flotilla ctl upgrade finish");
+    }
+  }
+
+  /** Releases can share a feature level, so the level does not show every unfinished upgrade. */
+  private void checkReleases() {
+    if (reports.byNode().values().stream().map(NodeHealth::getRelease).distinct().count() > 1) {
+      add(
+          Urgency.NOTE,
+          "the nodes run different releases",
+          "install the same one everywhere; flotilla ctl upgrade shows each node's");
     }
   }
 

@@ -40,7 +40,9 @@ final class CheckupTest {
   private final StatusResponse.Builder status = StatusResponse.newBuilder();
   private final Map<String, ReservationResponse> ofOthers = new TreeMap<>();
   private final Map<String, NodeHealth> nodesOfPrimary = new TreeMap<>();
+  private final Map<String, NodeHealth> others = new TreeMap<>();
   private int level = 5;
+  private int supported = 5;
   private boolean hasTls;
 
   CheckupTest() {
@@ -118,6 +120,24 @@ final class CheckupTest {
             "archive DIR --wait",
             "ctl placement enable",
             "ctl upgrade finish");
+  }
+
+  @Test
+  void aLevelBelowTheFloorIsNoWayBack() {
+    supported = 7;
+
+    assertThat(problems().getLast().remedy()).startsWith("the level rises by itself");
+  }
+
+  @Test
+  void differentReleasesAreNoted() {
+    node.setRelease("0.10.0").getTopologyBuilder().putNodes(2, "n2");
+    others.put("n2", node.clone().setNode(2).clearReplicas().build());
+    assertThat(problems()).isEmpty();
+
+    node.setRelease("0.9.0");
+    assertThat(checkup().status()).isEqualTo(Status.OK);
+    assertThat(problems()).map(Problem::text).containsExactly("the nodes run different releases");
   }
 
   @Test
@@ -327,7 +347,7 @@ final class CheckupTest {
 
   private Checkup checkup() {
     NodesResponse.Builder nodes = NodesResponse.newBuilder();
-    nodes.addNodesBuilder().setController(true).setReachable(true).setFeatureLevel(5);
+    nodes.addNodesBuilder().setController(true).setReachable(true).setFeatureLevel(supported);
     status.setFeatureLevel(level);
     return new Checkup(
         reports(),
@@ -351,7 +371,9 @@ final class CheckupTest {
   }
 
   private NodeReports reports() {
-    return new NodeReports(Map.of("n1", node.build()));
+    Map<String, NodeHealth> all = new TreeMap<>(others);
+    all.put("n1", node.build());
+    return new NodeReports(all);
   }
 
   private static long ago(Duration time) {

@@ -7,6 +7,7 @@ import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +50,9 @@ public record Releases(SortedMap<Integer, String> byNode, List<Integer> unknown)
     return Set.copyOf(byNode.values()).size() > 1;
   }
 
-  /** One line for each release if they differ, and otherwise none. */
+  /** One line for each release if they differ, in the order of the nodes, and otherwise none. */
   List<String> lines() {
-    Map<String, List<Integer>> nodes = new TreeMap<>();
+    Map<String, List<Integer>> nodes = new LinkedHashMap<>();
     byNode.forEach(
         (node, release) -> nodes.computeIfAbsent(release, any -> new ArrayList<>()).add(node));
     return nodes.entrySet().stream()

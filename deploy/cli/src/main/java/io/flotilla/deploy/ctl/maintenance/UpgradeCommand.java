@@ -58,7 +58,13 @@ public final class UpgradeCommand extends ClientCommand {
       printFinished(shell(), level, releases);
       return Exit.DONE;
     }
-    shell().print("the cluster uses feature level %d, so the upgrade can still be undone", level);
+    shell()
+        .print(
+            "the cluster uses feature level %d, %s",
+            level,
+            level < FeatureLevel.FLOOR
+                ? "which rises by itself as soon as a node of this release leads the controller"
+                : "so the upgrade can still be undone");
     releases.lines().forEach(shell().out()::println);
     shell()
         .out()

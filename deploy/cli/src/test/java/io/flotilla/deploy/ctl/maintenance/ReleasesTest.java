@@ -12,11 +12,11 @@ final class ReleasesTest {
   @Test
   void differentReleasesAreAnUpgradeUnderWay() {
     Releases mixed =
-        new Releases(new TreeMap<>(Map.of(1, "0.9.0", 2, "0.8.0", 3, "0.8.0")), List.of());
+        new Releases(new TreeMap<>(Map.of(1, "0.9.0", 2, "0.10.0", 3, "0.10.0")), List.of());
 
     assertThat(mixed.verdict(7)).endsWith("but its nodes run different releases");
     assertThat(mixed.lines())
-        .containsExactly("release 0.8.0 runs on nodes [2, 3]", "release 0.9.0 runs on nodes [1]");
+        .containsExactly("release 0.9.0 runs on nodes [1]", "release 0.10.0 runs on nodes [2, 3]");
     assertThat(mixed.warning()).isEmpty();
     assertThat(mixed.doubts()).isEqualTo(mixed.lines());
   }
