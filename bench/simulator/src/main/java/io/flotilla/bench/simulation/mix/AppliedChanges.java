@@ -6,7 +6,12 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.model.Allowances;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.command.Branch;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.Decision;
 import io.flotilla.shardkv.rules.command.Lock;
+import io.flotilla.shardkv.rules.command.Part;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -100,7 +105,9 @@ public final class AppliedChanges {
   }
 
   private void listen(ClusterNode node, KvMachine machine) {
-    machine.listeners().onKey(ledger.listener(() -> machine.applied().index()));
+    Ledger.Replica replica = ledger.listener(() -> machine.applied().index());
+    machine.listeners().onKey(replica);
+    machine.listeners().onTransactions(shard -> reportDecisions(machine.transactions(), replica));
     machine
         .listeners()
         .onKey((shard, key, version, before, after, isExpired) ->
@@ -112,6 +119,21 @@ public final class AppliedChanges {
                     + previous.applied(machine, key, version)));
     machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
     openListeners.forEach(listener -> listener.accept(node, machine));
+  }
+
+  /** Reports the puts that a stored decision has left in a lock of its home shard. */
+  private static void reportDecisions(TransactionRows rows, Ledger.Replica replica) {
+    for (Decision decision : rows.decisions()) {
+      int home = decision.id().home();
+      Branch branch = decision.verdict(home).branch();
+      for (Lock lock : rows.index().get(new Lock.Id(home, decision.id())).stream().toList()) {
+        for (Part.Write write : lock.writes(branch)) {
+          if (write.change() instanceof Change.Put put) {
+            replica.decided(write.key().bytes(), put.value());
+          }
+        }
+      }
+    }
   }
 
   private void copied(ClusterNode node, Place place, int bytes) {

@@ -6,7 +6,9 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,12 @@ public final class Ledger {
   private Consumer<Change> listener = change -> {};
   private final List<List<Change>> entries = new ArrayList<>();
   private final Map<Integer, List<Change>> shards = new TreeMap<>();
+
+  /**
+   * By its value, each receipt that its decision has left in a lock, as if it were written then.
+   */
+  private final Map<ByteString, Change> deferred = new LinkedHashMap<>();
+
   private boolean isClosed;
 
   /**
@@ -63,7 +71,7 @@ public final class Ledger {
    *
    * @param applied a number that differs between any two entries that the replica applies
    */
-  public KeyListener listener(LongSupplier applied) {
+  public Replica listener(LongSupplier applied) {
     return new Replica(applied);
   }
 
@@ -113,15 +121,44 @@ public final class Ledger {
     return entries;
   }
 
-  private final class Replica implements KeyListener {
+  Collection<Change> deferredReceipts() {
+    return deferred.values();
+  }
+
+  /** What one replica reports. */
+  public final class Replica implements KeyListener {
     private static final int NONE = -1;
 
     private final LongSupplier applied;
     private long applying = NONE;
     private int entry = NONE;
 
-    Replica(LongSupplier applied) {
+    private Replica(LongSupplier applied) {
       this.applied = applied;
+    }
+
+    /** A transaction has committed, and this put of its home shard still waits in a lock. */
+    public void decided(ByteString key, ByteString value) {
+      if (!isClosed && Receipts.is(key) && !deferred.containsKey(value)) {
+        followApplied();
+        Optional<Row> row = Optional.of(Row.of(value, 1));
+        deferred.put(value, new Change(key, 0, row, false, ownEntry(), clock.getAsLong()));
+      }
+    }
+
+    private void followApplied() {
+      if (applying != applied.getAsLong()) {
+        applying = applied.getAsLong();
+        entry = NONE;
+      }
+    }
+
+    private int ownEntry() {
+      if (entry == NONE) {
+        entry = entries.size();
+        entries.add(new ArrayList<>());
+      }
+      return entry;
     }
 
     @Override
@@ -135,10 +172,7 @@ public final class Ledger {
       if (isClosed) {
         return;
       }
-      if (applying != applied.getAsLong()) {
-        applying = applied.getAsLong();
-        entry = NONE;
-      }
+      followApplied();
       List<Change> known = shards.computeIfAbsent(shard, first -> new ArrayList<>());
       if (version <= known.size()) {
         Change first = known.get((int) version - 1);
@@ -151,11 +185,7 @@ public final class Ledger {
         return;
       }
       Check.that(version == known.size() + 1, "versions: shard %d skips to %d", shard, version);
-      if (entry == NONE) {
-        entry = entries.size();
-        entries.add(new ArrayList<>());
-      }
-      Change change = new Change(key, version, after, isExpired, entry, clock.getAsLong());
+      Change change = new Change(key, version, after, isExpired, ownEntry(), clock.getAsLong());
       known.add(change);
       entries.get(entry).add(change);
       listener.accept(change);

@@ -8,7 +8,9 @@ import java.util.Optional;
 
 /**
  * A transaction that writes also puts its number into a key of its home shard. Home applies that
- * write with the decision, so the ledger shows when, and how often, each transaction committed.
+ * write with the decision, so the ledger shows when, and how often, each transaction committed. A
+ * new leader may leave the write in its lock for a while, and then the ledger notes the decision
+ * itself.
  */
 public final class Receipts {
   /** The model judges the keys with this prefix, and the receipts. */
@@ -37,13 +39,17 @@ public final class Receipts {
   static Optional<Long> callOf(Change change) {
     return change
         .row()
-        .filter(row -> starts(change.key(), PREFIX))
+        .filter(row -> is(change.key()))
         .map(row -> Long.parseLong(row.value().toStringUtf8().split(" ", -1)[0]));
   }
 
   /** The model has no keys of locks, so it notices a call on a range that finds or removes one. */
   static boolean isJudged(Change change) {
-    return (starts(change.key(), KEYS) || starts(change.key(), PREFIX)) && !change.isHidden();
+    return (starts(change.key(), KEYS) || is(change.key())) && !change.isHidden();
+  }
+
+  static boolean is(ByteString key) {
+    return starts(key, PREFIX);
   }
 
   private static boolean starts(ByteString key, String prefix) {

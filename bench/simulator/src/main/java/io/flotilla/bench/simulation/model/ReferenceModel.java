@@ -1,5 +1,8 @@
 package io.flotilla.bench.simulation.model;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
@@ -88,7 +91,10 @@ public final class ReferenceModel {
             .map(all -> all.stream().filter(Receipts::isJudged).toList())
             .toList();
     entries.forEach(entry -> entry.forEach(change -> model.ahead(change.key()).add(change)));
-    entries.forEach(model::replay);
+    Multimap<Integer, Change> deferred = Multimaps.index(ledger.deferredReceipts(), Change::entry);
+    for (int i = 0; i < entries.size(); i++) {
+      model.replay(entries.get(i), deferred.get(i));
+    }
     model.leases.judge();
     model.judgeAnswers();
 
@@ -116,7 +122,7 @@ public final class ReferenceModel {
     }
   }
 
-  private void replay(List<Change> entry) {
+  private void replay(List<Change> entry, Collection<Change> deferredReceipts) {
     List<Change> expiries = entry.stream().takeWhile(change -> isExpiry(change, entry)).toList();
     for (Change change : entry) {
       if (expiries.contains(change) && !effective.containsKey(change)) {
@@ -125,8 +131,10 @@ public final class ReferenceModel {
         takeEffect(change, change.entry());
       }
     }
-    for (Change change : entry) {
-      Receipts.callOf(change).map(calls::get).ifPresent(call -> commit(call, change));
+    for (Change change : Iterables.concat(entry, deferredReceipts)) {
+      if (!effective.containsKey(change)) {
+        Receipts.callOf(change).map(calls::get).ifPresent(call -> commit(call, change));
+      }
     }
     for (Change change : entry) {
       if (!effective.containsKey(change)) {

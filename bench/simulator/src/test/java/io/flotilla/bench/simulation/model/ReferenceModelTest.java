@@ -47,7 +47,7 @@ final class ReferenceModelTest {
   private long entry;
   private long version;
   private final Ledger ledger = new Ledger(() -> millis);
-  private final KeyListener replica = ledger.listener(() -> entry);
+  private final Ledger.Replica replica = ledger.listener(() -> entry);
   private final Allowances allowances = new Allowances(1);
   private final List<Exchange> calls = new ArrayList<>();
 
@@ -121,6 +121,23 @@ final class ReferenceModelTest {
 
     end(read, found(0));
     refuses("strict serializability");
+  }
+
+  @Test
+  void aTransactionWhoseReceiptWaitsInALockCommitsOnceWithItsDecision() {
+    Write receipt = Receipts.of(1, "{1}", true);
+    Exchange transaction = begin(always().then(put(A, ONE)).then(receipt).request());
+    entry++;
+    replica.decided(receipt.getKey(), receipt.getPut());
+    end(transaction, TransactResponse.newBuilder().setSucceeded(true).build());
+    apply(A, row(Lifetime.FOREVER), false);
+    refuses("one change for each key");
+
+    apply(receipt.getKey(), Optional.of(Row.of(receipt.getPut(), version + 1)), false);
+    accepts();
+
+    apply(receipt.getKey(), Optional.of(Row.of(receipt.getPut(), version + 1)), false);
+    refuses("exactly once");
   }
 
   @Test
