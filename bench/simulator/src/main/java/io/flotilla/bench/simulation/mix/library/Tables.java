@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix.library;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.copies.AwaitingStore;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.mix.Activity;
@@ -13,6 +14,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Index;
 import io.flotilla.client.blocking.Table;
+import io.flotilla.shardkv.rules.MoveSizes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,11 @@ public final class Tables implements Activity {
   /** About the calls of a build, so that it is killed at any of them, or not at all. */
   private static final int KILL_STEPS_MAX = 120;
 
+  /**
+   * The keys that a writer's transaction changes in one shard, as a move's change log counts them.
+   */
+  private static final long TRANSACTION_BYTES = 960;
+
   private final RandomGenerator random;
   private final List<SimProcess> processes = new ArrayList<>();
   private final List<Index<String>> kept;
@@ -47,6 +54,17 @@ public final class Tables implements Activity {
   public Tables(RandomGenerator random) {
     this.random = random;
     this.kept = random.nextInt(3) == 0 ? TableUser.NAMED : List.of();
+  }
+
+  /**
+   * A real change log holds any one transaction. These writers go on until all moves have ended, so
+   * with a smaller log, each of their writes could abort the last move.
+   */
+  @Override
+  public ClusterConfig configure(ClusterConfig config) {
+    MoveSizes drawn = config.moves();
+    return config.with(
+        new MoveSizes(drawn.pieceBytes(), Math.max(drawn.changeBytes(), TRANSACTION_BYTES)));
   }
 
   @Override
