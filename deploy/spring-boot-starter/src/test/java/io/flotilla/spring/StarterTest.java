@@ -114,9 +114,11 @@ final class StarterTest {
           HeldLock held = client.coordination().withTtl(Duration.ofHours(1)).lock("job").join();
           CompletableFuture<?> waiter = client.coordination().lock("job");
 
-          ((LoopFuture<?>) waiter).loop().execute(() -> {
-            throw new OutOfMemoryError();
-          });
+          ((LoopFuture<?>) waiter)
+              .loop()
+              .execute(() -> {
+                throw new OutOfMemoryError();
+              });
 
           assertThatThrownBy(waiter::join).hasRootCauseInstanceOf(OutOfMemoryError.class);
           assertThat(cache.get("key").get()).isEqualTo("cached");
