@@ -10,12 +10,10 @@ import java.util.Optional;
 /** Campaigns in a term of its own, having voted for itself (5.2). */
 final class Candidate implements Role {
   private final Replica replica;
-  private final boolean transfer;
   private final Tally tally = new Tally();
 
-  Candidate(Replica replica, boolean transfer) {
+  Candidate(Replica replica) {
     this.replica = replica;
-    this.transfer = transfer;
   }
 
   @Override
@@ -23,7 +21,7 @@ final class Candidate implements Role {
     return GroupStatus.Role.CANDIDATE;
   }
 
-  void ask() {
+  void ask(boolean transfer) {
     replica.askAfterPersist(new RequestVote(replica.term(), replica.log().last(), transfer));
     count(replica.self(), true);
   }
@@ -35,6 +33,10 @@ final class Candidate implements Role {
   public void tick() {
     if (replica.voteSync().isTooEarlyForAnswers()) {
       replica.timer().reset();
+      if (replica.voteSync().takeRepeat()) {
+        // The leader's consent to a transfer is too old by now.
+        ask(false);
+      }
     } else if (replica.timer().isDue()) {
       replica.preCampaign(Optional.of(this));
     }

@@ -226,9 +226,9 @@ final class Replica {
     vote = self;
     voteSync.begin();
     out.termChanged();
-    Candidate candidate = new Candidate(this, transfer);
+    Candidate candidate = new Candidate(this);
     role = candidate;
-    candidate.ask();
+    candidate.ask(transfer);
   }
 
   /**
@@ -241,10 +241,13 @@ final class Replica {
     role = new Leader(this, voteDurable);
   }
 
-  /** Answers a vote request of the current term. Granting it makes this replica a follower. */
+  /**
+   * Answers a vote request of the current term. Granting it makes this replica a follower; a
+   * repeated request only gets the answer again.
+   */
   void answerVote(int candidate, RequestVote request) {
     boolean granted = VoteRules.votes(this, candidate, request);
-    if (granted) {
+    if (granted && vote != candidate) {
       vote = candidate;
       voteSync.begin();
       follow(0);

@@ -14,6 +14,7 @@ final class VoteSync {
   private boolean isPending;
   private long sinceNanos;
   private long graceNanos;
+  private long askedNanos;
 
   VoteSync(ReplicaClock clock, CoreConfig config) {
     this.clock = clock;
@@ -39,7 +40,20 @@ final class VoteSync {
       // The limit grows from vote to vote: a disk that stalled once must not cause a long wait.
       graceNanos = 2 * Math.min(tookNanos, graceNanos + electionNanos);
       sinceNanos = clock.nowNanos();
+      askedNanos = sinceNanos;
     }
+  }
+
+  /**
+   * Whether a waiting candidate must ask again, which is true once for each election timeout.
+   * Otherwise a lost request or answer would leave the group without a leader for the whole wait.
+   */
+  boolean takeRepeat() {
+    if (isPending || clock.nowNanos() - askedNanos < electionNanos) {
+      return false;
+    }
+    askedNanos = clock.nowNanos();
+    return true;
   }
 
   /** The election is over, and the vote may never be sent. */

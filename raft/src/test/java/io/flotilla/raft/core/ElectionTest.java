@@ -127,6 +127,39 @@ class ElectionTest {
     assertThat(sent(ready, RequestVote.class)).hasSize(2);
   }
 
+  @Test // seed 720001144
+  void candidateThatWaitsForSlowDisksRepeatsItsRequestOnceInEachTimeout() {
+    OneCore one = new OneCore(3, 4);
+    one.core().expectVoteReports();
+    one.passElectionTimeout();
+    one.step(2, new PreVoteReply(4, 5, true));
+    RequestVote lost = sent(one.ready(), RequestVote.class).getFirst();
+    one.passElectionTimeout();
+    assertThat(sent(one.ready(), RequestVote.class)).as("while its vote waits").isEmpty();
+    one.core().sentAfterPersist(lost);
+
+    one.passHeartbeat();
+    assertThat(sent(one.ready(), RequestVote.class)).isEmpty();
+    one.passElectionTimeout();
+    assertThat(sent(one.ready(), RequestVote.class)).containsExactly(lost, lost);
+    one.passHeartbeat();
+    assertThat(sent(one.ready(), RequestVote.class)).isEmpty();
+  }
+
+  @Test
+  void repeatedRequestIsGrantedAgainAndTheVoterKeepsItsLeader() {
+    OneCore one = new OneCore(5, 4);
+    RequestVote request = new RequestVote(5, LONG_LOG, false);
+    one.step(2, request);
+    one.step(3, new Heartbeat(5, 0, 0));
+    one.ready();
+
+    one.step(2, request);
+
+    assertThat(sent(one.ready(), VoteReply.class)).containsExactly(new VoteReply(5, true));
+    assertThat(one.core().status().leader()).isEqualTo(3);
+  }
+
   @Test // 5.2
   void majorityOfVotesMakesALeaderWithANoOp() {
     OneCore one = new OneCore(5, 0);
