@@ -184,6 +184,21 @@ class PeerLinksTest {
   }
 
   @Test
+  void aPeerWithANewStoreGetsNoMessageUntilThatStoreHasShownItsRelease() {
+    receive(new FrameHeader("cluster", 2, 20, 1, 1, 10, 0, PROMISE));
+    links.send(GROUP, 1, 2, HEARTBEAT);
+    links.flush();
+
+    directory.put(new NodeAddress(2, 21, "client2", "peer2"));
+    links.send(GROUP, 1, 2, HEARTBEAT);
+    links.flush();
+
+    assertThat(wire.sent)
+        .map(frame -> Frame.parse(frame).orElseThrow().items().getFirst().from())
+        .containsExactly(1, ~1);
+  }
+
+  @Test
   void aFloodOfGarbageIsCountedAndCostsALineASecond() {
     for (int i = 0; i < 5_000; i++) {
       wire.listener.orElseThrow().onFrame(ByteString.copyFromUtf8("garbage " + i), () -> {});

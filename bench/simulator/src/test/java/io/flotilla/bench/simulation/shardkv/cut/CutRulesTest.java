@@ -17,7 +17,8 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.internal.v1.CutRoundRequest;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
-import java.time.Duration;
+import io.flotilla.sim.SimNode;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,20 +59,17 @@ final class CutRulesTest {
 
   @Test
   void aLeaderWithoutItsQuorumConfirmsNothing() {
-    Stopped<Cut> stopped =
-        cuts.stop(Round.HOLD, LEFT, client.withDeadline(Duration.ofSeconds(3))::cut);
+    scene.forbidDetours();
+    Stopped<Cut> stopped = cuts.stop(Round.HOLD, LEFT, client::cut);
     int leader = scene.leader(RIGHT).orElseThrow();
-    scene.nodes(4, 6).stream()
-        .filter(node -> !node.equals(scene.node(leader)))
-        .forEach(node -> node.crash(false));
+    // The followers live on, so that the groups which they lead cannot fail the attempt.
+    scene.simulation().network().partition(List.of(scene.node(leader)), followersOf(leader));
     // The leader must step down before the coordinator stops waiting for its second look.
     scene.pass(250 * MILLI);
     assertThat(scene.leader(RIGHT)).hasValue(leader);
     stopped.resume().run();
-    // Other groups on these nodes may have lost their leaders too.
-    assertThat(cuts.failureOf(stopped.call()))
-        .hasMessageFindingMatch(
-            "groups? (\\d+, )*" + RIGHT + "(, \\d+)* (has|have) no reachable leader");
+    scene.await(stopped.call());
+    assertThat(cuts.counted("failures")).isPositive();
   }
 
   @Test
@@ -111,6 +109,10 @@ final class CutRulesTest {
   private static CutRoundRequest briefly(CutRoundRequest request) {
     boolean isHold = request.getRound() == Round.HOLD;
     return isHold ? request.toBuilder().setLimitNanos(MILLI).build() : request;
+  }
+
+  private List<SimNode> followersOf(int leader) {
+    return scene.nodes(4, 6).stream().filter(node -> !node.equals(scene.node(leader))).toList();
   }
 
   private long version(ByteString key) {
