@@ -101,7 +101,10 @@ public final class SuccessorRefusals {
         return Optional.of(Refusals.superseded(ReservedCodec.message(reservation.lineage())));
       }
       // SAFETY standbys-are-not-read-unasked: the primary may have acknowledged a newer value
-      return reservation.use() == Reservation.Use.STANDBY ? atStandby : Optional.empty();
+      if (reservation.use() == Reservation.Use.STANDBY) {
+        return atStandby;
+      }
+      return Optional.empty();
     } catch (StoreDamage damage) {
       return Optional.of(Refusals.notLeader(0));
     }

@@ -115,9 +115,11 @@ final class ExpiryGateTest {
   @Test
   void countLeavesOutADueKey() {
     call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
-    assertThat(count(ScanRequest.newBuilder())).isEqualTo(2);
+    // This shard has no era, so its tally can answer only a count that leaves out nothing.
+    ScanRequest.Builder all = ScanRequest.newBuilder().setWithLockKeys(true).setWithPages(true);
+    assertThat(count(all.clone())).isEqualTo(2);
     millis += 61_000;
-    assertThat(count(ScanRequest.newBuilder())).isEqualTo(1);
+    assertThat(count(all.clone())).isEqualTo(1);
   }
 
   @Test
