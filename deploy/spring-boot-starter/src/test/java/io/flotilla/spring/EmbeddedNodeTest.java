@@ -76,6 +76,10 @@ final class EmbeddedNodeTest {
 
           Files.delete(temp.resolve("node1/LOCK"));
           node.failure().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+          // The starter has a future of its own, which can complete after this one.
+          for (int i = 0; i < 100 && states(context).startsWith("CORRECT"); i++) {
+            Thread.sleep(100);
+          }
           assertThat(states(context)).isEqualTo("BROKEN REFUSING_TRAFFIC");
         });
   }

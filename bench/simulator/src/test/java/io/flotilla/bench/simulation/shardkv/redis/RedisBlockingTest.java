@@ -193,15 +193,17 @@ class RedisBlockingTest {
       redis.scene.moveTo(KeySlot.shard(RedisScene.bytes("k" + gid), redis.scene.shards()), gid);
       redis.scene.await(redis.scene.operator().admin().transferLeader(gid, gid + 1));
     }
-    redis.scene.node(3).lag(20 * MILLI);
-    for (int round = 0; round < 20; round++) {
+    for (int round = 0; round < 40; round++) {
       String near = "{k1}" + round;
       var pop = redis.send(redis.connect(1), "BLPOP " + near + " k2 0");
-      redis.scene.pass(round * 20 * MILLI);
+      // In some round, the attempt has read the near key, and then waits for the other leader.
+      redis.scene.pass(round * MILLI / 5);
+      redis.scene.node(3).pause(200 * MILLI);
+      redis.scene.pass(20 * MILLI);
       ask("RPUSH " + near + " a");
       assertThat(redis.scene.await(SECOND, pop)).containsExactly("[" + near + " a]");
+      redis.scene.pass(200 * MILLI);
     }
-    redis.scene.node(3).lag(0);
   }
 
   /** In Dragonfly (8273), a waiter has outlived its node's leadership, and taken an element. */
