@@ -270,6 +270,7 @@ final class ClusterDestination implements Destination {
 
   private static CopyFailure holdsData() {
     return CopyFailure.refused(
-        "the cluster holds data; name a new one with --endpoints, or see --prefix or --overwrite");
+        "the cluster holds data; name a new one with --endpoints, or see --prefix, --replace-all"
+            + " or --overwrite");
   }
 }

@@ -130,6 +130,11 @@ public final class Restore {
       return isExact ? all.to(into.concat(ByteString.copyFrom(new byte[1]))) : all;
     }
 
+    /** Whether it rolls back all keys of a running cluster, in an outage. */
+    boolean replacesAll() {
+      return mode == Mode.REPLACE && accepts(RestoreRisk.OUTAGE) && prefix.isEmpty();
+    }
+
     /** Whether the records replace live keys, and all other keys stay. */
     boolean overwrites() {
       return mode != Mode.REPLACE && accepts(RestoreRisk.OVERWRITE);
@@ -338,8 +343,8 @@ public final class Restore {
   }
 
   private Destination replacing(SavedBackup backup) {
-    SurplusKeys surplus = new SurplusKeys(client, seams, options.target(), backup, collections);
-    if (options.accepts(RestoreRisk.OUTAGE) && options.prefix().isEmpty()) {
+    SurplusKeys surplus = new SurplusKeys(client, seams, options, backup, collections);
+    if (options.replacesAll()) {
       if (!new Reserving(client, seams).isAllowed()) {
         throw CopyFailure.refused(
             "%s, so clients could not be kept out, and nothing was changed; log in as an admin, or"

@@ -137,8 +137,7 @@ public final class RestorePreview implements Destination {
 
   private void reportUnshared(List<KeyValue> rows) {
     for (KeyValue row : rows) {
-      if (row.getLease() == 0
-          && !collections.isLeftOut(row.getKey())
+      if (SurplusKeys.mayGo(row, options, collections)
           && !shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
         report(Effect.DELETE, row.getKey());
       }

@@ -3,7 +3,6 @@ package io.flotilla.copies.restore;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.Range;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.WriteVersions;
 import io.flotilla.copies.backup.SavedBackup;
@@ -13,12 +12,12 @@ import java.util.function.ToLongFunction;
 
 /**
  * The live keys that the backup lacks. Once all records are written, they are those that were last
- * written before the restore. A key with a lease stays. One thread.
+ * written before the restore. One thread.
  */
 final class SurplusKeys {
   private final FlotillaClient client;
   private final CopySeams seams;
-  private final Range keys;
+  private final Restore.Options options;
   private final SavedBackup backup;
   private final BrokenCollectionFilter collections;
   private long deleted;
@@ -29,14 +28,22 @@ final class SurplusKeys {
   SurplusKeys(
       FlotillaClient client,
       CopySeams seams,
-      Range keys,
+      Restore.Options options,
       SavedBackup backup,
       BrokenCollectionFilter collections) {
     this.client = client;
     this.seams = seams;
-    this.keys = keys;
+    this.options = options;
     this.backup = backup;
     this.collections = collections;
+  }
+
+  /**
+   * Whether a key is deleted if the backup lacks it. A running process owns a key with a lease, but
+   * after a rollback of all keys, it could contradict the others, as in a unique index.
+   */
+  static boolean mayGo(KeyValue row, Restore.Options options, BrokenCollectionFilter collections) {
+    return (row.getLease() == 0 || options.replacesAll()) && !collections.isLeftOut(row.getKey());
   }
 
   /**
@@ -53,7 +60,7 @@ final class SurplusKeys {
     do {
       hasMissed = false;
       // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
-      Destination.scanKeys(client, seams, keys, rows -> deleteOld(rows, before, deleter));
+      Destination.scanKeys(client, seams, options.target(), rows -> deleteOld(rows, before, deleter));
     } while (hasMissed);
     seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
   }
@@ -68,7 +75,7 @@ final class SurplusKeys {
       ToLongFunction<List<KeyValue>> deleter) {
     List<KeyValue> old =
         rows.stream()
-            .filter(row -> row.getLease() == 0 && !collections.isLeftOut(row.getKey()))
+            .filter(row -> mayGo(row, options, collections))
             .filter(row -> WriteVersions.writtenVersion(row) <= before.applyAsLong(row.getKey()))
             .toList();
     long done = deleter.applyAsLong(old);

@@ -345,19 +345,29 @@ final class LiveRestoreTest {
   }
 
   @Test
-  void restoreOfAllKeysReplacesALeasedKey() {
+  void restoreOfAllKeysReplacesAndDeletesLeasedKeys() {
     Lease lease =
         scene.await(scene.client.grantLease(copyFromUtf8("p/changed"), Duration.ofSeconds(5)));
     scene.await(scene.client.put("p/changed", "leased", PutOptions.lease(lease)));
+    ByteString later = copyFromUtf8("later");
+    Lease lasting = scene.await(scene.client.grantLease(later, Duration.ofHours(1)));
+    scene.await(scene.client.put("later", "leased", PutOptions.lease(lasting)));
     Restore.Options options =
         new Restore.Options(Restore.Mode.REPLACE, Set.of(RestoreRisk.OUTAGE), false);
+    List<ByteString> shown = new ArrayList<>();
 
-    scene.run((job, series) ->
-        new Restore(job.client(), job.seams(), options)
-            .run(BackupSeries.choose(series), Restore.Sequel.NONE));
+    scene.run((job, series) -> {
+      Restore dryRun = new Restore(job.client(), job.seams(), options);
+      dryRun.preview((effect, touched) -> shown.add(touched));
+      dryRun.run(BackupSeries.choose(series), Restore.Sequel.NONE);
+      new Restore(job.client(), job.seams(), options)
+          .run(BackupSeries.choose(series), Restore.Sequel.NONE);
+    });
     scene.simulation.runFor(Duration.ofSeconds(7).toNanos());
 
     assertThat(get("p/changed")).contains("saved");
+    assertThat(get("later")).isEmpty();
+    assertThat(shown).contains(later);
   }
 
   @Test
