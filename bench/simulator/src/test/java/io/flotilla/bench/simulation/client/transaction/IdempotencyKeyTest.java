@@ -90,6 +90,16 @@ final class IdempotencyKeyTest {
     assertThat(scene.await(pay(world.client, brief, "late"))).isEqualTo("late");
   }
 
+  @Test
+  void aStoreWithAnotherPrefixDoesNotGetTheResultOfTheFirst() {
+    scene.await(pay(world.client, KEY.ofStore(A), "first"));
+
+    Throwable failure =
+        scene.await(pay(world.client, KEY.ofStore(B), "second").handle((any, thrown) -> thrown));
+
+    assertThat(failure).hasMessageContaining("another prefix");
+  }
+
   private static CompletableFuture<String> pay(
       FlotillaClient client, IdempotencyKey key, String result) {
     return client.atomically(
