@@ -373,7 +373,8 @@ public final class OptimisticTransaction<T> {
     private void commit(
         List<Write> writes, Consumer<List<WriteReport>> done, Consumer<Throwable> failed) {
       // SAFETY commits-pass-the-gate: the call may have failed as one without an effect
-      if (result.isDone() || (!writes.isEmpty() && !gate.pass())) {
+      boolean isShutOut = !writes.isEmpty() && !gate.pass();
+      if (isShutOut || result.isDone()) {
         priorities.end();
         return;
       }
