@@ -60,7 +60,8 @@ final class SurplusKeys {
     do {
       hasMissed = false;
       // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
-      Destination.scanKeys(client, seams, options.target(), rows -> deleteOld(rows, before, deleter));
+      Destination.scanKeys(
+          client, seams, options.target(), rows -> deleteOld(rows, before, deleter));
     } while (hasMissed);
     seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
   }

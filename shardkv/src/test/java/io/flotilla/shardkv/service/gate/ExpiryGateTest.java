@@ -117,7 +117,7 @@ final class ExpiryGateTest {
     call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
     // This shard has no era, so its tally can answer only a count that leaves out nothing.
     ScanRequest.Builder all = ScanRequest.newBuilder().setWithLockKeys(true).setWithPages(true);
-    assertThat(count(all.clone())).isEqualTo(2);
+    assertThat(counting(all.clone().setLimit(1)).getSkipped()).as("without a read").isEqualTo(2);
     millis += 61_000;
     assertThat(count(all.clone())).isEqualTo(1);
   }
@@ -145,9 +145,12 @@ final class ExpiryGateTest {
   }
 
   private int count(ScanRequest.Builder range) {
-    range.addShards(0).setLimit(9).setCountOnly(true);
-    ScanResponse page = call(Operation.newBuilder().setScan(range)).getScan();
+    ScanResponse page = counting(range.setLimit(9));
     return page.getSkipped() + page.getRowsCount();
+  }
+
+  private ScanResponse counting(ScanRequest.Builder range) {
+    return call(Operation.newBuilder().setScan(range.addShards(0).setCountOnly(true))).getScan();
   }
 
   @Test

@@ -225,6 +225,25 @@ final class RestartTest {
   }
 
   @Test
+  void aFunctionThatIsConfirmingItsReadsIsNotUnknown() {
+    sites.await(client.put("k", "1"));
+    CompletableFuture<Boolean> paused = new CompletableFuture<>();
+    CompletableFuture<?> reading =
+        client
+            .withConsistentReads(false)
+            .atomically(
+                tx -> tx.get("k").thenCompose(any -> tx.get("l")).thenCompose(any -> paused));
+    simulation.runFor(100 * MILLI);
+    Sites.machine(cluster).pause(2 * SECOND);
+    paused.complete(true);
+    simulation.runFor(10 * MILLI);
+
+    restart();
+
+    assertThat(sites.failure(reading).code()).isEqualTo(Code.UNAVAILABLE);
+  }
+
+  @Test
   void aFlushOnTheNewLoopKnowsOfWritesThatHaveNotEndedYet() {
     sites.await(client.put("k", "1"));
     host.blockRescue(2 * SECOND);
