@@ -80,7 +80,8 @@ final class TransactionStepsTest {
     CompletableFuture<TransactionResult> call = client.transact(appendTo("x", A, B));
     awaitHeld();
 
-    mapPolls.get(0).fail(new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "the token has expired"));
+    RpcFailure denial = new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "the token has expired");
+    List.copyOf(mapPolls).forEach(poll -> poll.fail(denial));
     release();
 
     assertThat(scene.await(call).succeeded()).isTrue();
