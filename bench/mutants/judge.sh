@@ -45,6 +45,8 @@ for module in "${modules[@]}"; do
     cp -r "$built/test-classes" "$copy/checkout/$module/target"
   fi
 done
+# Some tests read the manual.
+cp -r docs "$copy/checkout"
 jars=$(cat bench/simulator/target/class-path):$(cat raft/target/class-path)
 engine=$(grep -m 1 '/junit-platform-engine-[^/]*\.jar$' <<<"${jars//:/$'\n'}")
 launcher=${engine//junit-platform-engine/junit-platform-launcher}

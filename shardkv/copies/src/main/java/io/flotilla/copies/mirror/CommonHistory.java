@@ -65,8 +65,11 @@ record CommonHistory(boolean hasForked, List<Shard> shards) {
             : link.awaitUnless(FlotillaException::isDenial, link.client().reservations().look());
     List<Shard> found = new ArrayList<>();
     List<Shard> whole = new ArrayList<>();
-    // A feed ends at its first gap, which says nothing about other shards or a later moment.
-    boolean hasForked = isUndone || link.await(ResumeCheck.isUndone(link.client(), cut));
+    boolean hasForked = isUndone;
+    if (!hasForked) {
+      // SAFETY every-shard-is-asked-for-a-fork: a feed's first gap says nothing about the others
+      hasForked = link.await(ResumeCheck.isUndone(link.client(), cut));
+    }
     for (int at = 0; at < known.length; at++) {
       long counter = now.position(at);
       List<Span> spans = seen.isEmpty() ? List.of() : spans(seen.get().shards().get(at));
