@@ -58,7 +58,6 @@ final class Coverage implements Judge, Truth.Listener {
     RUN_OF_REMOVED_KEYS_REMEMBERED,
     MERGE_FOR_READS,
     PUT_WITH_A_HINT,
-    DIRECTORY_OF_KEYS_BUILT,
     READ_ON_A_FOLLOWER,
     READ_PASSED_ON_BY_A_FOLLOWER,
     READ_WITH_WITNESSES,
@@ -104,9 +103,6 @@ final class Coverage implements Judge, Truth.Listener {
         Place.SNAPSHOT_RESUMED,
         Math.min(1, meter.counted("flotilla_store_snapshot_skipped_bytes_total")));
     counts.put(Place.PAGE_MENDED, meter.counted("flotilla_shard_checkpoints_mended_total"));
-
-    counts.put(
-        Place.DIRECTORY_OF_KEYS_BUILT, meter.counted("flotilla_store_directory_build_seconds"));
     counts.put(Place.READ_ON_A_FOLLOWER, meter.counted("flotilla_shard_follower_reads_total"));
     counts.put(
         Place.READ_PASSED_ON_BY_A_FOLLOWER,

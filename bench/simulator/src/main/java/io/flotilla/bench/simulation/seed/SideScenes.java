@@ -14,7 +14,7 @@ final class SideScenes {
   static void judge(long seed, Run run) {
     switch (Math.floorMod(seed, PERIOD)) {
       case 2, 10 -> {
-        SmallStore.judge(seed);
+        run.reached("directory of keys built", SmallStore.judge(seed));
         run.reached("side scene of a store", 1);
       }
       case 4 -> {

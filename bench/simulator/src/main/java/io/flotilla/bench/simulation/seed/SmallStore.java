@@ -73,8 +73,12 @@ public final class SmallStore {
     begun.put(0L, rows.copy());
   }
 
-  /** Throws unless each read, checkpoint and snapshot has the predicted rows. */
-  public static void judge(long seed) {
+  /**
+   * Throws unless each read, checkpoint and snapshot has the predicted rows.
+   *
+   * @return how often the store has built its directory of keys
+   */
+  public static long judge(long seed) {
     try {
       SmallStore scene = new SmallStore(seed);
       for (int step = 0; step < STEPS; step++) {
@@ -86,6 +90,7 @@ public final class SmallStore {
         scene.step();
       }
       scene.end();
+      return scene.simulation.meter().counted("flotilla_store_directory_build_seconds");
     } catch (DiskException | StoreDamage failure) {
       throw new AssertionError("store model: a whole store fails with " + failure, failure);
     }
