@@ -35,7 +35,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: backup
-              image: flotilla:0.10.0-SNAPSHOT
+              image: flotilla:0.10.0
               args: [ctl, backup, --into, $(TARGET), --keep, "28", --keep-for, 7d, --compress, --encryption-key, /secrets/encryption.key, --timeout, 120s]
               envFrom:
                 - secretRef: {name: flotilla-bucket}
