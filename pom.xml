@@ -6,7 +6,7 @@
 
   <groupId>io.flotilla</groupId>
   <artifactId>flotilla</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Flotilla</name>
   <description>A sharded, linearizable, fault-tolerant key-value store: many Raft groups, one fleet.</description>

@@ -6,7 +6,7 @@
 # After a change, run compose-rollout: another `up` would stop all nodes at once.
 
 x-container: &container
-  image: flotilla:0.10.0
+  image: flotilla:0.11.0-SNAPSHOT
   pull_policy: never # It comes from `docker load -i flotilla-image.tar`, or from deploy/Dockerfile.
   read_only: true
   tmpfs: ["/tmp:exec"] # Netty unpacks its native library here.

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.flotilla</groupId>
     <artifactId>flotilla</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

@@ -17,7 +17,7 @@
   <version>1</version>
 
   <properties>
-    <flotilla.version>0.10.0</flotilla.version>
+    <flotilla.version>0.11.0-SNAPSHOT</flotilla.version>
   </properties>
 
   <dependencies>

@@ -60,7 +60,7 @@ spec:
                     app.kubernetes.io/name: flotilla
       containers:
         - name: flotilla
-          image: flotilla:0.10.0
+          image: flotilla:0.11.0-SNAPSHOT
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             - name: POD

@@ -2,7 +2,7 @@
 # What `prepare` makes. Read from the root of the checkout.
 
 # deploy/release sets this version.
-latest_release=0.9.0
+latest_release=0.10.0
 
 # The variable names another commit for one run.
 previous_release=${PREVIOUS_RELEASE:-$(deploy/find-release $latest_release)}

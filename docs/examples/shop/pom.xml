@@ -12,7 +12,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <flotilla.version>0.10.0</flotilla.version>
+    <flotilla.version>0.11.0-SNAPSHOT</flotilla.version>
   </properties>
 
   <dependencies>

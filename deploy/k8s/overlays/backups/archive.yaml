@@ -28,7 +28,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: archive
-          image: flotilla:0.10.0
+          image: flotilla:0.11.0-SNAPSHOT
           args: [archive, $(TARGET), --compress, --encryption-key, /secrets/encryption.key, --timeout, 120s]
           envFrom:
             - secretRef: {name: flotilla-bucket}

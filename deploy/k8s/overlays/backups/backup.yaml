@@ -35,7 +35,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: backup
-              image: flotilla:0.10.0
+              image: flotilla:0.11.0-SNAPSHOT
               args: [ctl, backup, --into, $(TARGET), --keep, "28", --keep-for, 7d, --compress, --encryption-key, /secrets/encryption.key, --timeout, 120s]
               envFrom:
                 - secretRef: {name: flotilla-bucket}

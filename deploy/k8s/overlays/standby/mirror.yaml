@@ -27,7 +27,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: mirror
-          image: flotilla:0.10.0
+          image: flotilla:0.11.0-SNAPSHOT
           # After exit code 1, an operator must decide about the standby, or another mirror has taken
           # it over and must keep it. A Deployment restarts whatever ends, so the pod then stays,
           # unready and with its log.
