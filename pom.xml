@@ -772,6 +772,7 @@
                 io/flotilla/base/runtime/BriefLock.java,
                 io/flotilla/base/runtime/Daemons.java,
                 io/flotilla/base/runtime/DirectoryLock.java,
+                io/flotilla/base/runtime/Parking.java,
                 io/flotilla/base/runtime/Ticker.java,
                 io/flotilla/base/runtime/LoopPool.java,
                 io/flotilla/base/runtime/CallerLoop.java,

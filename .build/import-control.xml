@@ -398,6 +398,7 @@
   <!-- These run beside the published client, and reach the server only through a class loader. -->
   <subpackage name="embedded" strategyOnMismatch="disallowed">
     <allow pkg="java"/>
+    <allow class="io.flotilla.base.runtime.ParkingFuture"/>
     <allow pkg="io.flotilla.base.tls"/>
     <allow pkg="io.flotilla.client"/>
     <allow pkg="io.flotilla.embedded"/>

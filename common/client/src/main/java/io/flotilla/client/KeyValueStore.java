@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.ParkingFuture;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.BlockingStore;
@@ -396,12 +397,12 @@ public interface KeyValueStore extends AutoCloseable {
    * with a limit, or with neither a prefix nor a bound, fails with INVALID_ARGUMENT.
    */
   default CompletableFuture<Long> deleteRange(Range range) {
-    return new RangeDelete(this, new CompletableFuture<>()).start(range);
+    return new RangeDelete(this, new ParkingFuture<>()).start(range);
   }
 
   /** Removes every key but those of locks, in the way of {@link #deleteRange}. */
   default CompletableFuture<Long> deleteEverything() {
-    return new RangeDelete(this, new CompletableFuture<>()).startEverything();
+    return new RangeDelete(this, new ParkingFuture<>()).startEverything();
   }
 
   /**

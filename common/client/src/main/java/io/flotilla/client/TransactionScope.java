@@ -49,6 +49,12 @@ public final class TransactionScope {
     keys.afterCommit.runOn(executor);
   }
 
+  /** Whether an {@link #atomically} would wait for one that lies beneath it on this thread. */
+  @Internal
+  public boolean isJoinedBeneath() {
+    return keys.isJoinedBeneath();
+  }
+
   /** Makes one more write when this run has ended, from the keys that it has written by then. */
   void writeLast(Function<Collection<ByteString>, Write> write) {
     keys.writeLast(write);

@@ -94,7 +94,7 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
    */
   @Override
   public CompletableFuture<?> retrieve(Object key) {
-    return CompletableFuture.supplyAsync(() -> get(key));
+    return CompletableFuture.supplyAsync(() -> get(key), SharedLoads.STEPS);
   }
 
   @Override
@@ -105,7 +105,10 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
             loads.retrieve(
                 text,
                 () -> read(text),
-                load -> loader.get().thenApplyAsync(value -> keep(key, load, value))))
+                load ->
+                    loader
+                        .get()
+                        .thenApplyAsync(value -> keep(key, load, value), SharedLoads.STEPS)))
         .thenApply(this::<T>given);
   }
 

@@ -1,12 +1,15 @@
 package io.flotilla.spring;
 
+import io.flotilla.base.runtime.ParkingFuture;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.TaskStack;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,6 +18,17 @@ import java.util.function.Supplier;
  * cache, they share only a value: after a failure, the next caller runs its own loader.
  */
 final class SharedLoads {
+  /**
+   * Runs the steps of asynchronous calls. They wait for the cluster, and the application's method
+   * may block too, so each has a virtual thread.
+   */
+  static final Executor STEPS =
+      step ->
+          Thread.ofVirtual()
+              .name("flotilla-cache")
+              .inheritInheritableThreadLocals(false)
+              .start(step);
+
   private final Map<String, Load> running = new ConcurrentHashMap<>();
 
   /** One caller's turn to load an entry. */
@@ -25,7 +39,7 @@ final class SharedLoads {
     private final Optional<Thread> thread;
 
     /** Completes with nothing if the load has failed. */
-    private final CompletableFuture<Optional<Object>> result = new CompletableFuture<>();
+    private final CompletableFuture<Optional<Object>> result = new ParkingFuture<>();
 
     private Load(String text, Optional<Thread> thread) {
       this.text = text;
@@ -49,8 +63,7 @@ final class SharedLoads {
     while (value.isEmpty()) {
       Load own = new Load(text, Optional.of(Thread.currentThread()));
       Load other = running.putIfAbsent(text, own);
-      // A method that calls another with the same key must not wait for itself.
-      if (other != null && !other.thread.equals(own.thread)) {
+      if (other != null && mayWait(own, other)) {
         value = await(other);
         continue;
       }
@@ -64,20 +77,30 @@ final class SharedLoads {
     return value.get();
   }
 
-  /** The same for a loader that returns a future. No thread waits for a load. */
+  /**
+   * A method that calls another with the same key must not wait for itself. Nor may a task that the
+   * JDK runs on top of a loader: the other loader may lie beneath a task that waits for this one.
+   */
+  private boolean mayWait(Load own, Load other) {
+    return !other.thread.equals(own.thread)
+        && !(TaskStack.current().isStacked()
+            && running.values().stream().anyMatch(load -> load.thread.equals(own.thread)));
+  }
+
+  /** Like {@link #get}, for a loader that returns a future. No thread waits for a load. */
   CompletableFuture<Object> retrieve(
       String text,
       Supplier<Optional<Object>> read,
       Function<Load, CompletableFuture<Object>> loader) {
     Load own = new Load(text, Optional.empty());
     return orElse(
-        CompletableFuture.supplyAsync(read),
+        CompletableFuture.supplyAsync(read, STEPS),
         () -> {
           Load other = running.putIfAbsent(text, own);
           if (other != null) {
             return orElse(other.result, () -> retrieve(text, read, loader));
           }
-          return orElse(CompletableFuture.supplyAsync(read), () -> loader.apply(own))
+          return orElse(CompletableFuture.supplyAsync(read, STEPS), () -> loader.apply(own))
               .whenComplete((value, failure) -> own.end(Optional.ofNullable(value)));
         });
   }
@@ -95,7 +118,7 @@ final class SharedLoads {
   private static CompletableFuture<Object> orElse(
       CompletableFuture<Optional<Object>> first, Supplier<CompletableFuture<Object>> next) {
     return first.thenComposeAsync(
-        value -> value.map(CompletableFuture::completedFuture).orElseGet(next));
+        value -> value.map(CompletableFuture::completedFuture).orElseGet(next), STEPS);
   }
 
   private static Optional<Object> await(Load other) {

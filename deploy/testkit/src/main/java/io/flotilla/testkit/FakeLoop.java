@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -72,12 +73,7 @@ final class FakeLoop implements EventLoop {
 
   /** A client has a thread for these tasks, so they are no part of the caller's transaction. */
   private static void run(Runnable task) {
-    Runnable resume = CurrentRun.suspend();
-    try {
-      task.run();
-    } finally {
-      resume.run();
-    }
+    CurrentRun.execute(Optional.empty(), task);
   }
 
   @Override

@@ -3,13 +3,14 @@ package io.flotilla.base.runtime;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs an application's continuations on the threads that submit them, in the order of a client's
  * loop: a task that another task submits runs after that one. Tasks of different threads run side
- * by side, so this loop owns no state. Timers use the JDK's threads. Any thread.
+ * by side, so this loop owns no state. Timers have threads of their own. Any thread.
  */
 public final class CallerLoop implements EventLoop {
   /**
@@ -18,6 +19,9 @@ public final class CallerLoop implements EventLoop {
   private static final long HANDOVER_NANOS = 500_000_000;
 
   private static final ThreadLocal<Queue<Runnable>> WAITING = new ThreadLocal<>();
+
+  /** Not the common pool, all of whose threads may be waiting for these tasks. */
+  private static final Executor DUE_TASKS = Daemons.pool("flotilla-timer");
 
   /** A loop without tasks. */
   public CallerLoop() {}
@@ -49,7 +53,7 @@ public final class CallerLoop implements EventLoop {
     CompletableFuture<Boolean> due =
         new CompletableFuture<Boolean>().completeOnTimeout(true, delayNanos, TimeUnit.NANOSECONDS);
     // The task may block, which must not stop the JDK's one timer thread.
-    var _ = due.thenRun(() -> due.defaultExecutor().execute(() -> execute(task)));
+    var _ = due.thenRun(() -> DUE_TASKS.execute(() -> execute(task)));
     return () -> due.cancel(false);
   }
 

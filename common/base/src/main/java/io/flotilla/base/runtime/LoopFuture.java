@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A future that a loop completes, and that the same loop therefore may not wait for. */
-public class LoopFuture<T> extends CompletableFuture<T> {
+public class LoopFuture<T> extends ParkingFuture<T> {
   private final EventLoop loop;
 
   /** An incomplete future of {@code loop}. */

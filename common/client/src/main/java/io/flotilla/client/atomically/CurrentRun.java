@@ -1,5 +1,7 @@
 package io.flotilla.client.atomically;
 
+import io.flotilla.client.handoff.TaskStack;
+import java.lang.StackWalker.StackFrame;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -7,6 +9,9 @@ import java.util.function.Supplier;
 /**
  * Knows the run whose function, or a stage of whose reads, this thread is executing. That is set
  * only for the length of a call, so a simulation in one thread stays deterministic. Any thread.
+ *
+ * <p>A task that the JDK runs on top of the function is no part of the run: see {@link TaskStack}.
+ * If its transaction joined, it would return normally and then be discarded with the run.
  */
 public final class CurrentRun {
 
@@ -22,14 +27,24 @@ public final class CurrentRun {
 
   private CurrentRun() {}
 
-  /** The run that the calling code is a part of. */
+  /** The run that the calling code is a part of. If there may be one, this looks at the stack. */
   public static Optional<RunKeys> get() {
+    return onThread().filter(_ -> isCalledByRun());
+  }
+
+  /** The run of this thread, whose function may lie beneath the calling task. */
+  static Optional<RunKeys> onThread() {
     return entry().filter(entry -> !entry.isApart).map(Entry::run);
   }
 
-  /** Whether the calling code is inside {@link #apart}, while a run waits for it. */
-  public static boolean isApart() {
-    return entry().filter(Entry::isApart).isPresent();
+  /** Whether the calling code belongs to the same task as the run {@link #onThread}. */
+  static boolean isCalledByRun() {
+    return !TaskStack.above(CurrentRun::setsEntry).isStacked();
+  }
+
+  /** Whether a run cannot go on until the calling code returns, be that a part of it or not. */
+  public static boolean isWaiting() {
+    return entry().isPresent();
   }
 
   private static Optional<Entry> entry() {
@@ -41,6 +56,16 @@ public final class CurrentRun {
     return with(run.map(keys -> new Entry(keys, keys.isOnLoop(), false)), code);
   }
 
+  /** Like {@link #within}, for code without a result. */
+  public static void execute(Optional<RunKeys> run, Runnable code) {
+    within(
+        run,
+        () -> {
+          code.run();
+          return true;
+        });
+  }
+
   /** Executes {@code code}, whose calls are meant to be no part of the current run. */
   public static <T> T apart(Supplier<T> code) {
     return with(entry().map(entry -> new Entry(entry.run, entry.isOnLoop, true)), code);
@@ -50,41 +75,22 @@ public final class CurrentRun {
    * Starts a call whose caller waits for it. The refusal of a {@link StrayCall} then ends no run.
    */
   public static <T> CompletableFuture<T> awaited(Supplier<CompletableFuture<T>> call) {
-    Optional<RunKeys> run = get();
+    Optional<RunKeys> run = onThread();
     return run.isPresent() ? run.get().awaited(call) : call.get();
   }
 
   private static <T> T with(Optional<Entry> entry, Supplier<T> code) {
-    Runnable restore = set(entry);
+    Optional<Entry> before = ENTRY.get();
+    ENTRY.set(entry);
     try {
       return code.get();
     } finally {
-      restore.run();
+      ENTRY.set(before);
     }
   }
 
-  /**
-   * Leaves the current run until the result is run. A thread of the JDK's common pool executes
-   * other tasks while it waits for a future, and those must not join the run.
-   */
-  public static Runnable suspend() {
-    return set(Optional.empty());
-  }
-
-  private static Runnable set(Optional<Entry> entry) {
-    Optional<Entry> before = ENTRY.get();
-    // Allocated first: an exhausted heap must not leave the thread in a run for good.
-    Runnable restore = () -> ENTRY.set(before);
-    ENTRY.set(entry);
-    return restore;
-  }
-
-  static void execute(Optional<RunKeys> run, Runnable code) {
-    within(
-        run,
-        () -> {
-          code.run();
-          return true;
-        });
+  private static boolean setsEntry(StackFrame frame) {
+    return frame.getClassName().equals(CurrentRun.class.getName())
+        && frame.getMethodName().equals("with");
   }
 }

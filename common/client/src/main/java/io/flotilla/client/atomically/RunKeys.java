@@ -129,11 +129,20 @@ public final class RunKeys {
    * run, it is that function's, so that all calls see each other in their order.
    */
   public RunKeys active() {
-    return CurrentRun.get().filter(run -> run.isWithin(this)).orElse(this);
+    return joinedOnThread().filter(_ -> CurrentRun.isCalledByRun()).orElse(this);
   }
 
-  private boolean isWithin(RunKeys other) {
-    return equals(other) || outer.filter(run -> run.isWithin(other)).isPresent();
+  /** Whether the JDK runs the calling task on top of a function that has joined this run. */
+  public boolean isJoinedBeneath() {
+    return joinedOnThread().isPresent() && !CurrentRun.isCalledByRun();
+  }
+
+  private Optional<RunKeys> joinedOnThread() {
+    return CurrentRun.onThread().filter(run -> run.hasJoined(this));
+  }
+
+  private boolean hasJoined(RunKeys other) {
+    return outer.filter(run -> run.equals(other) || run.hasJoined(other)).isPresent();
   }
 
   /** Runs {@code function} as a part of this run. */

@@ -1,9 +1,9 @@
 package io.flotilla.client.atomically;
 
+import io.flotilla.base.runtime.ParkingFuture;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.GuardedLoop;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -19,7 +19,7 @@ final class RunRead<T> {
 
   private final Executor inRun;
   private final RunStages stages;
-  private final CompletableFuture<Runnable> completion = new CompletableFuture<>();
+  private final CompletableFuture<Runnable> completion = new ParkingFuture<>();
   private final AtomicBoolean isDelivered = new AtomicBoolean();
   private final List<Runnable> guards;
 
@@ -54,7 +54,7 @@ final class RunRead<T> {
   private void deliver() {
     Runnable complete;
     try {
-      complete = CurrentRun.within(Optional.empty(), completion::join);
+      complete = completion.join();
     } catch (CompletionException stopped) {
       complete = () -> delivered.completeExceptionally(Futures.causeOf(stopped));
     }

@@ -423,6 +423,8 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
    * Waits for a lock, in the order of arrival. {@link Tx#fence} guards the holder's writes. A lock
    * is not reentrant: the client logs a warning if a thread keeps waiting for one that it has
    * taken.
+   *
+   * @throws IllegalStateException if the JDK runs the calling task on top of the lock's holder
    */
   public HeldLock lock(String name) {
     return campaign(name, "");
@@ -430,6 +432,9 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   /** The same, but empty if others still have the lock after {@code wait}, which may be zero. */
   public Optional<HeldLock> tryLock(String name, Duration wait) {
+    if (TakenLocks.isHeldBeneath(store, name(name))) {
+      return Optional.empty();
+    }
     return waits
         .open(
             () -> coordination().tryLock(name(name), wait), lock -> lock.ifPresent(HeldLock::close))
@@ -447,6 +452,9 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /** Waits to become the leader of an election, under the name {@code candidate}. */
   public HeldLock campaign(String election, String candidate) {
     String name = name(election);
+    if (TakenLocks.isHeldBeneath(store, name)) {
+      throw Waits.deadlock("the lock " + name);
+    }
     HeldLock won =
         waits.open(
             () -> TakenLocks.watched(store, name, coordination().campaign(name, candidate)),

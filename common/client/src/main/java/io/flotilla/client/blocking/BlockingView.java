@@ -1,6 +1,7 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Parking;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -84,6 +85,7 @@ public final class BlockingView<K, V> implements AutoCloseable {
   public void close() {
     CompletableFuture<Void> released = view.release();
     if (!waits.isOnLoop().getAsBoolean()) {
+      Parking.awaitUninterruptibly(released);
       released.join();
     }
   }

@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import io.flotilla.base.runtime.Parking;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.atomically.CurrentRun;
@@ -66,7 +67,7 @@ final class CallerRuns<T> {
   /** The heap may have had no room for the empty element, so this also looks at the result. */
   private Optional<Runnable> take(CompletableFuture<T> result) throws InterruptedException {
     while (true) {
-      Optional<Runnable> next = tasks.poll(1, TimeUnit.SECONDS);
+      Optional<Runnable> next = Parking.managed(() -> tasks.poll(1, TimeUnit.SECONDS));
       if (next != null) {
         return next;
       } else if (result.isDone() && tasks.isEmpty()) {

@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.handoff.TaskStack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,10 @@ import java.util.function.Supplier;
 /**
  * The lock of {@link BlockingStore#lock} as a {@link Lock}: a thread owns it, and may take it
  * again. All objects of one client with the same name are the same lock. Thread-safe.
+ *
+ * <p>A task that the JDK runs on top of the owner, while that waits for a future or completes one,
+ * counts as another thread. Its {@link #lock} throws {@link IllegalStateException}, because it
+ * could never succeed.
  *
  * <p>Unlike a lock in memory, it can be lost, so guard your writes with {@link #held}. After a
  * loss, {@link #unlock} throws, and the thread's next attempt to take the lock fails. That attempt
@@ -40,6 +45,7 @@ public final class FencedLock implements Lock {
   private static final class Hold {
     final FencedLock taken;
     final HeldLock lock;
+    final TaskStack tasks = TaskStack.current();
     long count = 1;
 
     Hold(FencedLock taken, HeldLock lock) {
@@ -148,6 +154,7 @@ public final class FencedLock implements Lock {
     return HOLDS.get().stream()
         .filter(hold -> hold.taken.fullName.equals(fullName))
         .filter(hold -> FunctionRunner.isSameClient(hold.taken.client, client))
+        .filter(hold -> !TaskStack.current().covers(hold.tasks))
         .findFirst();
   }
 

@@ -60,6 +60,9 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   /** Runs {@code function} as a part of this transaction. If it throws, its writes are dropped. */
   @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {
+    if (scope.isJoinedBeneath()) {
+      throw Waits.deadlock("its turn in the transaction");
+    }
     return store.run(function, scope::atomically);
   }
 

@@ -1,5 +1,7 @@
 package io.flotilla.client.blocking;
 
+import io.flotilla.base.runtime.Parking;
+import io.flotilla.base.runtime.ParkingFuture;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.atomically.CurrentRun;
@@ -15,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Makes calls and waits for them, without holding a monitor. An interrupt stays set.
+ * Makes calls and waits for them, without holding a monitor or running other tasks. An interrupt
+ * stays set.
  *
  * @param isOnLoop whether the calling thread is the one that completes the calls
  */
@@ -37,8 +40,7 @@ record Waits(BooleanSupplier isOnLoop) {
   <T> Optional<T> poll(Supplier<CompletableFuture<T>> call, Duration timeout) {
     admit();
     try {
-      return Optional.of(
-          call.get().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS));
+      return Optional.of(get(call.get(), TimeUnit.NANOSECONDS.convert(timeout)));
     } catch (TimeoutException late) {
       return Optional.empty();
     } catch (ExecutionException failed) {
@@ -67,27 +69,50 @@ record Waits(BooleanSupplier isOnLoop) {
       Consumer<T> discard) {
     admit();
     CompletableFuture<T> future = CurrentRun.awaited(call);
-    Runnable resume = CurrentRun.suspend();
+    boolean isAnswered = false;
+    boolean isInterrupted = false;
     try {
       // A read of a transaction heeds an interrupt only in a wait with a timeout.
-      return future.get(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+      T result = get(future, Parking.FOREVER);
+      isAnswered = true;
+      return result;
     } catch (ExecutionException failed) {
+      isAnswered = true;
       throw unwrapped(failed);
     } catch (TimeoutException impossible) {
       throw new AssertionError(impossible);
     } catch (InterruptedException interrupt) {
-      future.cancel(false);
-      var _ = future.thenAccept(discard);
-      Thread.currentThread().interrupt();
+      isInterrupted = true;
       throw onInterrupt.get();
-    } catch (Error error) {
-      // A lock that nobody has would otherwise be renewed for ever.
-      future.cancel(false);
-      var _ = future.thenAccept(discard);
-      throw error;
     } finally {
-      resume.run();
+      if (!isAnswered) {
+        // A lock that nobody has would otherwise be renewed for ever.
+        future.cancel(false);
+        var _ = future.thenAccept(discard);
+      }
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
+  }
+
+  /** The wrapper of a store may return any future, whose own wait may run other tasks. */
+  private static <T> T get(CompletableFuture<T> future, long nanos)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    if (future instanceof ParkingFuture || future.isDone()) {
+      return future.get(nanos, TimeUnit.NANOSECONDS);
+    }
+    Parking.await(future, nanos);
+    return future.get(0, TimeUnit.NANOSECONDS);
+  }
+
+  /** Refuses a wait for {@code what}, which only a task beneath the caller can give up. */
+  static IllegalStateException deadlock(String what) {
+    return new IllegalStateException(
+        "this task would wait for ever for "
+            + what
+            + ": the JDK runs it on top of the task that has that, while that one waits for a future"
+            + " or completes one; run such tasks on virtual threads. Nothing was changed");
   }
 
   static FlotillaException interrupted() {

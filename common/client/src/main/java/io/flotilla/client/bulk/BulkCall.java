@@ -1,6 +1,7 @@
 package io.flotilla.client.bulk;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.ParkingFuture;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -92,7 +93,7 @@ public final class BulkCall<P, T> {
 
   /** Makes one call at a time. */
   public CompletableFuture<T> run(KeyValueStore store) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result = new ParkingFuture<>();
     run(store, () -> false, result);
     return result;
   }

@@ -154,6 +154,28 @@ final class NextFuture<T> extends LoopFuture<T> {
   }
 
   @Override
+  public boolean isCancelled() {
+    return isDone() && super.isCancelled();
+  }
+
+  @Override
+  public State state() {
+    return isDone() ? super.state() : State.RUNNING;
+  }
+
+  @Override
+  public T resultNow() {
+    var _ = isDone();
+    return super.resultNow();
+  }
+
+  @Override
+  public Throwable exceptionNow() {
+    var _ = isDone();
+    return super.exceptionNow();
+  }
+
+  @Override
   public boolean complete(T value) {
     return call.betweenOffers(() -> super.complete(value));
   }

@@ -1,5 +1,6 @@
 package io.flotilla.client.handoff;
 
+import io.flotilla.base.runtime.Parking;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -76,7 +77,10 @@ public final class PendingLimit {
     admitWaiters();
     try {
       if (!waiter.admitted().tryAcquire()) {
-        waiter.admitted().acquire();
+        Parking.managed(() -> {
+          waiter.admitted().acquire();
+          return true;
+        });
       }
     } catch (InterruptedException interrupt) {
       if (waiters.remove(waiter)) {

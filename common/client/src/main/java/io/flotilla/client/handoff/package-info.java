@@ -10,6 +10,7 @@
  * BusyRepeats    repeats the refused calls of a work with many keys, while that makes progress
  * GuardedLoop    stops at the first error, and can end the open calls without the loop
  * WriteGate      tells whoever ends the call of a function whether it may have written
+ * TaskStack      tells a task from the one beneath it on the same thread
  * LastingLoop    takes leases, caches and watches to the next loop after a restart
  * </pre>
  */

@@ -51,9 +51,9 @@ public final class CallAdmission {
     }
   }
 
-  /** A transaction inside another could wait for ever for the place that the outer one has. */
+  /** A call on the stack of a transaction could wait for ever for the place that that one has. */
   private boolean mayWait() {
-    return !loop.inLoop() && !CurrentRun.isApart();
+    return !loop.inLoop() && !CurrentRun.isWaiting();
   }
 
   private void await(int bytes, int window) {

@@ -1,5 +1,6 @@
 package io.flotilla.embedded.loader;
 
+import io.flotilla.base.runtime.ParkingFuture;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ public final class ServerClass {
    * @throws CompletionException with what the server has thrown as its cause
    */
   public <T> T call(Call<T> call) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result = new ParkingFuture<>();
     Runnable work =
         () -> {
           try {
