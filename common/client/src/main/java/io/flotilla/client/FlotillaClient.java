@@ -30,6 +30,7 @@ import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.restart.Supervisor;
 import io.flotilla.client.transaction.CallerIds;
+import io.flotilla.client.transaction.LockedCheck;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.ChangeCheck;
@@ -37,6 +38,7 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSink;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.Watcher;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.QueryRequest;
@@ -48,6 +50,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -263,9 +266,16 @@ public final class FlotillaClient implements KeyValueStore {
   @Internal
   public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
+    Optional<FailedCondition> failed = Optional.of(FailedCondition.getDefaultInstance());
+    LockedCheck locked =
+        (_, _) ->
+            check
+                .get()
+                .handle((holds, _) -> Boolean.TRUE.equals(holds) ? Optional.empty() : failed);
     return core()
         .transactions
-        .transact(options, transaction.request(), run -> run.checkWith(check));
+        .transact(
+            options, transaction.request(), run -> run.checkWith(locked, /* needsGuard= */ false));
   }
 
   /**

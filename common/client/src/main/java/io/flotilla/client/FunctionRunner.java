@@ -4,6 +4,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.JoinedTransaction;
 import io.flotilla.client.atomically.OptimisticTransaction;
+import io.flotilla.client.atomically.RangeStore;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.v1.Operation;
@@ -79,7 +80,8 @@ public abstract class FunctionRunner {
       EventLoop loop,
       Optional<Executor> executor,
       BooleanSupplier isLate,
-      LongSupplier priorities) {
+      LongSupplier priorities,
+      RangeStore ranges) {
     OptimisticTransaction.Schedule schedule =
         (conflicts, run) -> {
           if (conflicts == IMMEDIATE_RUNS_MAX || (conflicts > 0 && isLate.getAsBoolean())) {
@@ -95,7 +97,7 @@ public abstract class FunctionRunner {
         };
     OptimisticTransaction.Setting setting =
         new OptimisticTransaction.Setting(
-            new OptimisticTransaction.Client(client, nesting, key -> 0),
+            new OptimisticTransaction.Client(client, nesting, key -> 0, ranges),
             schedule,
             loop,
             executor.orElse(Runnable::run),

@@ -55,6 +55,12 @@ public final class TransactionLimits {
   /** The keys in all ranges that a transaction compares. */
   public static final int RANGE_KEYS_MAX = KeyLimits.SCAN_ROWS_MAX;
 
+  /** The rows that a function may read in ranges without a {@code {tag}}. */
+  public static final int UNTAGGED_ROWS_MAX = 100_000;
+
+  /** The number of those ranges. Pages that adjoin count as one. */
+  public static final int UNTAGGED_RANGES_MAX = 1_024;
+
   /** The keys whose sum and version a transaction may ask for. */
   public static final int REPORTS_MAX = 128;
 
@@ -116,6 +122,9 @@ public final class TransactionLimits {
   /** The same with another limit of keys. */
   @Internal
   public static Optional<String> problemOf(TransactRequest request, int keysMax) {
+    if (request.hasGuard()) {
+      return Optional.of("'guard' is only for the parts of a Batch");
+    }
     return request.getIsOfLarge()
         ? Optional.of("'is_of_large' is only for the parts of a Batch")
         : formProblem(request, keysMax)
@@ -298,6 +307,7 @@ public final class TransactionLimits {
 
   private static Optional<String> compareProblem(Compare compare) {
     if (compare.getIsCase() == Compare.IsCase.IS_NOT_SET
+        || compare.hasRanges()
         || !isKnown(compare)
         || !isKnown(compare.getRange())) {
       return unknown("a compare");

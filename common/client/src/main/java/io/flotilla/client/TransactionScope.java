@@ -154,10 +154,9 @@ public final class TransactionScope {
   }
 
   /**
-   * Reads a page of a range within one {@code {tag}}, as this run's earlier writes left it. Those
-   * keys have version 0. The run commits only if no key was created, changed or removed in the part
-   * of the range that the page covers. Read all pages before you add keys, or later pages show
-   * them.
+   * Reads a page of any range, as this run's earlier writes left it. Those keys have version 0. The
+   * run commits only if no key was created, changed or removed in the part of the range that the
+   * page covers. Read all pages before you add keys, or later pages show them.
    */
   public CompletableFuture<ScanPage> scan(Range range) {
     return beginScan().apply(range);

@@ -14,16 +14,21 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.View;
+import io.flotilla.client.atomically.RangeStore;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.request.ReadRanges;
 import io.flotilla.client.transaction.TransactionParts;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactRequest;
@@ -248,11 +253,20 @@ public final class FakeFlotilla implements KeyValueStore {
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    TransactRequest request = transaction.request();
+    List<RangesRequest> reads = ReadRanges.readsOf(transaction.request());
+    TransactRequest request =
+        reads.isEmpty() ? transaction.request() : ReadRanges.withoutReads(transaction.request());
     Supplier<TransactionResult> execute =
         () -> {
           priority.beforeCommit(request, deadline);
-          return transactions.execute(request);
+          Optional<FailedCondition> changed =
+              reads.isEmpty()
+                  ? Optional.empty()
+                  : ReadRanges.failureOf(
+                      reads.stream().map(read -> FakeRanges.check(rows, read)).toList());
+          return changed.isEmpty()
+              ? transactions.execute(request)
+              : new TransactionResult(false, List.of(), changed, List.of());
         };
     boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;
     Runnable check =
@@ -352,7 +366,23 @@ public final class FakeFlotilla implements KeyValueStore {
         loop,
         executor,
         () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos(),
-        () -> ThreadLocalRandom.current().nextLong());
+        () -> ThreadLocalRandom.current().nextLong(),
+        new Ranges());
+  }
+
+  private final class Ranges implements RangeStore {
+    @Override
+    public CompletableFuture<RangesResponse> ask(RangesRequest request) {
+      return run(
+          () -> {},
+          () -> request.hasPriority() ? priority.step(request) : FakeRanges.check(rows, request),
+          answer -> answer);
+    }
+
+    @Override
+    public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+      return run(() -> {}, () -> new FakeScans(rows, expiry).page(request), page -> page);
+    }
   }
 
   /** A client checks the arguments before it looks whether it is closed. */

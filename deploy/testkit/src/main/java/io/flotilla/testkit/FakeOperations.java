@@ -72,7 +72,7 @@ final class FakeOperations {
       case DELETE_RANGE ->
           outcome.setDeleteRange(
               deleteRange(KeySlot.shard(key, FakeRows.SHARDS), call.getDeleteRange()));
-      case SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, ROLE, REQUEST_NOT_SET ->
+      case SCAN, LOOK, RANGES, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, ROLE, REQUEST_NOT_SET ->
           throw new FlotillaException(
               FlotillaException.Code.UNSUPPORTED, "the fake has no raw " + call.getRequestCase());
     };

@@ -3,9 +3,12 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.KeyBounds;
 import io.flotilla.v1.OperationOrBuilder;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PriorityKey;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesResponse;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.time.Duration;
@@ -39,13 +42,16 @@ final class FakePriority {
   private final Object monitor;
   private final ToLongFunction<ByteString> millisToLive;
   private final Map<Long, Holder> holders = new HashMap<>();
+  private final Map<Long, Holder> ofRanges = new HashMap<>();
 
   /** One run. Its own thread never waits for it, because nothing else would end it. */
   private static final class Holder {
     final Thread taker = Thread.currentThread();
     final Set<ByteString> keys = new HashSet<>();
     final List<ByteString> prefixes = new ArrayList<>();
+    final List<KeyBounds> ranges = new ArrayList<>();
     final long beganNanos = System.nanoTime();
+    int conflicts;
     long endNanos;
 
     boolean delays(PriorityKey use) {
@@ -66,11 +72,11 @@ final class FakePriority {
     if (operation.hasLease() || operation.hasDeleteRange()) {
       return Optional.empty();
     } else if (!operation.hasGet()) {
-      await(0, List.of(use(key)), patienceNanos(timeout, Stream.of(key)));
+      await(0, List.of(use(key)), List.of(key), patienceNanos(timeout, List.of(key)));
     } else if (operation.getPriorityMillis() == 0) {
       end(operation.getPriority());
     } else if (operation.getPriorityMillis() == TransactionLimits.PRIORITY_EXTENSION) {
-      extend(operation.getPriority());
+      extend(holders, operation.getPriority());
     } else {
       take(operation);
     }
@@ -78,7 +84,7 @@ final class FakePriority {
   }
 
   private void take(OperationOrBuilder request) {
-    await(request.getPriority(), request.getPriorityKeysList(), Long.MAX_VALUE);
+    await(request.getPriority(), request.getPriorityKeysList(), List.of(), Long.MAX_VALUE);
     Holder holder = holders.computeIfAbsent(request.getPriority(), id -> new Holder());
     for (PriorityKey use : request.getPriorityKeysList()) {
       holder.keys.add(use.getKey());
@@ -90,8 +96,29 @@ final class FakePriority {
         System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getPriorityMillis());
   }
 
-  private void extend(long priority) {
-    Holder holder = holders.get(priority);
+  /** Takes, extends or ends a priority on ranges without a tag. It never waits. */
+  RangesResponse step(RangesRequest request) {
+    long id = request.getPriority().getHolder();
+    switch (request.getPriority().getStep()) {
+      case TAKE -> {
+        Holder holder = ofRanges.computeIfAbsent(id, _ -> new Holder());
+        holder.ranges.addAll(request.getRangesList());
+        holder.conflicts = request.getPriority().getConflicts();
+        holder.endNanos =
+            System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_MILLIS_MAX);
+      }
+      case EXTEND -> extend(ofRanges, id);
+      case END, UNRECOGNIZED -> {
+        ofRanges.remove(id);
+        monitor.notifyAll();
+      }
+    }
+    return RangesResponse.getDefaultInstance();
+  }
+
+  private static void extend(Map<Long, Holder> among, long priority) {
+    Holder holder = among.get(priority);
     long now = System.nanoTime();
     if (holder != null && holder.endNanos - now > 0) {
       holder.endNanos =
@@ -106,13 +133,15 @@ final class FakePriority {
 
   /** A transaction that only reads does not wait, and ends no priority. */
   void beforeCommit(TransactRequest request, Duration timeout) {
-    if (request.getThenCount() + request.getOtherwiseCount() > 0 && !holders.isEmpty()) {
+    if (request.getThenCount() + request.getOtherwiseCount() > 0
+        && !(holders.isEmpty() && ofRanges.isEmpty())) {
       List<PriorityKey> uses =
           TransactionLimits.keys(request).stream().map(FakePriority::use).toList();
-      Stream<ByteString> written =
+      List<ByteString> written =
           Stream.concat(request.getThenList().stream(), request.getOtherwiseList().stream())
-              .map(Write::getKey);
-      await(request.getPriority(), uses, patienceNanos(timeout, written));
+              .map(Write::getKey)
+              .toList();
+      await(request.getPriority(), uses, written, patienceNanos(timeout, written));
       end(request.getPriority());
     }
   }
@@ -121,8 +150,8 @@ final class FakePriority {
     return PriorityKey.newBuilder().setKey(key).build();
   }
 
-  private long patienceNanos(Duration timeout, Stream<ByteString> written) {
-    long millis = written.mapToLong(millisToLive).min().orElse(Long.MAX_VALUE);
+  private long patienceNanos(Duration timeout, List<ByteString> written) {
+    long millis = written.stream().mapToLong(millisToLive).min().orElse(Long.MAX_VALUE);
     long nanos = Math.min(timeout.toNanos(), TimeUnit.MILLISECONDS.toNanos(millis));
     return Math.min(nanos / 2, PATIENCE_NANOS_MAX);
   }
@@ -133,12 +162,14 @@ final class FakePriority {
     }
   }
 
-  private void await(long own, List<PriorityKey> uses, long patienceNanos) {
+  private void await(
+      long own, List<PriorityKey> uses, List<ByteString> written, long patienceNanos) {
     long beganNanos = System.nanoTime();
     try {
       while (true) {
         long leftNanos = patienceNanos - (System.nanoTime() - beganNanos);
-        long waitNanos = Math.min(leftNanos, heldNanos(own, uses));
+        long waitNanos =
+            Math.min(leftNanos, Math.max(heldNanos(own, uses), heldByRangesNanos(own, written)));
         if (waitNanos <= 0) {
           return;
         }
@@ -147,6 +178,25 @@ final class FakePriority {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * How long the ranges of others hold these writes. The run that has lost more conflicts passes.
+   */
+  private long heldByRangesNanos(long own, List<ByteString> written) {
+    long now = System.nanoTime();
+    ofRanges.values().removeIf(holder -> holder.endNanos - now <= 0);
+    Holder mine = ofRanges.get(own);
+    return ofRanges.values().stream()
+        .filter(holder -> mine == null || holder.conflicts > mine.conflicts)
+        .filter(holder -> !holder.taker.equals(Thread.currentThread()))
+        .filter(holder ->
+            holder.ranges.stream()
+                .anyMatch(
+                    range -> written.stream().anyMatch(key -> FakeRanges.contains(range, key))))
+        .mapToLong(holder -> holder.endNanos - now)
+        .max()
+        .orElse(0);
   }
 
   /** How long the priorities of others on these keys last, unless they are extended. */

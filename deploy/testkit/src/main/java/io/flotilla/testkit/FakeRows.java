@@ -141,8 +141,13 @@ final class FakeRows {
     return WatchToken.of(cluster, firstShard, positions);
   }
 
+  /** Whether all changes after a position are still kept. */
+  boolean hasChangesAfter(int shard, long position) {
+    return position >= counters[shard] || history.get(shard).containsKey(position + 1);
+  }
+
   List<KeyEvent> changesAfter(int shard, long position, boolean hasPrevious) {
-    if (position < counters[shard] && !history.get(shard).containsKey(position + 1)) {
+    if (!hasChangesAfter(shard, position)) {
       throw new FlotillaException(
           FlotillaException.Code.TOO_OLD, "too old: the changes are no longer kept");
     }

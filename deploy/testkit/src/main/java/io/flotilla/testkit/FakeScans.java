@@ -2,6 +2,7 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.request.ReadRanges;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -24,6 +25,13 @@ final class FakeScans {
   }
 
   ScanResponse page(ScanRequest scan) {
+    ScanResponse.Builder page = rowsOf(scan);
+    return scan.getWithRead()
+        ? ReadRanges.described(scan, page, rows.positions(), new int[FakeRows.SHARDS])
+        : page.build();
+  }
+
+  private ScanResponse.Builder rowsOf(ScanRequest scan) {
     ScanResponse.Builder page =
         ScanResponse.newBuilder()
             .setWatchToken(rows.token(0, rows.positions()).toString())
@@ -41,11 +49,11 @@ final class FakeScans {
       }
       pageRoom -= sent.getKey().size() + sent.getValue().size();
       if (page.getRowsCount() == scan.getLimit() || (pageRoom < 0 && page.getRowsCount() > 0)) {
-        return page.setMore(true).build();
+        return page.setMore(true);
       }
       page.addRows(sent);
     }
-    return page.build();
+    return page;
   }
 
   /** One row more than the limit shows whether another page follows. */

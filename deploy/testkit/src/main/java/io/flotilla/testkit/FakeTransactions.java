@@ -134,7 +134,7 @@ final class FakeTransactions {
       case PRESENT -> rows.has(row.getKey()) == compare.getPresent();
       case VALUE -> rows.has(row.getKey()) && row.getValue().equals(compare.getValue());
       case RANGE -> holds(compare.getKey(), compare.getRange());
-      case IS_NOT_SET -> false;
+      case RANGES, IS_NOT_SET -> false;
     };
   }
 

@@ -179,7 +179,6 @@ interface RangesContract {
             });
 
     assertThat(seen).containsExactly("13", "new", "4", "5", "last", "last", "5", "4", "new", "13");
-    StoreContract.assertInvalid(store().atomically(tx -> tx.scan(Range.prefix("no-tag/"))));
   }
 
   @Test

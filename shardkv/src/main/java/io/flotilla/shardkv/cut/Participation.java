@@ -253,6 +253,7 @@ final class Participation {
 
   private static GroupLook lookAt(OpenGroup group) {
     KvMachine machine = group.machine();
+    group.raft().lookedAt(machine.applied().index());
     return DoubleCollect.at(
         machine.group(),
         group.raft().status().term(),

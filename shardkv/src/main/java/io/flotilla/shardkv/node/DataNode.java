@@ -169,6 +169,7 @@ public final class DataNode {
     chains.bind(server);
     settler.bind(server);
     watches.bind(server, scans);
+    operations.checkRangesIn(watches.changedKeys());
     cuts.bind(server);
     recorder.bind(server);
     new DigestService(nodeState).bind(server);

@@ -21,6 +21,7 @@ import io.flotilla.shardkv.service.gate.SpaceGate;
 import io.flotilla.shardkv.service.gate.WriteThrottle;
 import io.flotilla.shardkv.service.lock.LockQueues;
 import io.flotilla.shardkv.service.lock.LockedReads;
+import io.flotilla.shardkv.service.lock.RangePriorities;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.WaitQueue;
@@ -64,6 +65,8 @@ public final class Operations {
   private final Writes writes;
   private final LockQueues locks;
   private final LockedReads lockedReads;
+  private final RangeChecks rangeChecks;
+  private final RangePriorities rangePriorities;
   private final Admission admission = this::admit;
   private Runnable beforeWrite = () -> {};
 
@@ -86,7 +89,11 @@ public final class Operations {
             loop, room.queue(Reason.LOCK), meter, admission, expiry, nodeState::distanceNanos);
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     Scans scans = new Scans(loop, nodeState);
-    this.reads = new Reads(loop, shards, expiry, scans, lockedReads, nodeState::level);
+    this.rangeChecks = new RangeChecks(room, expiry, lockedReads);
+    this.rangePriorities =
+        new RangePriorities(
+            loop, room.queue(Reason.LOCK), admission, expiry, nodeState::distanceNanos);
+    this.reads = new Reads(loop, shards, expiry, scans, lockedReads, rangeChecks, nodeState::level);
     this.followerReads = new FollowerReads(loop, scans, time, meter);
     this.writes = new Writes(loop, expiry, admission, locks, space, appends, traffic, meter);
   }
@@ -109,6 +116,11 @@ public final class Operations {
   /** Sets the only listener that runs before a new write is admitted. */
   public void beforeWrite(Runnable listener) {
     beforeWrite = listener;
+  }
+
+  /** Sets the history from which the checks of ranges are answered. */
+  public void checkRangesIn(ChangedKeys history) {
+    rangeChecks.use(history);
   }
 
   /** A replica was removed from here. */
@@ -196,7 +208,7 @@ public final class Operations {
     } else {
       if (request.hasDeleteRange()) {
         nodeState.traffic().countStep(request.getShard());
-      } else if (!request.hasScan() && !LoadMeter.isProbe(request)) {
+      } else if (!Intake.listsShards(request) && !LoadMeter.isProbe(request)) {
         // A scan loads all shards of a group equally.
         nodeState.traffic().count(request.getShard());
       }
@@ -263,7 +275,11 @@ public final class Operations {
       return; // The call waits for priority, or asked only for priority and has its answer.
     }
     operation.admitted(now);
-    reads.readOnLeader(group, operation);
+    if (operation.request().getRanges().hasPriority()) {
+      rangePriorities.serve(group, operation);
+    } else {
+      reads.readOnLeader(group, operation);
+    }
   }
 
   /** After these gates, a proposal may still wait for a cut in its {@code PausableGroup}. */
@@ -291,6 +307,9 @@ public final class Operations {
       return; // The write needs the group's time, which is not known yet.
     }
     KvCommand command = writes.command(group, operation, time.get());
+    if (!rangePriorities.pass(group, operation, command.bare())) {
+      return; // A transaction has priority on a range without a tag.
+    }
     if (!locks.pass(group, operation, command.bare())) {
       return; // A transaction has a lock or priority on one of the keys.
     }

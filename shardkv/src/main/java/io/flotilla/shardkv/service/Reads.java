@@ -43,6 +43,7 @@ final class Reads {
   private final ExpiryGate expiry;
   private final Scans scans;
   private final LockedReads locked;
+  private final RangeChecks ranges;
   private final IntSupplier level;
 
   Reads(
@@ -51,9 +52,11 @@ final class Reads {
       ExpiryGate expiry,
       Scans scans,
       LockedReads locked,
+      RangeChecks ranges,
       IntSupplier level) {
     this.level = level;
     this.locked = locked;
+    this.ranges = ranges;
     this.loop = loop;
     this.gate = gate;
     this.expiry = expiry;
@@ -119,6 +122,8 @@ final class Reads {
       scan(group, operation);
     } else if (operation.request().hasLook()) {
       look(group, operation);
+    } else if (operation.request().hasRanges()) {
+      ranges.check(group, operation);
     } else if (gate.pass(group, operation)) {
       if (operation.request().hasGet()) {
         get(group, operation, false);

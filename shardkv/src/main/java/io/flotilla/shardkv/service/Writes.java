@@ -179,8 +179,12 @@ final class Writes {
     }
     if (request.hasDecide()) {
       KvCommand.Decide decide = TransactionIntake.decide(request, operation.mayWaitForLock(), now);
+      // SAFETY commits-cross-no-cut: the cut may have a write that follows this transaction
+      boolean isPastCut = !group.holdsGuardOf(request);
       boolean mustAbort =
-          RestoreRefusals.mustAbort(group.machine(), request)
+          isPastCut
+              || operation.yields()
+              || RestoreRefusals.mustAbort(group.machine(), request)
               || locks.mustYield(operation, decide.part());
       return appends.bounded(group, operation, mustAbort ? decide.aborted() : decide);
     }
@@ -224,7 +228,7 @@ final class Writes {
     } else if (result instanceof KvResult.Prepared prepared) {
       Outcome vote =
           TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
-      vote = appends.counted(group, operation, vote);
+      vote = group.guarded(operation.request(), appends.counted(group, operation, vote));
       // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
       vote = SuccessorRefusals.refusalOfRead(group.machine(), operation.request()).orElse(vote);
       operation.complete(RestoreRefusals.ofRead(group.machine(), operation.request()).orElse(vote));

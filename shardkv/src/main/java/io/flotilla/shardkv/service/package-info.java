@@ -7,6 +7,8 @@
  * Operations       takes a call through the gates, in their order
  * ├ Reads, Scans   serve gets and pages
  * │ └ ReadPositions  tells a get how far the replica is
+ * ├ RangeChecks    tell a transaction whether its ranges have changed
+ * │ └ HistoryWalk  looks through the ChangedKeys of one check
  * ├ FollowerReads  serves those that need no leader
  * │ └ IndexWaits   gives up on a replica that is behind or cut off
  * └ Writes         proposes writes, and answers them

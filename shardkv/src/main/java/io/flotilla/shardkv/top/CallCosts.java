@@ -36,7 +36,7 @@ final class CallCosts {
           case GET -> outcome.getGet().getValue().size() / SENT_BYTES_A_MICRO;
           case SCAN -> ofRead(readsOf(outcome.getScan()), outcome);
           case LOOK -> ofRead(readsOf(TransactionIntake.request(request)), outcome);
-          case WRITE, PREPARE, DECIDE, DELETE_RANGE, RESERVED_STEP, RESERVATION, UNKNOWN ->
+          case WRITE, PREPARE, DECIDE, RANGES, DELETE_RANGE, RESERVED_STEP, RESERVATION, UNKNOWN ->
               request.getSerializedSize() / SENT_BYTES_A_MICRO;
         };
   }
@@ -54,7 +54,7 @@ final class CallCosts {
   /** The cost for each replica, which logs and applies the call. */
   static long ofApplying(Operation request, Outcome outcome) {
     return switch (OperationTable.familyOf(request)) {
-      case GET, SCAN, LOOK, RESERVATION, UNKNOWN -> 0;
+      case GET, SCAN, LOOK, RANGES, RESERVATION, UNKNOWN -> 0;
       case WRITE -> ofEntry(CallUses.hasLost(request, outcome) ? 0 : 1, request);
       case DECIDE -> ofPart(writesOf(request.getDecide().getPart(), outcome.getDecide()), request);
       // It locks the keys of either branch, and a second entry resolves the locks.

@@ -53,7 +53,7 @@ final class CallUses {
               request,
               TransactResponse.newBuilder().setFailed(outcome.getDecide().getFailed()).build(),
               conflicts);
-      case RESERVED_STEP, RESERVATION, UNKNOWN -> List.of();
+      case RANGES, RESERVED_STEP, RESERVATION, UNKNOWN -> List.of();
     };
   }
 

@@ -9,7 +9,6 @@ import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import io.flotilla.v1.ScanResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -105,16 +104,15 @@ public final class LoadMeter {
   /** Counts a call that this node has executed and not refused. */
   public void served(Operation request, Outcome outcome) {
     long serving = CallCosts.ofServing(request, outcome);
-    if (request.hasScan()) {
-      ScanResponse page = outcome.getScan();
-      if (page.getCoveredCount() > 0) {
+    if (Intake.listsShards(request)) {
+      List<Integer> covered =
+          request.hasScan()
+              ? outcome.getScan().getCoveredList()
+              : outcome.getRanges().getCoveredList();
+      if (!covered.isEmpty()) {
         // The shards of a page take turns at bearing its whole cost.
         scanTurn = (scanTurn + SCAN_STEP) % 1;
-        add(
-            page.getCovered((int) (scanTurn * page.getCoveredCount())),
-            (double) serving,
-            request,
-            outcome);
+        add(covered.get((int) (scanTurn * covered.size())), (double) serving, request, outcome);
       }
     } else {
       add(request.getShard(), (double) serving, request, outcome);

@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.watch;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.service.ChangedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
  * <p>A change is copied. A reference would keep its log entry alive, which costs the garbage
  * collector more.
  */
-final class History {
+final class History implements ChangedKeys {
   private static final int PAGE_BYTES_MAX = 256 << 10;
   private static final int PAGES_MIN = 16;
 
@@ -88,6 +90,13 @@ final class History {
       }
     }
     return OptionalInt.empty();
+  }
+
+  @Override
+  public Optional<ByteString> keyAt(int shard, long version) {
+    return continuing(shard, version - 1)
+        .map(segment -> segment.addressOf(version))
+        .map(address -> page(address).key((int) (long) address));
   }
 
   HistoryPage page(long address) {

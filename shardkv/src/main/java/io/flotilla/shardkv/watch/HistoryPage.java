@@ -151,11 +151,15 @@ final class HistoryPage {
         && Arrays.equals(bytes, start, start + key.length, key, 0, key.length);
   }
 
+  ByteString key(int offset) {
+    return ByteString.copyFrom(bytes, offset + KEY_AT, buffer.getShort(offset + KEY_LENGTH_AT));
+  }
+
   KeyEvent.Builder event(int offset, long version) {
     int keyLength = buffer.getShort(offset + KEY_LENGTH_AT);
     int valueAt = offset + KEY_AT + keyLength;
     return KeyEvent.newBuilder()
-        .setKey(ByteString.copyFrom(bytes, offset + KEY_AT, keyLength))
+        .setKey(key(offset))
         .setValue(ByteString.copyFrom(bytes, valueAt, valueEnd(offset) - valueAt))
         .setVersion(version)
         .setDeleted(has(offset, DELETED))

@@ -16,6 +16,7 @@ import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.rules.PreviousValues;
+import io.flotilla.shardkv.service.ChangedKeys;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
 import java.time.Duration;
@@ -123,6 +124,11 @@ public final class WatchService {
     }
     watchers.close("the node is stopping");
     disk.ifPresent(DiskHistory::stop);
+  }
+
+  /** The keys of the changes that are in memory. */
+  public ChangedKeys changedKeys() {
+    return history;
   }
 
   /** Adopts a newer map. */

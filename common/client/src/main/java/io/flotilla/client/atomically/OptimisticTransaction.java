@@ -17,6 +17,8 @@ import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.FailedCondition;
+import io.flotilla.v1.KeyBounds;
+import io.flotilla.v1.RangesResponse.Verdict;
 import io.flotilla.v1.Write;
 import io.flotilla.v1.WriteReport;
 import java.util.ArrayList;
@@ -50,6 +52,9 @@ public final class OptimisticTransaction<T> {
   /** A quicker run that loses despite its priorities is hardly outwaited by a writer. */
   private static final long SLOW_NANOS = 50_000_000;
 
+  /** A run that waits for priority on its ranges looks at its deadline at least so often. */
+  private static final long PAUSE_NANOS_MAX = 250_000_000;
+
   /** The refusals of a commit that a run with other writes, or with none, might not have met. */
   private static final Set<Code> REFUSALS_OF_WRITES =
       EnumSet.of(
@@ -72,8 +77,10 @@ public final class OptimisticTransaction<T> {
    *
    * @param id is equal for them, and for no other store
    * @param groups gives the group of a key
+   * @param ranges checks the ranges without a tag
    */
-  public record Client(Object id, Nesting nesting, ToIntFunction<ByteString> groups) {}
+  public record Client(
+      Object id, Nesting nesting, ToIntFunction<ByteString> groups, RangeStore ranges) {}
 
   /**
    * Where and when the function runs.
@@ -118,6 +125,11 @@ public final class OptimisticTransaction<T> {
 
   /** The key or prefix of the last conflict whose answer has named one. */
   private volatile Optional<ByteString> contended = Optional.empty();
+
+  /**
+   * The ranges without a tag on which the next run asks for priority; none until one has changed.
+   */
+  private volatile List<KeyBounds> contendedRanges = List.of();
 
   public OptimisticTransaction(
       KeyValueStore store,
@@ -190,12 +202,23 @@ public final class OptimisticTransaction<T> {
     CompletableFuture<?> taken = priorities.take(keys, runNanos, result::isDone);
     Extensions extensions = new Extensions(priorities);
     extensions.next();
+    // The ranges come last, because their writers would wait while this run waits for a key.
+    RangePriority ranges = new RangePriority(setting.client().ranges(), setting.loop(), id);
     Futures.onResult(
         setting.loop(),
-        taken,
-        any ->
+        taken.thenCompose(_ -> ranges.take(contendedRanges, conflicts)),
+        retryNanos -> {
+          if (retryNanos == 0) {
             Futures.execute(
-                setting.runs(), () -> new Run(conflicts, priorities, extensions).start()));
+                setting.runs(), () -> new Run(conflicts, priorities, ranges, extensions).start());
+          } else {
+            priorities.end();
+            ranges.end();
+            setting
+                .loop()
+                .schedule(Math.min(retryNanos, PAUSE_NANOS_MAX), () -> next(conflicts, keys));
+          }
+        });
   }
 
   /** Keeps the priorities of a slow run, also while it waits for the rest of them. */
@@ -239,20 +262,25 @@ public final class OptimisticTransaction<T> {
   private final class Run {
     private final int conflicts;
     private final KeyPriorities priorities;
+    private final RangePriority rangePriority;
     private final Extensions extensions;
     private final long startNanos = setting.loop().nanoTime();
     private final StoredReads reads;
     private final ReadChecks checks;
     private final RunKeys keys;
+    private int renewals;
 
-    Run(int conflicts, KeyPriorities priorities, Extensions extensions) {
+    Run(
+        int conflicts,
+        KeyPriorities priorities,
+        RangePriority rangePriority,
+        Extensions extensions) {
       this.conflicts = conflicts;
+      this.rangePriority = rangePriority;
       this.priorities = priorities;
       this.extensions = extensions;
       // A replaced leader would give each further run the same outdated rows.
-      this.reads =
-          new StoredReads(
-              store, new QuietKeys(setting.client().groups()), isUnwrapped, asksUnconfirmed);
+      this.reads = new StoredReads(store, setting.client(), isUnwrapped, asksUnconfirmed);
       asksUnconfirmed = false;
       this.checks = new ReadChecks(reads, priorities, setting.loop());
       this.keys = new RunKeys(reads, checks, setting, gate, Optional.empty());
@@ -260,7 +288,7 @@ public final class OptimisticTransaction<T> {
 
     void start() {
       if (result.isDone()) {
-        priorities.end();
+        endPriorities();
         return;
       }
       setting.trace().ifPresent(trace -> trace.runs.incrementAndGet());
@@ -272,12 +300,12 @@ public final class OptimisticTransaction<T> {
     }
 
     private void unlessConflicted(Runnable end) {
-      Optional<ReadChecks.Conflict> conflict = checks.conflict();
+      Optional<Conflict> conflict = checks.conflict();
       // SAFETY early-conflicts-end-the-run: the function may have caught the failure of its read
       if (conflict.isPresent()) {
         timeFunction();
-        priorities.end();
-        conflicted(conflict.get().key());
+        endPriorities();
+        conflicted(conflict.get());
         return;
       }
       end.run();
@@ -310,7 +338,7 @@ public final class OptimisticTransaction<T> {
     private void failed(Throwable failure) {
       if (failure instanceof FlotillaException known
           && (known.isTransient() || known.code() == Code.INTERRUPTED)) {
-        priorities.end();
+        endPriorities();
         fail(failure);
       } else {
         // The function may have failed only because its reads were of different moments.
@@ -322,11 +350,8 @@ public final class OptimisticTransaction<T> {
     private void refused(Throwable failure) {
       if (Futures.causeOf(failure) instanceof FlotillaException known
           && REFUSALS_OF_WRITES.contains(known.code())
-          && !reads.compares().isEmpty()) {
-        commit(
-            List.of(),
-            none -> fail(failure),
-            other -> fail(reads.mayBeOutdated() ? other : failure));
+          && !(reads.compares().isEmpty() && reads.ranges.isEmpty())) {
+        checkAgain(() -> fail(failure), other -> fail(reads.mayBeOutdated() ? other : failure));
       } else {
         fail(failure);
       }
@@ -335,23 +360,59 @@ public final class OptimisticTransaction<T> {
     private void validate(Runnable done) {
       List<Compare> compares = reads.compares();
       if (checks.hasProved(compares)) {
-        priorities.end();
+        endPriorities();
         done.run();
         return;
       }
       // One get is atomic by itself. A page is not, because it may miss a transaction that holds
       // locks.
-      if (compares.size() > 1 || compares.stream().anyMatch(Compare::hasRange)) {
-        commit(List.of(), none -> done.run(), OptimisticTransaction.this::fail);
+      if (compares.size() > 1
+          || compares.stream().anyMatch(Compare::hasRange)
+          || !reads.ranges.isEmpty()) {
+        checkAgain(done, OptimisticTransaction.this::fail);
         return;
       }
-      priorities.end();
+      endPriorities();
       // SAFETY lone-reads-are-confirmed: a replaced leader may have given an old value
       if (reads.mayBeOutdated()) {
         confirm(compares.get(0), done);
         return;
       }
       done.run();
+    }
+
+    /** Compares all reads without a write. */
+    private void checkAgain(Runnable passed, Consumer<Throwable> failed) {
+      if (reads.ranges.isEmpty()) {
+        commit(List.of(), none -> passed.run(), failed);
+        return;
+      }
+      timeFunction();
+      unlessChanged(
+          checks.checkAll(),
+          () -> {
+            endPriorities();
+            passed.run();
+          },
+          failed);
+    }
+
+    private void unlessChanged(
+        CompletableFuture<Optional<Conflict>> check, Runnable passed, Consumer<Throwable> failed) {
+      Futures.whenDone(
+          setting.loop(),
+          check,
+          (conflict, failure) -> {
+            if (failure != null) {
+              endPriorities();
+              failed.accept(failure);
+            } else if (conflict.isPresent()) {
+              endPriorities();
+              conflicted(conflict.get());
+            } else {
+              passed.run();
+            }
+          });
     }
 
     private void confirm(Compare read, Runnable done) {
@@ -375,25 +436,33 @@ public final class OptimisticTransaction<T> {
       // SAFETY commits-pass-the-gate: the call may have failed as one without an effect
       boolean isShutOut = !writes.isEmpty() && !gate.pass();
       if (isShutOut || result.isDone()) {
-        priorities.end();
+        endPriorities();
         return;
       }
-      timeFunction();
+      if (renewals == 0) {
+        timeFunction();
+      }
       Transaction transaction = Transaction.when(reads.compares()).then(writes);
       // A small commit is only slow if it waits for another run, which may be waiting for this one.
       if (priorities.needsExtensions() && TransactionLimits.isSmall(transaction.request())) {
         extensions.endAt(startNanos + lastFunctionNanos);
       }
-      CompletableFuture<TransactionResult> commit = send(priorities.pass(transaction));
+      CompletableFuture<TransactionResult> commit = send(withRanges(priorities.pass(transaction)));
       Futures.onCancel(result, () -> commit.cancel(false));
       Futures.whenDone(
           setting.loop(),
           commit,
           (outcome, failure) -> {
-            priorities.end();
             if (failure == null ? !outcome.succeeded() : isRetrySafe(failure)) {
               gate.passedInVain();
             }
+            if (failure == null
+                && Conflict.verdictOf(outcome) == Verdict.FORGOTTEN
+                && renewals++ < RunRanges.RENEWALS_MAX) {
+              unlessChanged(reads.ranges.renew(), () -> commit(writes, done, failed), failed);
+              return;
+            }
+            endPriorities();
             if (failure != null) {
               failed.accept(failure);
             } else if (outcome.succeeded()) {
@@ -401,12 +470,27 @@ public final class OptimisticTransaction<T> {
             } else if (outcome.failed().filter(FailedCondition::getIsBounds).isPresent()) {
               failed.accept(KeyWrites.outOfBounds(outcome.failed().orElseThrow().getKey()));
             } else {
-              conflicted(outcome.failed().map(FailedCondition::getKey));
+              conflicted(Conflict.of(outcome));
             }
           });
     }
 
-    private void conflicted(Optional<ByteString> key) {
+    private Transaction withRanges(Transaction commit) {
+      // SAFETY commits-check-their-ranges: a key may have appeared since the function's last check
+      List<Compare> ranges = reads.ranges.compares();
+      return rangePriority.pass(
+          ranges.isEmpty()
+              ? commit
+              : new Transaction(commit.request().toBuilder().addAllCompares(ranges).build()));
+    }
+
+    private void endPriorities() {
+      priorities.end();
+      rangePriority.end();
+    }
+
+    private void conflicted(Conflict conflict) {
+      Optional<ByteString> key = conflict.key();
       // A run cannot fence a lock that is gone, so each of these two has taken one of its own.
       if (key.filter(LockKeys::is).isPresent()
           && contended.filter(LockKeys::is).isPresent()
@@ -428,6 +512,12 @@ public final class OptimisticTransaction<T> {
         lastWrites = keys.writes();
       }
       contended.ifPresent(lost::add);
+      if (conflict.isInRange()) {
+        // A run that has lost despite its priority has read other pages than the run before it.
+        boolean hadPriority =
+            conflicts >= CONFLICTS_BEFORE_PRIORITIES && !contendedRanges.isEmpty();
+        contendedRanges = hadPriority ? reads.ranges.asked() : reads.ranges.fetched();
+      }
       next(conflicts + 1, reads.usedWith(lastWrites, lost));
     }
   }

@@ -1,13 +1,11 @@
 package io.flotilla.client.atomically;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Compare;
-import io.flotilla.v1.FailedCondition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,11 +34,11 @@ final class ReadChecks {
   private static final int SINGLE_CHECKS_MAX = 8;
 
   /**
-   * Reads that no longer agree.
+   * What a check has found current at one instant.
    *
-   * @param key one that has changed, if the store has named it
+   * @param pages how many of the run's pages without a tag
    */
-  record Conflict(Optional<ByteString> key) {}
+  private record Proof(Set<Compare> held, int pages) {}
 
   private final StoredReads reads;
   private final KeyPriorities priorities;
@@ -50,7 +48,7 @@ final class ReadChecks {
   private final AtomicInteger unanswered = new AtomicInteger();
 
   private final Queue<CompletableFuture<Boolean>> unchecked = new ConcurrentLinkedQueue<>();
-  private volatile Set<Compare> proved = Collections.emptySet();
+  private volatile Proof proved = new Proof(Collections.emptySet(), 0);
   private volatile boolean hasUnheldReads;
   private volatile Optional<Conflict> conflict = Optional.empty();
 
@@ -66,11 +64,19 @@ final class ReadChecks {
   }
 
   /**
-   * Whether a check has shown that {@code compares} held at one instant of the call, or there are
-   * none.
+   * Whether a check has shown that {@code compares} and all pages without a tag held at one instant
+   * of the call, or there are none.
    */
   boolean hasProved(List<Compare> compares) {
-    return proved.containsAll(compares);
+    Proof last = proved;
+    return last.pages == reads.ranges.snapshot().pages() && last.held.containsAll(compares);
+  }
+
+  /** Checks all reads of a function that has ended. */
+  CompletableFuture<Optional<Conflict>> checkAll() {
+    // In a stage, so that a wrapper's exception does not reach the caller.
+    return CompletableFuture.completedFuture(reads.ranges.snapshot())
+        .thenCompose(pages -> conflictOf(reads.compares(), pages));
   }
 
   /** A function without consistent reads has read. Only a further check would cover that. */
@@ -131,13 +137,14 @@ final class ReadChecks {
 
   private CompletableFuture<Boolean> check(QuietKeys.Moment moment) {
     List<Compare> all = reads.compares();
+    RunRanges.Snapshot pages = reads.ranges.snapshot();
     return conflict.isEmpty() && hasProved(all)
         ? CompletableFuture.completedFuture(true)
-        : conflictOf(all).thenApply(found -> passOrThrow(moment, all, found));
+        : conflictOf(all, pages).thenApply(found -> passOrThrow(moment, all, pages.pages(), found));
   }
 
   private boolean passOrThrow(
-      QuietKeys.Moment moment, List<Compare> compares, Optional<Conflict> found) {
+      QuietKeys.Moment moment, List<Compare> compares, int pages, Optional<Conflict> found) {
     if (found.isPresent()) {
       conflict = found;
       throw FlotillaException.atKey(
@@ -147,16 +154,27 @@ final class ReadChecks {
           found.get().key());
     }
     moment.prove(compares);
-    proved = moment.held;
+    proved = new Proof(moment.held, pages);
     return true;
   }
 
-  private CompletableFuture<Optional<Conflict>> conflictOf(List<Compare> compares) {
+  private CompletableFuture<Optional<Conflict>> conflictOf(
+      List<Compare> compares, RunRanges.Snapshot pages) {
     if (conflict.isPresent()) {
       return CompletableFuture.completedFuture(conflict);
     }
+    if (pages.pages() > 0) {
+      return reads.ranges.check(pages, () -> ask(compares));
+    }
     if (compares.size() == 1 && !compares.get(0).hasRange()) {
       return askUnlessConfirmed(compares);
+    }
+    return ask(compares);
+  }
+
+  private CompletableFuture<Optional<Conflict>> ask(List<Compare> compares) {
+    if (compares.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     // SAFETY only-versions-last: an absent key or a range can change, and change back
     if (compares.stream().anyMatch(read -> read.getVersion() == 0)) {
@@ -179,10 +197,8 @@ final class ReadChecks {
   private CompletableFuture<Optional<Conflict>> askAtOnce(List<Compare> compares) {
     return reads
         .compare(priorities.pass(Transaction.when(compares)))
-        .thenApply(result ->
-            result.succeeded()
-                ? Optional.empty()
-                : Optional.of(new Conflict(result.failed().map(FailedCondition::getKey))));
+        .thenApply(
+            result -> result.succeeded() ? Optional.empty() : Optional.of(Conflict.of(result)));
   }
 
   /** A version never returns. So if each key still has its own, all had them when this began. */
@@ -191,6 +207,6 @@ final class ReadChecks {
         .thenApply(areCurrent ->
             Optional.of(areCurrent.indexOf(false))
                 .filter(index -> index >= 0)
-                .map(index -> new Conflict(Optional.of(compares.get(index).getKey()))));
+                .map(index -> Conflict.at(compares.get(index).getKey())));
   }
 }

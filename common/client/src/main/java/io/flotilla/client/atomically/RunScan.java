@@ -4,15 +4,13 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.client.KeyValueStore;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.Requests;
-import io.flotilla.v1.RangeState;
 import io.flotilla.v1.ScanRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** One page that a run reads: what it asks the store, and how its own writes change the answer. */
 final class RunScan {
@@ -54,27 +51,27 @@ final class RunScan {
             .build());
   }
 
-  /** Fails at once for a range that the commit would refuse. */
-  CompletableFuture<ScanPage> ask(KeyValueStore store, boolean isUnconfirmed) {
-    try {
-      new Range(request).check();
-      RangeRequests.problemOf(RangeRequests.prefixOf(request), RangeState.getDefaultInstance())
-          .ifPresent(problem -> {
-            throw Requests.invalid(problem);
-          });
-      // A function that asks for each page itself could follow its new keys for ever.
-      if (writtenInPrefix > TransactionLimits.NODE_KEYS_MAX) {
-        throw Requests.invalid(
-            "a transaction has at most "
-                + TransactionLimits.NODE_KEYS_MAX
-                + " keys in one {tag}; if the scan meets its own new keys, read all pages before"
-                + " you write");
-      }
-      return store.scan(
-          new Range(stored().request().toBuilder().setUnconfirmed(isUnconfirmed).build()));
-    } catch (FlotillaException invalid) {
-      return CompletableFuture.failedFuture(invalid);
+  /** Whether one shard has the whole range, so that a log entry can compare it. */
+  boolean hasTag() {
+    return KeySlot.hasTag(RangeRequests.prefixOf(request));
+  }
+
+  /** What the store is asked. Throws at once for a range that the commit would refuse. */
+  Range asked(boolean isUnconfirmed) {
+    new Range(request).check();
+    if (!hasTag() && (request.getWithLockKeys() || request.getWithPages())) {
+      throw Requests.invalid("a transaction cannot scan with_lock_keys or with_pages");
     }
+    // A function that asks for each page itself could follow its new keys for ever.
+    int keysMax = hasTag() ? TransactionLimits.NODE_KEYS_MAX : TransactionLimits.TOTAL_KEYS_MAX;
+    if (writtenInPrefix > keysMax) {
+      throw Requests.invalid(
+          "a transaction has at most "
+              + keysMax
+              + (hasTag() ? " keys in one {tag}" : " keys")
+              + "; if the scan meets its own new keys, read all pages before you write");
+    }
+    return new Range(stored().request().toBuilder().setUnconfirmed(isUnconfirmed).build());
   }
 
   ScanPage merged(ScanPage stored) {

@@ -1,8 +1,9 @@
 package io.flotilla.client.atomically;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
@@ -14,6 +15,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +49,7 @@ final class StoredReads {
   private static final int PLAIN_GETS = 2;
 
   final QuietKeys quiet;
+  final RunRanges ranges;
 
   /** False for a store that may map the keys of its gets and transactions. */
   final boolean isUnwrapped;
@@ -61,9 +65,14 @@ final class StoredReads {
 
   private record Page(Range range, CompletableFuture<ScanPage> stored) {}
 
-  StoredReads(KeyValueStore store, QuietKeys quiet, boolean isUnwrapped, boolean asksUnconfirmed) {
+  StoredReads(
+      KeyValueStore store,
+      OptimisticTransaction.Client client,
+      boolean isUnwrapped,
+      boolean asksUnconfirmed) {
     this.store = store;
-    this.quiet = quiet;
+    this.quiet = new QuietKeys(client.groups());
+    this.ranges = new RunRanges(client.ranges());
     this.isUnwrapped = isUnwrapped;
     this.asksUnconfirmed = asksUnconfirmed;
   }
@@ -148,10 +157,47 @@ final class StoredReads {
   }
 
   CompletableFuture<ScanPage> page(RunScan scan) {
+    Range asked;
+    try {
+      asked = scan.asked(asksUnconfirmed);
+    } catch (FlotillaException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
     mayBeOutdated = asksUnconfirmed;
-    Page page = new Page(scan.stored(), own(() -> scan.ask(store, asksUnconfirmed)));
+    if (!scan.hasTag()) {
+      return untaggedPage(asked);
+    }
+    Page page = new Page(scan.stored(), own(() -> store.scan(asked)));
     pages.add(page);
     return page.stored();
+  }
+
+  /**
+   * Only the scan of a request shows the positions. But an application's wrapper may map keys or
+   * decode values in the scan of a range alone, so it gets both, and they must find the same rows.
+   */
+  private CompletableFuture<ScanPage> untaggedPage(Range range) {
+    ScanRequest request = range.request().toBuilder().setWithRead(true).clearWithoutToken().build();
+    return own(() -> store.scan(request))
+        .thenCompose(response -> {
+          ScanPage page = ScanPage.of(response);
+          if (isUnwrapped) {
+            ranges.add(response);
+            return CompletableFuture.completedFuture(page);
+          }
+          return own(() -> store.scan(range))
+              .thenApply(shown -> {
+                ranges.add(hasSameRows(page, shown) ? response : RunRanges.outdated(response));
+                return shown;
+              });
+        });
+  }
+
+  private static boolean hasSameRows(ScanPage one, ScanPage other) {
+    Function<ScanPage.Row, Object> identity = row -> List.of(row.key(), row.value().version());
+    return one.next().equals(other.next())
+        && Lists.transform(one.rows(), identity::apply)
+            .equals(Lists.transform(other.rows(), identity::apply));
   }
 
   /** The run's own reads are no {@link StrayCall}. */
@@ -174,11 +220,7 @@ final class StoredReads {
       keys.addAll(blind);
     }
     return new KeyPriorities.Used(
-        keys,
-        pages.stream()
-            .map(page -> page.range().request().getPrefix())
-            .filter(KeySlot::hasTag)
-            .toList());
+        keys, pages.stream().map(page -> page.range().request().getPrefix()).toList());
   }
 
   /** The versions as read. The function cannot have used a read that has no result. */

@@ -9,10 +9,12 @@
  * │ ├ ReadChecks          holds answers back until they agree, for consistent reads
  * │ └ StoredReads         the answers of the store, which the commit compares
  * │   ├ QuietKeys         finds the gets that the last check holds for too
+ * │   ├ RunRanges         checks the pages without a tag, through a RangeStore
  * │   └ ScannedPage       compares the keys of overlapping pages once
  * ├ RunStages             the stages that a run waits for
  * ├ AfterCommit           the reports and actions that a run has asked for
  * ├ KeyPriorities         gives a run priority after conflicts
+ * ├ RangePriority         does so on ranges without a tag
  * └ ConflictBackoff       delays runs on a client's loop
  * JoinedTransaction       runs a function as a part of the run that has called it
  * └ CurrentRun            knows that run

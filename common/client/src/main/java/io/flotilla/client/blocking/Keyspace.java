@@ -31,7 +31,7 @@ public sealed interface Keyspace<K, V> permits BlockingStore, Tx {
   /** Whether {@code key} exists. */
   boolean exists(K key);
 
-  /** The rows of {@code range}. In a transaction, the range must be within one {@code {tag}}. */
+  /** The rows of {@code range}. */
   Stream<Row<K, V>> scan(Range range);
 
   /** Runs {@code function} as a transaction of a store, or as a part of a {@link Tx}. */

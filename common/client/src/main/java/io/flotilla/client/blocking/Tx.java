@@ -161,9 +161,9 @@ public final class Tx<K, V> implements Keyspace<K, V> {
   }
 
   /**
-   * The rows of a range within one {@code {tag}}, with the writes that this run has made before the
-   * stream's first row. Later writes do not change the stream. The run commits only if no key was
-   * created, changed or removed in the pages that the stream has read.
+   * The rows of any range, with the writes that this run has made before the stream's first row.
+   * Later writes do not change the stream. The run commits only if no key was created, changed or
+   * removed in the pages that the stream has read.
    */
   @Override
   public Stream<Row<K, V>> scan(Range range) {

@@ -39,7 +39,7 @@ final class Failover {
   /** The look of no key that precedes a view passes, because a view names its moment. */
   private static boolean readsKeys(Operation.Builder request) {
     return switch (request.getRequestCase()) {
-      case GET, SCAN, PREPARE, DECIDE -> true;
+      case GET, SCAN, RANGES, PREPARE, DECIDE -> true;
       case LOOK -> request.getLook().hasPart();
       default -> false;
     };

@@ -180,6 +180,7 @@ public final class PendingCall extends DueHeap.Entry {
       case GET -> !isForAnyReplica() && !request.getUnconfirmed() && request.getPriority() == 0;
       case SCAN -> !request.getScan().getUnconfirmed();
       case LOOK -> true;
+      case RANGES -> !request.getRanges().hasPriority();
       default -> false;
     };
   }

@@ -7,6 +7,7 @@ import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
+import io.flotilla.v1.TransactionOutcome;
 import java.util.OptionalLong;
 
 /**
@@ -81,6 +82,17 @@ final class Refusals {
       // Its transaction goes on with smaller calls.
       calls.finish(call);
       call.completion.answered(Outcome.newBuilder().setRefusal(refusal).build());
+      return;
+    }
+    // SAFETY guards-end-as-aborts: an earlier attempt at another leader may have committed
+    if (!refusal.getReserved() && call.request.getDecide().getPart().hasGuard()) {
+      // A leader that does not know the guard has another term, so an abort is what it must do.
+      call.request
+          .getDecideBuilder()
+          .setVotes(TransactionOutcome.ABORTED)
+          .getPartBuilder()
+          .clearGuard();
+      calls.retryLater(call);
       return;
     }
     // This depends only on the operation, or is recorded under its id, so retries get it too.

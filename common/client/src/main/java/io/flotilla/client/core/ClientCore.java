@@ -149,6 +149,7 @@ public final class ClientCore implements GuidedClient {
     this.transactions =
         new TransactionCalls(
             new TransactionRun.Context(seams, router, watch, sessions, calls, watchers),
+            scans,
             admission,
             flushes,
             conflicts,

@@ -3,6 +3,7 @@ package io.flotilla.client.intake;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ScanPage;
+import io.flotilla.client.atomically.RangeStore;
 import io.flotilla.client.atomically.StrayCall;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.handoff.Futures;
@@ -15,8 +16,11 @@ import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.scan.Count;
 import io.flotilla.client.scan.LiveOwners;
 import io.flotilla.client.scan.RangeCall;
+import io.flotilla.client.scan.RangesCall;
 import io.flotilla.client.scan.Scan;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +35,10 @@ public final class ScanCalls {
   private final ShardRouter router;
   private final MapWatch watch;
   private final RangeCall.Context ranges;
+
+  /** For the calls that a transaction makes by itself. That one was admitted already. */
+  private final RangeCall.Context ofTransactions;
+
   private final PendingWork pending;
 
   public ScanCalls(
@@ -45,17 +53,53 @@ public final class ScanCalls {
     this.router = router;
     this.watch = watch;
     this.ranges = new RangeCall.Context(seams, new LiveOwners(router, watch, calls), this::over);
+    this.ofTransactions = new RangeCall.Context(seams, ranges.owners(), pending::finished);
     this.pending = pending;
   }
 
   /** A page with its watch token. */
   public CompletableFuture<ScanResponse> response(CallOptions options, ScanRequest request) {
     CompletableFuture<ScanResponse> page = seams.loop().newFuture();
+    return read(options, request, page, deadline -> scan(ranges, deadline, request, page));
+  }
+
+  private Scan scan(
+      RangeCall.Context context,
+      long deadlineNanos,
+      ScanRequest request,
+      CompletableFuture<ScanResponse> page) {
     Consumer<ScanRows> answer =
         rows ->
             page.complete(rows.response(watch.cluster(), router.map().orElseThrow().shardCount()));
-    return read(
-        options, request, page, deadline -> new Scan(ranges, deadline, request, page, answer));
+    return new Scan(context, deadlineNanos, request, page, answer);
+  }
+
+  /** The calls by which a function's ranges without a tag are checked. */
+  RangeStore rangeStore(CallOptions options) {
+    return new RangeStore() {
+      @Override
+      public CompletableFuture<RangesResponse> ask(RangesRequest request) {
+        return ScanCalls.this.ask(
+            options, request, seams.loop().nanoTime() + options.deadlineNanos());
+      }
+
+      @Override
+      public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+        CompletableFuture<ScanResponse> page = seams.loop().newFuture();
+        submit(
+            options,
+            page,
+            deadline -> ScanCalls.this.scan(ofTransactions, deadline, request, page));
+        return page;
+      }
+    };
+  }
+
+  CompletableFuture<RangesResponse> ask(
+      CallOptions options, RangesRequest request, long deadlineNanos) {
+    CompletableFuture<RangesResponse> answer = seams.loop().newFuture();
+    submit(options, answer, _ -> new RangesCall(ofTransactions, deadlineNanos, request, answer));
+    return answer;
   }
 
   public CompletableFuture<ScanPage> page(CallOptions options, ScanRequest request) {

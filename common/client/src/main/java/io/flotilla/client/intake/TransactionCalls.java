@@ -15,9 +15,13 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.GuardedLoop;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.host.ClientSeams;
+import io.flotilla.client.request.ReadRanges;
 import io.flotilla.client.request.Requests;
+import io.flotilla.client.transaction.LockedCheck;
 import io.flotilla.client.transaction.TransactionRun;
+import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.TransactRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +33,7 @@ import java.util.function.Function;
 public final class TransactionCalls {
   private final ClientSeams seams;
   private final TransactionRun.Context context;
+  private final ScanCalls scans;
   private final CallAdmission admission;
   private final Flushes flushes;
   private final ConflictBackoff conflicts;
@@ -43,6 +48,7 @@ public final class TransactionCalls {
 
   public TransactionCalls(
       TransactionRun.Context context,
+      ScanCalls scans,
       CallAdmission admission,
       Flushes flushes,
       ConflictBackoff conflicts,
@@ -51,6 +57,7 @@ public final class TransactionCalls {
       Object clientId) {
     this.seams = context.seams();
     this.context = context;
+    this.scans = scans;
     this.admission = admission;
     this.flushes = flushes;
     this.conflicts = conflicts;
@@ -70,7 +77,23 @@ public final class TransactionCalls {
 
   public CompletableFuture<TransactionResult> transact(
       CallOptions options, TransactRequest request) {
-    return transact(options, request, TransactionLimits.TOTAL_KEYS_MAX, run -> {});
+    List<RangesRequest> reads = ReadRanges.readsOf(request);
+    if (reads.isEmpty()) {
+      return transact(options, request, TransactionLimits.TOTAL_KEYS_MAX, run -> {});
+    }
+    LockedCheck check =
+        (locks, deadlineNanos) ->
+            Futures.all(
+                    reads.stream()
+                        .map(read -> read.toBuilder().setLocks(locks).build())
+                        .map(read -> scans.ask(options, read, deadlineNanos))
+                        .toList())
+                .thenApply(ReadRanges::failureOf);
+    return transact(
+        options,
+        ReadRanges.withoutReads(request),
+        TransactionLimits.TOTAL_KEYS_MAX,
+        run -> run.checkWith(check, /* needsGuard= */ true));
   }
 
   /**
@@ -178,7 +201,8 @@ public final class TransactionCalls {
   public OptimisticTransaction.Setting setting(CallOptions options) {
     Executor executor = options.executor().orElse(Runnable::run);
     return new OptimisticTransaction.Setting(
-        new OptimisticTransaction.Client(clientId, nesting, this::groupOf),
+        new OptimisticTransaction.Client(
+            clientId, nesting, this::groupOf, scans.rangeStore(options)),
         conflicts.within(options.deadlineNanos()),
         seams.loop(),
         executor,

@@ -70,7 +70,8 @@ public final class RangeRequests {
   /** Why the compare of a range is invalid; empty if it is valid. */
   public static Optional<String> problemOf(ByteString prefix, RangeState state) {
     if (!KeySlot.hasTag(prefix)) {
-      return Optional.of("a range in a transaction needs a prefix with a whole {tag}");
+      return Optional.of(
+          "the condition on a range needs a prefix with a whole {tag}; a function can scan any range");
     }
     return state.getNewest() < 0
         ? Optional.of("a version is 0 to " + Long.MAX_VALUE)
@@ -86,10 +87,15 @@ public final class RangeRequests {
 
   /** The compare that holds while {@code page} has exactly the rows of its part of the range. */
   public static Compare unchanged(Range range, ScanPage page) {
+    StrayBounds.refuse(range.request());
+    ByteString prefix = prefixOf(range.request());
+    return Compare.newBuilder().setKey(prefix).setRange(covered(range, page)).build();
+  }
+
+  /** The part of the range that {@code page} covers. */
+  static RangeState covered(Range range, ScanPage page) {
     ScanRequest scan = range.request();
-    StrayBounds.refuse(scan);
     RangeState.Builder state = bounds(scan).setCount(page.rows().size());
-    ByteString prefix = prefixOf(scan);
     page.rows().forEach(row -> state.setNewest(Math.max(state.getNewest(), row.value().version())));
     int rows = page.rows().size();
     boolean endsAtLastRow = rows > 0 && rows == range.rowsMax().orElse(0);
@@ -100,7 +106,7 @@ public final class RangeRequests {
     } else if (end.isPresent()) {
       state.setTo(end.get().concat(ZERO));
     }
-    return Compare.newBuilder().setKey(prefix).setRange(state).build();
+    return state.build();
   }
 
   /** Whether the scan would find {@code key} on one of its pages. */

@@ -113,6 +113,7 @@ public final class Requests {
     return operation.hasGet()
         || operation.hasScan()
         || operation.hasLook()
+        || operation.hasRanges()
         || operation.hasReservation()
         || operation.hasRole();
   }

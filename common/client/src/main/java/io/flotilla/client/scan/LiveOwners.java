@@ -7,7 +7,6 @@ import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.map.MapWatch;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.v1.Operation;
-import io.flotilla.v1.ScanRequest;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -29,14 +28,11 @@ public record LiveOwners(ShardRouter router, MapWatch watch, Calls calls) implem
   }
 
   @Override
-  public Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion) {
+  public Asked ask(
+      Operation.Builder read, int shard, long deadlineNanos, PendingCall.Completion completion) {
     PendingCall call =
         new PendingCall(
-            Operation.newBuilder().setScan(scan),
-            false,
-            scan.getShards(0) * (KeySlot.SLOTS / shardCount()),
-            deadlineNanos,
-            completion);
+            read, false, shard * (KeySlot.SLOTS / shardCount()), deadlineNanos, completion);
     calls.submit(call);
     return new Asked(call::isDone, () -> calls.cancel(call));
   }

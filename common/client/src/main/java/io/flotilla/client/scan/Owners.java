@@ -1,7 +1,7 @@
 package io.flotilla.client.scan;
 
 import io.flotilla.client.call.PendingCall;
-import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.Operation;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -17,8 +17,9 @@ public interface Owners {
   /** All shards by {@link #ownerOf}, without work for each. The caller must not change them. */
   SortedMap<Integer, List<Integer>> shardsByOwner();
 
-  /** Asks the owner of the first shard of {@code scan}. */
-  Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion);
+  /** Asks the owner of {@code shard}. */
+  Asked ask(
+      Operation.Builder read, int shard, long deadlineNanos, PendingCall.Completion completion);
 
   /** Looks for the owners again, because a shard was not where it was expected. */
   default void refresh() {}

@@ -8,6 +8,7 @@ import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.PendingWork;
 import io.flotilla.client.host.ClientSeams;
+import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -58,6 +59,11 @@ public abstract class RangeCall implements PendingWork.Work {
 
   /** Sends the first requests. There is a map. */
   abstract void begin();
+
+  /** What the caller learns of an owner's failure. */
+  FlotillaException explained(FlotillaException failure) {
+    return failure;
+  }
 
   /** Begins as soon as there is a map. */
   @Override
@@ -148,12 +154,17 @@ public abstract class RangeCall implements PendingWork.Work {
 
   /** Asks the owner of the first shard. A failure ends the whole call. */
   final void ask(ScanRequest.Builder scan, List<Integer> shards, Consumer<ScanResponse> then) {
+    Operation.Builder read = Operation.newBuilder().setScan(scan.clone().addAllShards(shards));
+    ask(read, shards.getFirst(), outcome -> then.accept(outcome.getScan()));
+  }
+
+  /** Asks the owner of {@code shard}. A failure ends the whole call. */
+  final void ask(Operation.Builder read, int shard, Consumer<Outcome> then) {
     if (isOver) {
       return;
     }
-    ScanRequest request = scan.clone().addAllShards(shards).build();
     asked.removeIf(earlier -> earlier.isDone().getAsBoolean());
-    asked.add(client.owners().ask(request, deadlineNanos, new Part(then)));
+    asked.add(client.owners().ask(read, shard, deadlineNanos, new Part(then)));
   }
 
   /** Runs {@code step} after a pause, because {@code shard} was not where the map says. */
@@ -183,9 +194,9 @@ public abstract class RangeCall implements PendingWork.Work {
 
   /** The answer of one owner. */
   private final class Part implements PendingCall.Completion {
-    private final Consumer<ScanResponse> then;
+    private final Consumer<Outcome> then;
 
-    Part(Consumer<ScanResponse> then) {
+    Part(Consumer<Outcome> then) {
       this.then = then;
     }
 
@@ -196,7 +207,7 @@ public abstract class RangeCall implements PendingWork.Work {
         if (nowNanos() - deadlineNanos >= 0) {
           deadlineNanos = nowNanos() + timeoutNanos;
         }
-        then.accept(outcome.getScan());
+        then.accept(outcome);
       }
     }
 
@@ -213,7 +224,7 @@ public abstract class RangeCall implements PendingWork.Work {
 
     @Override
     public void failed(FlotillaException failure) {
-      fail(failure);
+      fail(explained(failure));
     }
   }
 }

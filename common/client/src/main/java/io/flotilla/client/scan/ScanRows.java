@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.ReadRanges;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
@@ -146,11 +147,21 @@ public final class ScanRows {
   /** The {@link #message} for a caller without a map, with its watch token. */
   public ScanResponse response(String cluster, int shardCount) {
     ScanResponse.Builder response = message();
-    IntStream.range(0, shardCount).forEach(response::addCovered);
-    if (request.getWithoutToken()) {
-      return response.build();
+    long[] byShard = new long[shardCount];
+    int[] eras = new int[shardCount];
+    for (ScanResponse part : positions) {
+      for (int i = 0; i < part.getPositionsCount(); i++) {
+        byShard[part.getCovered(i)] = part.getPositions(i);
+        eras[part.getCovered(i)] = part.getEras(i);
+      }
     }
-    token(cluster, shardCount).ifPresent(token -> response.setWatchToken(token.toString()));
+    if (request.getWithRead()) {
+      return ReadRanges.described(request, response, byShard, eras);
+    }
+    IntStream.range(0, shardCount).forEach(response::addCovered);
+    if (!request.getWithoutToken()) {
+      response.setWatchToken(WatchToken.of(cluster, 0, byShard, eras).toString());
+    }
     return response.build();
   }
 
@@ -179,22 +190,6 @@ public final class ScanRows {
       response.addRows(sent);
     }
     return response;
-  }
-
-  /** Empty if a server of a release without watches has answered. */
-  private Optional<WatchToken> token(String cluster, int shardCount) {
-    long[] byShard = new long[shardCount];
-    int[] eras = new int[shardCount];
-    for (ScanResponse part : positions) {
-      if (part.getPositionsCount() != part.getCoveredCount()) {
-        return Optional.empty();
-      }
-      for (int i = 0; i < part.getCoveredCount(); i++) {
-        byShard[part.getCovered(i)] = part.getPositions(i);
-        eras[part.getCovered(i)] = i < part.getErasCount() ? part.getEras(i) : 0;
-      }
-    }
-    return Optional.of(WatchToken.of(cluster, 0, byShard, eras));
   }
 
   /** Ends the page at {@code key} or earlier. */

@@ -1,6 +1,9 @@
 package io.flotilla.client.transaction;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.Futures;
@@ -8,13 +11,16 @@ import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Session;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun.Request;
+import io.flotilla.v1.CutGuard;
 import io.flotilla.v1.DecideRequest;
+import io.flotilla.v1.FailedCondition;
 import io.flotilla.v1.LookResponse;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.PrepareResponse;
+import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.TransactionOutcome;
@@ -24,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -93,6 +98,9 @@ final class CommitTry {
 
   /** The lowest shard that has refused this try, or until then the last one. */
   private int lostAt;
+
+  /** That of home's last vote. A leader of release 0.10 gives none, and this one never holds. */
+  private CutGuard guard = CutGuard.getDefaultInstance();
 
   private int asked;
   private int waves;
@@ -177,7 +185,7 @@ final class CommitTry {
 
   private void prepareNext() {
     if (asked == toPrepare.size()) {
-      run.check.ifPresentOrElse(check -> decideAfter(check.get()), this::decide);
+      run.check.ifPresentOrElse(this::decideAfter, this::decide);
       return;
     }
     waves++;
@@ -234,8 +242,10 @@ final class CommitTry {
 
   private void voted(List<Integer> shards, List<Outcome> outcomes) {
     List<Integer> locked = new ArrayList<>(0);
+    long yieldNanos = 0;
     for (int i = 0; i < shards.size(); i++) {
       PrepareResponse response = outcomes.get(i).getPrepare();
+      yieldNanos = Math.max(yieldNanos, outcomes.get(i).getYieldNanos());
       if (outcomes.get(i).hasRefusal()) {
         portioned.set(shards.get(i));
       }
@@ -260,10 +270,12 @@ final class CommitTry {
       } else {
         prepareNext();
       }
-    } else if (mayRepeat(locked.get(0)) && outcomes.stream().allMatch(Outcome::hasPrepare)) {
+    } else if (yieldNanos == 0
+        && mayRepeat(locked.get(0))
+        && outcomes.stream().allMatch(Outcome::hasPrepare)) {
       run.after(REPEAT_NANOS << repeats++, () -> ask(locked));
     } else {
-      loseAt(locked.get(0));
+      loseAt(locked.get(0), yieldNanos);
     }
   }
 
@@ -285,8 +297,9 @@ final class CommitTry {
             rest.addAll(0, run.halve(next));
             sendPortions(shard, rest, number);
           } else if (!outcome.getPrepare().hasVote()) {
-            loseAt(shard);
+            loseAt(shard, outcome.getYieldNanos());
           } else if (isLast) {
+            keepGuard(outcome.getPrepare());
             prepareNext();
           } else {
             count(outcome.getPrepare());
@@ -295,8 +308,15 @@ final class CommitTry {
         });
   }
 
+  private void keepGuard(PrepareResponse response) {
+    if (response.hasGuard()) {
+      guard = response.getGuard();
+    }
+  }
+
   private void count(PrepareResponse response) {
     TransactResponse vote = response.getVote();
+    keepGuard(response);
     decide.setExtendedBytes(decide.getExtendedBytes() + response.getExtendedBytes());
     // SAFETY one-false-vote-decides: home sees only its own compares
     if (!vote.getSucceeded()) {
@@ -305,10 +325,10 @@ final class CommitTry {
     Votes.add(vote, found);
   }
 
-  private void loseAt(int shard) {
+  private void loseAt(int shard, long yieldNanos) {
     lostAt = shard;
     abort();
-    run.start();
+    run.startAfter(yieldNanos);
   }
 
   /** A large transaction would lose much work once it has passed its first wave. */
@@ -317,35 +337,57 @@ final class CommitTry {
   }
 
   /** If the locks time out meanwhile, home has aborted this try, whatever the check says. */
-  private void decideAfter(CompletableFuture<Boolean> check) {
+  private void decideAfter(LockedCheck check) {
+    RangesRequest.Locks locks =
+        RangesRequest.Locks.newBuilder()
+            .setHome(parts.home())
+            .setTransaction(decide.getTransaction())
+            .build();
+    EventLoop loop = run.context.seams().loop();
     Futures.whenDone(
-        run.context.seams().loop(),
-        check,
-        (holds, failure) ->
-            run.context
-                .seams()
-                .loop()
-                .execute(() -> {
-                  if (!Boolean.TRUE.equals(holds)) {
-                    decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
-                  }
-                  if (run.isAt(this)) {
-                    decide();
-                  }
-                }));
+        loop,
+        check.ask(locks, run.deadlineNanos),
+        (unmet, failure) ->
+            loop.execute(() -> {
+              if (!run.isAt(this)) {
+                return;
+              } else if (failure == null) {
+                checked(unmet);
+              } else {
+                run.fail(
+                    Futures.causeOf(failure) instanceof FlotillaException known
+                        ? known
+                        : FlotillaException.withEffect(Code.UNAVAILABLE, failure.toString(), ""));
+              }
+            }));
+  }
+
+  private void checked(Optional<FailedCondition> unmet) {
+    // SAFETY failed-checks-decide: home knows nothing of them
+    if (unmet.isPresent() && decide.getVotes() == TransactionOutcome.TOOK_THEN) {
+      decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+      found.setFailed(unmet.get());
+    }
+    decide();
   }
 
   private void decide() {
     decide.setPart(parts.in(atHome)).setMayWait(atHome.isEmpty() || mayWaitAt(atHome.get(0)));
     // SAFETY decide-names-the-callers-id: a retry through another node would commit again
     run.callerId.ifPresent(given -> decide.getPartBuilder().setOp(given));
+    boolean restsOnCheck =
+        run.check.isPresent() && decide.getVotes() == TransactionOutcome.TOOK_THEN;
+    if (restsOnCheck && (run.needsGuard || guard.getTerm() != 0)) {
+      decide.getPartBuilder().setGuard(guard);
+    }
     Optional<PendingCall.Id> taken = id;
     id = Optional.empty();
     run.send(
         parts,
         new Request(parts.home(), Operation.newBuilder().setDecide(decide)),
         taken,
-        outcome -> run.decided(outcome.getDecide(), found, run::start));
+        outcome ->
+            run.decided(outcome.getDecide(), found, () -> run.startAfter(outcome.getYieldNanos())));
   }
 
   /**

@@ -66,11 +66,15 @@ public final class TransactionRun implements PendingWork.Work {
   final Optional<OpId> callerId;
 
   /** A condition beside the compares, which is asked while all keys are locked. */
-  Optional<Supplier<CompletableFuture<Boolean>>> check = Optional.empty();
+  Optional<LockedCheck> check = Optional.empty();
+
+  /** Whether a try must abort if home's leader cannot guard that check against cuts. */
+  boolean needsGuard;
+
+  final long deadlineNanos;
 
   private final TransactRequest request;
   private final long priority;
-  private final long deadlineNanos;
   private final CompletableFuture<TransactionResult> result;
   private final Consumer<TransactionRun> onOver;
   private final List<PendingCall> sent = new ArrayList<>(2);
@@ -111,8 +115,9 @@ public final class TransactionRun implements PendingWork.Work {
   }
 
   /** Sets the {@link #check}. Call this before it starts. */
-  public void checkWith(Supplier<CompletableFuture<Boolean>> condition) {
-    check = Optional.of(condition);
+  public void checkWith(LockedCheck condition, boolean needsGuard) {
+    this.check = Optional.of(condition);
+    this.needsGuard = needsGuard;
   }
 
   /** Makes it ask for room as its reads arrive. Call this before it starts. */
@@ -156,6 +161,15 @@ public final class TransactionRun implements PendingWork.Work {
         current = Optional.of(new CommitTry(this, parts, earlier, current));
         current.get().start();
       }
+    }
+  }
+
+  /** Begins the next try after the pause that a priority on a range has asked for, if any. */
+  void startAfter(long yieldNanos) {
+    if (yieldNanos > 0) {
+      after(yieldNanos, this::start);
+    } else {
+      start();
     }
   }
 

@@ -246,9 +246,9 @@ public final class PinnedView {
     }
 
     @Override
-    public Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion) {
-      CompletableFuture<Outcome> page =
-          read(scan.getShards(0), Operation.newBuilder().setScan(scan), timeoutNanos);
+    public Asked ask(
+        Operation.Builder scan, int shard, long deadlineNanos, PendingCall.Completion completion) {
+      CompletableFuture<Outcome> page = read(shard, scan, timeoutNanos);
       Futures.whenDone(
           views.seams.loop(),
           page,

@@ -35,6 +35,7 @@ public final class PendingOperation {
   private short lockShard = -1;
   private long lockTurn;
   private long lifetimeNanos = Long.MAX_VALUE;
+  private long yieldNanos;
   private long admittedNanos = RoundTiming.NEVER;
   private Optional<? extends RoundTiming> round = Optional.empty();
   private Optional<Confirmation> confirmation = Optional.empty();
@@ -108,8 +109,11 @@ public final class PendingOperation {
           Outcome.newBuilder().setCall(request.getCall()).setProvisional(provisional).build());
       return;
     }
-    boolean isNumbered = outcome.getCall() == request.getCall();
-    caller.answer(isNumbered ? outcome : outcome.toBuilder().setCall(request.getCall()).build());
+    boolean isComplete = outcome.getCall() == request.getCall() && yieldNanos == 0;
+    caller.answer(
+        isComplete
+            ? outcome
+            : outcome.toBuilder().setCall(request.getCall()).setYieldNanos(yieldNanos).build());
   }
 
   /** The other refusals only cause a retry, so it does no harm if they are outdated. */
@@ -194,6 +198,15 @@ public final class PendingOperation {
   /** See {@link #foundLifetime}; the largest value if none was found. */
   public long lifetimeNanos() {
     return lifetimeNanos;
+  }
+
+  /** The priority on a range turns this step away. Its outcome asks the caller for this pause. */
+  public void yieldFor(long nanos) {
+    yieldNanos = nanos;
+  }
+
+  public boolean yields() {
+    return yieldNanos > 0;
   }
 
   /** The get has got its priority, and does not queue again if that is over before the read. */

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.queue.WaitQueue;
 import io.flotilla.shardkv.service.queue.WaitingCall;
@@ -30,8 +31,8 @@ public final class ShardGate {
 
   /** Returns true if the shard is served here. Otherwise the call has been parked or refused. */
   public boolean pass(OpenGroup group, PendingOperation operation) {
-    if (operation.request().hasScan()) {
-      return true; // A page lists the shards that it covers.
+    if (Intake.listsShards(operation.request())) {
+      return true; // The answer lists the shards that it covers.
     }
     int shard = operation.request().getShard();
     ShardState state = group.machine().shard(shard);

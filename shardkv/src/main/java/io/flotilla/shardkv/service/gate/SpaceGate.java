@@ -177,7 +177,7 @@ public final class SpaceGate {
       case PREPARE -> addsData(request.getPrepare().getPart());
       case DECIDE -> addsData(request.getDecide().getPart());
       case RESERVED_STEP -> addsData(request.getReservedStep());
-      case GET, SCAN, LOOK, DELETE_RANGE, RESERVATION, UNKNOWN -> false;
+      case GET, SCAN, LOOK, RANGES, DELETE_RANGE, RESERVATION, UNKNOWN -> false;
     };
   }
 

@@ -7,6 +7,7 @@
  * ├ LockWaiters           the calls that wait in one shard
  * ├ AwaitedKeys, KeyUses  what a call waits for; the keys of calls without a lock yet
  * └ Priorities            keys that are kept for a caller that has lost conflicts
+ * RangePriorities         holds the writers of ranges that are kept for a reader
  * LockedReads             holds reads
  * </pre>
  */

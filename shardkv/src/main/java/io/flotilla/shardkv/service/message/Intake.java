@@ -8,6 +8,7 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.ReadRanges;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Limits;
@@ -16,7 +17,9 @@ import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PriorityKey;
+import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.ScanRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -49,6 +52,9 @@ public final class Intake {
     }
     if (operation.hasScan()) {
       return scanProblem(operation, shardCount);
+    }
+    if (operation.hasRanges()) {
+      return shardsProblem(operation, shardCount).or(() -> rangesProblem(operation.getRanges()));
     }
     if (TransactionIntake.covers(operation)) {
       return TransactionIntake.problemOf(operation).or(() -> opProblem(operation));
@@ -99,9 +105,21 @@ public final class Intake {
 
   public static boolean isRead(Operation operation) {
     return switch (OperationTable.familyOf(operation)) {
-      case GET, SCAN, LOOK, RESERVATION -> true;
+      case GET, SCAN, LOOK, RANGES, RESERVATION -> true;
       case WRITE, PREPARE, DELETE_RANGE, DECIDE, RESERVED_STEP, UNKNOWN -> false;
     };
+  }
+
+  /** Whether the call lists its shards, and is answered for those that the group serves. */
+  public static boolean listsShards(Operation operation) {
+    return operation.hasScan() || operation.hasRanges();
+  }
+
+  /** The shards of a call that {@link #listsShards}. */
+  public static List<Integer> shardsOf(Operation operation) {
+    return operation.hasScan()
+        ? operation.getScan().getShardsList()
+        : operation.getRanges().getShardsList();
   }
 
   /** Whether any replica may answer. */
@@ -113,7 +131,7 @@ public final class Intake {
     return switch (OperationTable.familyOf(operation)) {
       case GET -> operation.getGet().getKey();
       case WRITE -> OperationTable.writeOf(operation).key().apply(operation);
-      case SCAN, PREPARE, DELETE_RANGE, DECIDE, LOOK, RESERVED_STEP, RESERVATION, UNKNOWN ->
+      case SCAN, PREPARE, DELETE_RANGE, DECIDE, LOOK, RANGES, RESERVED_STEP, RESERVATION, UNKNOWN ->
           ByteString.EMPTY;
     };
   }
@@ -135,18 +153,38 @@ public final class Intake {
         .anyMatch(bound -> KeyLimits.exceeds(bound, 1))) {
       return Optional.of("a scan's prefix and bounds must not be longer than keys");
     }
-    if (operation.getScan().getShardsCount() == 0) {
+    return shardsProblem(operation, shardCount);
+  }
+
+  private static Optional<String> shardsProblem(Operation operation, int shardCount) {
+    List<Integer> shards = shardsOf(operation);
+    if (shards.isEmpty()) {
       return Optional.of("a scan in a Batch must list its shards");
     }
-    if (operation.getScan().getShardsCount() > shardCount) {
+    if (shards.size() > shardCount) {
       return Optional.of("the scan lists more shards than exist");
     }
-    for (int i = 0; i < scan.getShardsCount(); i++) {
-      if (scan.getShards(i) < 0 || scan.getShards(i) >= shardCount) {
+    for (int shard : shards) {
+      if (shard < 0 || shard >= shardCount) {
         return Optional.of("a shard of the scan is out of range");
       }
     }
     return Optional.empty();
+  }
+
+  private static Optional<String> rangesProblem(RangesRequest request) {
+    if (request.getRangesCount() > ReadRanges.CALL_RANGES_MAX) {
+      return Optional.of("a call has at most " + ReadRanges.CALL_RANGES_MAX + " ranges");
+    }
+    if (request.getRangesList().stream()
+        .flatMap(range -> Stream.of(range.getPrefix(), range.getFrom(), range.getTo()))
+        .anyMatch(bound -> KeyLimits.exceeds(bound, 1))) {
+      return Optional.of("the prefix and the bounds of a range must not be longer than keys");
+    }
+    int positions = request.hasPriority() ? 0 : request.getShardsCount();
+    return request.getPositionsCount() == positions && request.getErasCount() == positions
+        ? Optional.empty()
+        : Optional.of("a check needs a position and an era for each shard");
   }
 
   private static Optional<String> opProblem(Operation operation) {

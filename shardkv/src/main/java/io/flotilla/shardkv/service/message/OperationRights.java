@@ -12,9 +12,11 @@ import io.flotilla.client.request.RangeRequests;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Expiry;
+import io.flotilla.v1.KeyBounds;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.PriorityKey;
+import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
@@ -79,6 +81,9 @@ public final class OperationRights {
    * are marked when their priority is taken.
    */
   private static Operation withReadOnlyKeys(Operation operation, Access access) {
+    if (operation.getRanges().hasPriority()) {
+      return withReadOnlyRanges(operation, access);
+    }
     if (operation.getPriorityKeysCount() == 0) {
       return operation;
     }
@@ -87,6 +92,17 @@ public final class OperationRights {
     for (PriorityKey.Builder each : marked.getPriorityKeysBuilderList()) {
       if (writable.stream().noneMatch(each.getKey()::startsWith)) {
         each.setIsReadOnly(true);
+      }
+    }
+    return marked.build();
+  }
+
+  private static Operation withReadOnlyRanges(Operation operation, Access access) {
+    List<ByteString> writable = access.writablePrefixes();
+    Operation.Builder marked = operation.toBuilder();
+    for (KeyBounds range : operation.getRanges().getRangesList()) {
+      if (writable.stream().noneMatch(prefixOf(range)::startsWith)) {
+        marked.getRangesBuilder().getPriorityBuilder().setIsReadOnly(true);
       }
     }
     return marked.build();
@@ -109,6 +125,7 @@ public final class OperationRights {
       case WRITE -> checkWrite(operation, access);
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
+      case RANGES -> checkRanges(operation.getRanges(), access);
       case DELETE_RANGE -> access.check(Role.WRITE, prefixOf(operation.getDeleteRange()));
       case RESERVED_STEP -> access.check(Role.ADMIN, ByteString.EMPTY);
       // A backup of a standby takes the primary's users from the memo.
@@ -152,6 +169,14 @@ public final class OperationRights {
     return refusal;
   }
 
+  private static Optional<RpcFailure> checkRanges(RangesRequest request, Access access) {
+    Optional<RpcFailure> refusal = access.checkLogin();
+    for (int i = 0; i < request.getRangesCount() && refusal.isEmpty(); i++) {
+      refusal = access.check(Role.READ, prefixOf(request.getRanges(i)));
+    }
+    return refusal;
+  }
+
   /** A key takes up room in its lease, so it needs the right to that lease too. */
   private static Optional<RpcFailure> checkWrite(Operation operation, Access access) {
     Expiry expiry = OperationTable.writeOf(operation).expiry().apply(operation);
@@ -171,6 +196,10 @@ public final class OperationRights {
             scan.getPrefix(), startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
     // A range around all pages has those of every key.
     return scan.getWithPages() && !PageKey.is(shared) ? ByteString.EMPTY : shared;
+  }
+
+  private static ByteString prefixOf(KeyBounds range) {
+    return RangeRequests.sharedPrefix(range.getPrefix(), range.getFrom(), range.getTo());
   }
 
   private static ByteString prefixOf(DeleteRangeRequest range) {

@@ -35,6 +35,7 @@ public final class OperationTable {
     GET,
     SCAN,
     LOOK,
+    RANGES,
     WRITE,
     PREPARE,
     DECIDE,
@@ -187,6 +188,7 @@ public final class OperationTable {
       case GET -> Family.GET;
       case SCAN -> Family.SCAN;
       case LOOK -> Family.LOOK;
+      case RANGES -> Family.RANGES;
       case PUT,
           APPEND,
           DELETE,
@@ -227,6 +229,7 @@ public final class OperationTable {
       case GET,
           SCAN,
           LOOK,
+          RANGES,
           PREPARE,
           DECIDE,
           DELETE_RANGE,

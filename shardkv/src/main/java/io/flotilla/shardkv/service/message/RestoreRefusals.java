@@ -24,8 +24,8 @@ public final class RestoreRefusals {
       return Optional.empty();
     }
     // A restore writes only while it holds all shards, so any one of them can tell.
-    return read.hasScan()
-        ? read.getScan().getShardsList().stream()
+    return Intake.listsShards(read)
+        ? Intake.shardsOf(read).stream()
             .filter(shard -> hasRows(machine, shard))
             .findFirst()
             .flatMap(shard -> refusal(machine, shard))

@@ -33,8 +33,8 @@ public final class SuccessorRefusals {
       return Optional.empty();
     }
     // A successor is promoted after all shards are demoted, so any one of them can tell.
-    return read.hasScan()
-        ? read.getScan().getShardsList().stream()
+    return Intake.listsShards(read)
+        ? Intake.shardsOf(read).stream()
             .filter(shard -> hasRows(machine, shard))
             .findFirst()
             .flatMap(shard -> refusal(machine, shard, atStandby(read)))

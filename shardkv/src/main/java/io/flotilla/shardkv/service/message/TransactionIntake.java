@@ -24,6 +24,7 @@ import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.RangeState;
+import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactionOutcome;
 import io.flotilla.v1.Write;
@@ -206,6 +207,18 @@ public final class TransactionIntake {
         reported);
   }
 
+  /** The keys that a scan of each range would find. */
+  public static List<KeyRange> ranges(RangesRequest request) {
+    return map(
+        request.getRangesList(),
+        each -> KeyRange.of(each.getPrefix(), each.getFrom(), each.getTo()).omittingPages(true));
+  }
+
+  /** The transaction whose locks the caller of a check holds. */
+  public static TransactionId transaction(RangesRequest.Locks locks) {
+    return TransactionId.of(locks.getHome(), id(locks.getTransaction()));
+  }
+
   /** Bounds become compares, so that their keys stay locked whichever branch is taken. */
   private static void addBounds(List<Write> then, int shards, List<Part.Compare> compares) {
     Map<ByteString, Long> added = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -233,7 +246,7 @@ public final class TransactionIntake {
       case VERSION -> new Part.HasVersion(key, compare.getVersion());
       case PRESENT -> compare.getPresent() ? new Part.Exists(key) : new Part.HasVersion(key, 0);
       case VALUE -> new Part.HasValue(key, compare.getValue());
-      case RANGE, IS_NOT_SET -> throw new AssertionError("no compare of a key");
+      case RANGE, RANGES, IS_NOT_SET -> throw new AssertionError("no compare of a key");
     };
   }
 

@@ -12,8 +12,12 @@ import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.service.replica.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.CutGuard;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ProvisionalOutcome;
 import io.flotilla.v1.ReservedStepRequest;
+import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.WitnessAnswer;
 import java.util.Optional;
 
@@ -101,6 +105,32 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
     }
     return !beginsInterval(operation.request().getReservedStep())
         || raft.pass(Pause.FREEZES, operation, admission);
+  }
+
+  /**
+   * Adds a guard to the vote of a home shard. A transaction that checks keys without locking them
+   * needs it: nothing keeps a later writer of those keys, and then a cut, from passing its decide.
+   */
+  public Outcome guarded(Operation prepare, Outcome vote) {
+    if (!vote.hasPrepare() || prepare.getPrepare().getHome() != prepare.getShard()) {
+      return vote;
+    }
+    CutGuard.Builder guard =
+        CutGuard.newBuilder()
+            .setTerm(isLedHere() ? raft.term() : 0)
+            .setEpoch(machine.shard(prepare.getShard()).epoch())
+            .setIndex(machine.applied().index());
+    return vote.toBuilder().setPrepare(vote.getPrepare().toBuilder().setGuard(guard)).build();
+  }
+
+  /** Whether a decide has no guard, or one that no cut can have passed. */
+  public boolean holdsGuardOf(Operation decide) {
+    TransactRequest part = decide.getDecide().getPart();
+    CutGuard guard = part.getGuard();
+    return !part.hasGuard()
+        || (guard.getTerm() == raft.term()
+            && guard.getEpoch() == machine.shard(decide.getShard()).epoch()
+            && guard.getIndex() > raft.lookedIndex());
   }
 
   /** A busy mirror would begin its next interval before the rounds of any cut are over. */

@@ -44,6 +44,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   private final GatheredPrepares prepares;
   private Runnable onWait = () -> {};
   private long heldBytes;
+  private long lookedIndex;
   private Pause pause = Pause.NOTHING;
 
   PausableGroup(RaftGroup<KvResult> raft, EraOpener opener, WaitingRoom room) {
@@ -70,6 +71,16 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     if (!pauses(what)) {
       pause = what;
     }
+  }
+
+  /** A cut has had its first look at the state of this log index. */
+  public void lookedAt(long index) {
+    lookedIndex = index;
+  }
+
+  /** The index of the last such look; 0 before the first. */
+  long lookedIndex() {
+    return lookedIndex;
   }
 
   /** Ends the pause. The proposals keep their order, and other writes are admitted after them. */

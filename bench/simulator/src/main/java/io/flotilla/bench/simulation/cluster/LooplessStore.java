@@ -4,9 +4,14 @@ import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Nesting;
+import io.flotilla.client.atomically.RangeStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesResponse;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +30,18 @@ public interface LooplessStore extends KeyValueStore {
         new CallerLoop(),
         Optional.of(Runnable::run),
         () -> false,
-        () -> 0);
+        () -> 0,
+        new RangeStore() {
+          @Override
+          public CompletableFuture<RangesResponse> ask(RangesRequest request) {
+            throw new AssertionError("its functions scan only within a tag");
+          }
+
+          @Override
+          public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+            return LooplessStore.this.scan(request);
+          }
+        });
   }
 
   @Override

@@ -158,7 +158,7 @@ final class Execution {
       case VERSION -> version(compare.getKey()) == compare.getVersion();
       case PRESENT -> read(compare.getKey()).isPresent() == compare.getPresent();
       case RANGE -> holds(compare.getKey(), compare.getRange());
-      case VALUE, IS_NOT_SET -> has(compare.getKey(), compare.getValue());
+      case VALUE, RANGES, IS_NOT_SET -> has(compare.getKey(), compare.getValue());
     };
   }
 
@@ -205,7 +205,16 @@ final class Execution {
       case PUT_WITH ->
           put(call.getPutWith()).map(outcome::setPutWith).orElseGet(INVALID::toBuilder);
       case TOUCH -> touch(call.getTouch()).map(outcome::setTouch).orElseGet(INVALID::toBuilder);
-      case LEASE, SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, ROLE, REQUEST_NOT_SET ->
+      case LEASE,
+          SCAN,
+          LOOK,
+          RANGES,
+          PREPARE,
+          DECIDE,
+          RESERVED_STEP,
+          RESERVATION,
+          ROLE,
+          REQUEST_NOT_SET ->
           throw new AssertionError("the model does not know " + call.getRequestCase());
     };
   }

@@ -1,0 +1,87 @@
+package io.flotilla.client.atomically;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.ReadRanges;
+import io.flotilla.v1.KeyBounds;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesRequest.Priority.Step;
+import io.flotilla.v1.RangesResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The priority of one run on ranges without a tag: all groups delay the other writers of those
+ * ranges. It never waits in a group, because it may hold the others meanwhile. Any thread.
+ */
+final class RangePriority {
+  private static final long EXTENSION_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(TransactionLimits.PRIORITY_MILLIS_MAX) / 4;
+
+  private static final int EXTENSIONS_MAX =
+      4 * TransactionLimits.PRIORITY_TOTAL_MILLIS_MAX / TransactionLimits.PRIORITY_MILLIS_MAX;
+
+  private final RangeStore store;
+  private final EventLoop loop;
+  private final long id;
+  private final AtomicBoolean isHeld = new AtomicBoolean();
+
+  /**
+   * @param id 0 for a run without priorities
+   */
+  RangePriority(RangeStore store, EventLoop loop, long id) {
+    this.store = store;
+    this.loop = loop;
+    this.id = id;
+  }
+
+  /** Gives 0 if the run may begin. Otherwise it is the writers' turn for so many nanoseconds. */
+  CompletableFuture<Long> take(List<KeyBounds> ranges, int conflicts) {
+    if (id == 0 || ranges.isEmpty()) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    RangesRequest.Builder request = request(Step.TAKE);
+    request.getPriorityBuilder().setConflicts(conflicts);
+    ranges.stream().limit(ReadRanges.CALL_RANGES_MAX).forEach(request::addRanges);
+    isHeld.set(true);
+    extendSoon(EXTENSIONS_MAX);
+    // A failure costs no more than a conflict, and the run's own calls will name its cause.
+    return store
+        .ask(request.build())
+        .thenApply(RangesResponse::getRetryNanos)
+        .exceptionally(_ -> 0L);
+  }
+
+  private void extendSoon(int left) {
+    loop.schedule(
+        EXTENSION_NANOS,
+        () -> {
+          if (isHeld.get() && left > 0) {
+            var _ = store.ask(request(Step.EXTEND).build());
+            extendSoon(left - 1);
+          }
+        });
+  }
+
+  /** The commit passes this priority, and those of younger runs. */
+  Transaction pass(Transaction commit) {
+    return isHeld.get()
+        ? new Transaction(commit.request().toBuilder().setPriority(id).build())
+        : commit;
+  }
+
+  /** Ends it. A group that misses this ends it within a second. */
+  void end() {
+    if (isHeld.getAndSet(false)) {
+      var _ = store.ask(request(Step.END).build());
+    }
+  }
+
+  private RangesRequest.Builder request(Step step) {
+    return RangesRequest.newBuilder()
+        .setPriority(RangesRequest.Priority.newBuilder().setHolder(id).setStep(step));
+  }
+}
