@@ -52,9 +52,10 @@ public interface StateMachine<R> {
   void apply(ApplyBatch<R> batch);
 
   /**
-   * Applies at least the first command, and returns the position up to which it has applied the
-   * batch. A machine whose small commands can read or write much stops early. The rest is then
-   * prefetched again, and waits for {@link #room} and for the turns of other groups.
+   * Applies a part of the batch, and returns the position that it has reached. A machine whose
+   * small commands can read or write much stops early, but not before the first command of a
+   * prefetch. The rest is then prefetched again, and waits for {@link #room} and for the turns of
+   * other groups.
    */
   default LogPosition applyStep(ApplyBatch<R> batch) {
     apply(batch);

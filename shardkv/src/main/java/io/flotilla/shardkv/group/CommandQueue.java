@@ -3,6 +3,8 @@ package io.flotilla.shardkv.group;
 import io.flotilla.raft.Entry;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,15 +12,45 @@ import java.util.Optional;
  * prefetched batch; on the group's loop.
  */
 final class CommandQueue {
+  /** A batch ends with the command that takes the keys in its ranges to this number. */
+  private static final int RANGE_KEYS_MAX = 8_192;
+
   private final ArrayDeque<Decoded> waiting = new ArrayDeque<>(0);
 
   private record Decoded(long index, Optional<KvCommand> command) {}
 
-  /** Decodes the command of an entry that will be applied later; empty if it is malformed. */
-  Optional<KvCommand> add(Entry entry) {
-    Optional<KvCommand> command = KvCommandCodec.decode(entry.data());
-    waiting.add(new Decoded(entry.index(), command));
-    return command;
+  /**
+   * Decodes the first of the entries that will be applied next, and returns their number. The keys
+   * of more ranges would leave memory again before their use.
+   */
+  int addSome(List<Entry> entries) {
+    int added = 0;
+    for (long keys = 0; added < entries.size() && keys < RANGE_KEYS_MAX; added++) {
+      Entry entry = entries.get(added);
+      Optional<KvCommand> command = KvCommandCodec.decode(entry.data());
+      waiting.add(new Decoded(entry.index(), command));
+      keys += command.isPresent() ? rangeKeys(command.get()) : 0;
+    }
+    return added;
+  }
+
+  private static long rangeKeys(KvCommand command) {
+    return switch (command.bare()) {
+      case KvCommand.Prepare prepare -> prepare.part().rangeKeys();
+      case KvCommand.Prepares all -> all.each().stream().mapToLong(CommandQueue::rangeKeys).sum();
+      case KvCommand.Decide decide -> decide.part().rangeKeys();
+      case KvCommand.DeleteRange step -> step.rowsMax();
+      default -> 0;
+    };
+  }
+
+  /** The waiting commands, without the malformed ones. */
+  List<KvCommand> commands() {
+    List<KvCommand> commands = new ArrayList<>(waiting.size());
+    for (Decoded each : waiting) {
+      each.command().ifPresent(commands::add);
+    }
+    return commands;
   }
 
   /** The command of the entry that is applied now, added before or not. */

@@ -69,6 +69,10 @@ public final class KvMachine implements StateMachine<KvResult> {
   private GroupRules rules;
   private LogPosition applied = LogPosition.ZERO;
   private Optional<DiskException> checkpointFailure = Optional.empty();
+
+  /** The first entry that the last prefetch has left for the next one. */
+  private long unfetched = Long.MAX_VALUE;
+
   private boolean isWhole;
   private long snapshotIndex;
   private boolean isOutvoted;
@@ -118,21 +122,23 @@ public final class KvMachine implements StateMachine<KvResult> {
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
     queue.clear();
-    return guard.damage().isEmpty() && newPrefetch(then).begin(commands, this::isOpen);
+    int covered = queue.addSome(commands);
+    unfetched = covered < commands.size() ? commands.get(covered).index() : Long.MAX_VALUE;
+    return guard.damage().isEmpty() && newPrefetch(then).begin(queue.commands(), this::isOpen);
   }
 
   private Prefetch newPrefetch(Runnable then) {
-    return new Prefetch(states, rules.runs(), store, queue, listeners.previous(), then);
+    return new Prefetch(states, rules.runs(), store, listeners.previous(), then);
   }
 
   @Override
   public void apply(ApplyBatch<KvResult> batch) {
-    apply(batch, Long.MAX_VALUE);
+    apply(batch, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   @Override
   public LogPosition applyStep(ApplyBatch<KvResult> batch) {
-    return apply(batch, STEP_BYTES);
+    return apply(batch, STEP_BYTES, unfetched);
   }
 
   @Override
@@ -140,12 +146,12 @@ public final class KvMachine implements StateMachine<KvResult> {
     return listeners.areBehind();
   }
 
-  private LogPosition apply(ApplyBatch<KvResult> batch, long bytesMax) {
-    long bytesBefore = rows.valueBytes();
+  private LogPosition apply(ApplyBatch<KvResult> batch, long bytesMax, long endIndex) {
+    long bytesBefore = rows.workBytes();
     LogPosition last = batch.last();
     for (Entry entry : batch.commands()) {
-      // Each of these small entries may copy a large value.
-      if (rows.valueBytes() - bytesBefore >= bytesMax) {
+      // Each of these small entries may copy a large value, or pass many keys.
+      if (rows.workBytes() - bytesBefore >= bytesMax || entry.index() >= endIndex) {
         last = applied;
         break;
       }

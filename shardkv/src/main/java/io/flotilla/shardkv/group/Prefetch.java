@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.raft.Entry;
 import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.PreviousValues;
 import io.flotilla.shardkv.rules.SessionRows;
@@ -20,6 +19,7 @@ import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Loads rows from files before commands are applied: the key and session rows of client operations,
@@ -28,10 +28,12 @@ import java.util.function.BooleanSupplier;
  * once, on the group's loop.
  */
 final class Prefetch {
+  /** Reaps and range deletes do not name their keys, so the size of entries does not bound them. */
+  private static final long FOUND_BYTES_MAX = 512 << 10;
+
   private final ShardStates states;
   private final SortedRuns runs;
   private final KvStore store;
-  private final CommandQueue queue;
   private final PreviousValues previous;
   private final Runnable then;
   private final ArrayList<RowKey> rows = new ArrayList<>();
@@ -49,6 +51,9 @@ final class Prefetch {
   /** Reads of files that add to the lists of rows, and so must come first. */
   private final List<KvStore.AheadReader> searches = new ArrayList<>(0);
 
+  /** The bytes of the keys that those searches have added. On the read loop. */
+  private long foundBytes;
+
   /** Neighbouring commands often share their session, and can then share its key and hash. */
   private long lastSession;
 
@@ -58,35 +63,23 @@ final class Prefetch {
   private int missing = 1;
 
   /**
-   * @param queue holds the commands until they are applied
    * @param previous the keys whose values are needed even by a change that replaces them
    * @param then called when all asynchronous reads have finished
    */
   Prefetch(
-      ShardStates states,
-      SortedRuns runs,
-      KvStore store,
-      CommandQueue queue,
-      PreviousValues previous,
-      Runnable then) {
+      ShardStates states, SortedRuns runs, KvStore store, PreviousValues previous, Runnable then) {
     this.states = states;
     this.runs = runs;
     this.store = store;
-    this.queue = queue;
     this.previous = previous;
     this.then = then;
   }
 
   /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
-  boolean begin(List<Entry> commands, BooleanSupplier isOpen) {
-    // Decoding has its own loop, so that the cache misses on the shards' states overlap.
-    List<KvCommand> decoded = new ArrayList<>(commands.size());
-    for (Entry command : commands) {
-      queue.add(command).ifPresent(decoded::add);
-    }
-    rows.ensureCapacity(decoded.size());
-    replaced.ensureCapacity(decoded.size());
-    for (KvCommand command : decoded) {
+  boolean begin(List<KvCommand> commands, BooleanSupplier isOpen) {
+    rows.ensureCapacity(commands.size());
+    replaced.ensureCapacity(commands.size());
+    for (KvCommand command : commands) {
       need(command.bare());
     }
     if (!hinted.isEmpty() && !store.prepareHinted(hinted)) {
@@ -101,11 +94,20 @@ final class Prefetch {
   /** Only the expiry index knows the rows of a reap. */
   private KvStore.AheadReader searchForDue() {
     List<RowKey> due = new ArrayList<>();
-    KvStore.AheadReader index = RowWalks.ofDue(reaps, states, due);
+    KvStore.AheadReader index = RowWalks.ofDue(reaps, states, foundInto(due));
     return files -> {
       index.read(files);
       replaced.addAll(due);
-      new PreviousRows(previous, rows).chooseOf(files, due);
+      new PreviousRows(previous, rows::add).chooseOf(files, due);
+    };
+  }
+
+  private Consumer<RowKey> foundInto(List<RowKey> list) {
+    return row -> {
+      if (foundBytes < FOUND_BYTES_MAX) {
+        foundBytes += row.key().size();
+        list.add(row);
+      }
     };
   }
 
@@ -186,14 +188,18 @@ final class Prefetch {
     need(step.shard(), step.range(), step.rowsMax() + 1);
     if (previous.overlaps(step.range())) {
       searches.add(files ->
-          new PreviousRows(previous, rows)
+          new PreviousRows(previous, foundInto(rows))
               .chooseIn(files, namespace, step.range(), step.rowsMax()));
     }
   }
 
   private void need(Part part) {
     rows.addAll(rowsOf(part, states));
-    part.spans().forEach(span -> need(span.prefix().shard(), span.range(), span.rowsMax()));
+    for (Part.Span span : part.spans()) {
+      int shard = span.prefix().shard();
+      boolean hasDeadlines = states.get(shard).tally().time().hasDeadlines();
+      need(shard, span.range(), hasDeadlines ? span.rowsMax() : span.count() + 1);
+    }
   }
 
   private void need(int shard, KeyRange range, int max) {

@@ -9,6 +9,7 @@ import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Finds the rows in files whose values one log entry will keep as previous values. A range delete
@@ -17,11 +18,11 @@ import java.util.List;
  */
 final class PreviousRows {
   private final PreviousValues kept;
-  private final List<RowKey> found;
+  private final Consumer<RowKey> found;
   private int bytesLeft;
 
-  /** Adds the rows to {@code found}. */
-  PreviousRows(PreviousValues kept, List<RowKey> found) {
+  /** Passes the rows to {@code found}. */
+  PreviousRows(PreviousValues kept, Consumer<RowKey> found) {
     this.kept = kept;
     this.found = found;
     this.bytesLeft = kept.entryBytesMax();
@@ -32,7 +33,7 @@ final class PreviousRows {
     for (KeyHead row : files.scan(namespace, RowKind.DATA, range.from()).heads(range, max)) {
       if (kept.covers(row.key()) && row.head().valueBytes() <= bytesLeft) {
         bytesLeft -= row.head().valueBytes();
-        found.add(new RowKey(namespace, RowKind.DATA, row.key()));
+        found.accept(new RowKey(namespace, RowKind.DATA, row.key()));
       }
     }
   }

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The scans that commands perform when applied, so that the files can be read ahead. Pure over
@@ -53,11 +54,11 @@ final class RowWalks {
   }
 
   /**
-   * Adds the rows in files that {@code reaps} will remove. A row and its index entry are written
+   * Finds the rows in files that {@code reaps} will remove. A row and its index entry are written
    * together, so the index in files names the rows in files.
    */
   static KvStore.AheadReader ofDue(
-      List<KvCommand.Reap> reaps, ShardStates current, List<RowKey> found) {
+      List<KvCommand.Reap> reaps, ShardStates current, Consumer<RowKey> found) {
     ShardStates states = current.copy();
     // Each reap goes on where the one before it has stopped.
     Set<Integer> shards = new LinkedHashSet<>();
@@ -81,7 +82,7 @@ final class RowWalks {
               due.lease() == 0
                   ? List.of(due.key())
                   : ExpiryIndex.keysOf(files, namespace, due.lease());
-          keys.forEach(key -> found.add(new RowKey(namespace, RowKind.DATA, key)));
+          keys.forEach(key -> found.accept(new RowKey(namespace, RowKind.DATA, key)));
           left -= Math.max(0, keys.size() - 1);
           left += due.time() == from && gone-- > 0 ? 1 : 0;
         }

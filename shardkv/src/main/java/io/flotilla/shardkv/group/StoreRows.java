@@ -13,14 +13,18 @@ import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows in a store. Every change is also mixed into the chain, and values are counted. */
+/** The rows in a store. Every change is also mixed into the chain, and the work is counted. */
 final class StoreRows implements ShardRows {
+  /** What it costs to find or change a key, as so many bytes of a value. */
+  private static final int KEY_WORK_BYTES = 256;
+
   private final KvStore store;
   private EffectChain chain = new EffectChain(0);
-  private long valueBytes;
+  private long workBytes;
 
   StoreRows(KvStore store) {
     this.store = store;
@@ -30,9 +34,9 @@ final class StoreRows implements ShardRows {
     return chain;
   }
 
-  /** The bytes of all values of keys that were read or written. */
-  long valueBytes() {
-    return valueBytes;
+  /** The bytes of all values that were read or written, and of the keys found or changed. */
+  long workBytes() {
+    return workBytes;
   }
 
   /** Resumes from the chain of a checkpoint. */
@@ -44,7 +48,7 @@ final class StoreRows implements ShardRows {
   public Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
     Optional<Row> row = store.get(namespace, kind, key);
     if (kind == RowKind.DATA && row.isPresent()) {
-      valueBytes += row.get().value().size();
+      workBytes += row.get().value().size();
     }
     return row;
   }
@@ -62,7 +66,26 @@ final class StoreRows implements ShardRows {
 
   @Override
   public List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
-    return store.heads(namespace, range, max);
+    List<KeyHead> heads = new ArrayList<>();
+    forEachHead(namespace, range, max, heads::add);
+    return heads;
+  }
+
+  @Override
+  public void forEachHead(Namespace namespace, KeyRange range, int max, KeyHead.Visitor action)
+      throws StoreDamage {
+    store.forEachHead(
+        namespace,
+        range,
+        max,
+        each -> {
+          count(each.key());
+          action.visit(each);
+        });
+  }
+
+  private void count(ByteString key) {
+    workBytes += KEY_WORK_BYTES + key.size();
   }
 
   @Override
@@ -85,7 +108,7 @@ final class StoreRows implements ShardRows {
 
   private void mix(Namespace namespace, RowKind kind, ByteString key, Row row) {
     mix(namespace, kind, key);
-    valueBytes += kind == RowKind.DATA ? row.value().size() : 0;
+    workBytes += kind == RowKind.DATA ? row.value().size() : 0;
     chain.mix(row.value());
     chain.mix(row.counter());
     chain.mix(row.lifetime());
@@ -109,6 +132,7 @@ final class StoreRows implements ShardRows {
   }
 
   private void mix(Namespace namespace, RowKind kind, ByteString key) {
+    count(key);
     chain.mix(namespace.shard());
     chain.mix(namespace.epoch());
     chain.mix(kind.code());

@@ -105,7 +105,7 @@ final class BranchRules {
     for (Part.Span span : part.spans()) {
       int shard = span.prefix().shard();
       if (states.time(shard).hasDeadlines()
-          && !reaping.clear(shard, keys.first(shard, span.range(), span.rowsMax()))) {
+          && !reaping.clear(shard, keys.expiring(shard, span.range(), span.rowsMax()))) {
         return false;
       }
     }

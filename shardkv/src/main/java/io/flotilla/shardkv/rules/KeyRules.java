@@ -13,7 +13,9 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /**
@@ -47,6 +49,29 @@ final class KeyRules {
   /** The first {@code max} keys of a range. */
   List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
     return rows.heads(states.get(shard).namespace(shard), range, max);
+  }
+
+  /** The number and the versions of the first {@code max} keys of a range. */
+  LongSummaryStatistics versions(int shard, KeyRange range, int max) throws StoreDamage {
+    LongSummaryStatistics versions = new LongSummaryStatistics();
+    Namespace namespace = states.get(shard).namespace(shard);
+    rows.forEachHead(namespace, range, max, each -> versions.accept(each.head().counter()));
+    return versions;
+  }
+
+  /** Those of the first {@code max} keys of a range that have a deadline or a lease. */
+  List<KeyHead> expiring(int shard, KeyRange range, int max) throws StoreDamage {
+    List<KeyHead> found = new ArrayList<>();
+    rows.forEachHead(
+        states.get(shard).namespace(shard),
+        range,
+        max,
+        each -> {
+          if (each.head().lifetime().isLimited()) {
+            found.add(each);
+          }
+        });
+    return found;
   }
 
   /**

@@ -9,13 +9,13 @@ import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.Report;
 import io.flotilla.shardkv.rules.command.Unmet;
 import io.flotilla.shardkv.rules.command.Vote;
-import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 
@@ -126,13 +126,14 @@ public final class PartRules {
   /** The first condition that does not hold, on a range or on a key. */
   Optional<Unmet> unmet(Part part) throws StoreDamage {
     for (Part.Span span : part.spans()) {
-      List<KeyHead> found = keys.first(span.prefix().shard(), span.range(), span.count() + 1);
+      LongSummaryStatistics found =
+          keys.versions(span.prefix().shard(), span.range(), span.count() + 1);
       // SAFETY ranges-keep-their-count: a key may have been removed since the scan
-      if (found.size() != span.count()) {
+      if (found.getCount() != span.count()) {
         return Optional.of(new Unmet(span.prefix().bytes(), false));
       }
       // SAFETY ranges-have-no-newer-key: one may have been changed, or have replaced another
-      if (found.stream().anyMatch(each -> each.head().counter() > span.newest())) {
+      if (found.getCount() > 0 && found.getMax() > span.newest()) {
         return Optional.of(new Unmet(span.prefix().bytes(), false));
       }
     }

@@ -38,6 +38,12 @@ public interface ShardRows extends RowSource {
     return scan(namespace, RowKind.DATA, range.from()).heads(range, max);
   }
 
+  /** Passes on the {@link #heads} without holding them all. The action must change no row. */
+  default void forEachHead(Namespace namespace, KeyRange range, int max, KeyHead.Visitor action)
+      throws StoreDamage {
+    heads(namespace, range, max).forEach(action::visit);
+  }
+
   /** Sets the row of a key. */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 

@@ -223,14 +223,18 @@ final class Reads {
         group,
         writers,
         WaitingCall.of(operation),
-        () ->
-            group
-                .machine()
-                .fetch(
-                    part,
-                    () ->
-                        recheck(
-                            group, operation, false, lookNow(group, operation.request(), part))));
+        () -> scans.look(operation, part.rangeKeys(), end -> look(group, operation, part, end)));
+  }
+
+  private void look(OpenGroup group, PendingOperation operation, Part part, Runnable end) {
+    group
+        .machine()
+        .fetch(
+            part,
+            () -> {
+              recheck(group, operation, false, lookNow(group, operation.request(), part));
+              end.run();
+            });
   }
 
   private static Outcome lookNow(OpenGroup group, Operation look, Part part) {

@@ -37,6 +37,9 @@ public final class Scans {
   /** A page is merged in one task, so counts use short ones while single keys are served too. */
   private static final int SHARED_COUNT_ROWS = 2_000;
 
+  /** A look at no more keys in ranges does not wait for a turn. */
+  private static final int FREE_LOOK_KEYS_MAX = 1_024;
+
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
@@ -64,6 +67,19 @@ public final class Scans {
                 }));
   }
 
+  /**
+   * Runs a look whose ranges have {@code keys} keys. A wide one costs as much as a count, and takes
+   * its turn among those. The look runs its argument when it has ended.
+   */
+  void look(PendingOperation operation, long keys, Consumer<Runnable> look) {
+    if (keys <= FREE_LOOK_KEYS_MAX) {
+      look.accept(() -> {});
+    } else {
+      limiter.add(
+          WaitingCall.of(operation), slot -> look.accept(() -> end(slot, SKIPPED_BYTES * keys)));
+    }
+  }
+
   /** Starts a read in its turn, or refuses the call. The read passes its response on, once. */
   public void add(WaitingCall call, Consumer<Consumer<MessageLite>> read) {
     limiter.add(call, slot -> read.accept(page -> end(slot, page)));
@@ -71,7 +87,10 @@ public final class Scans {
 
   private void end(TaskLimiter.Slot slot, MessageLite page) {
     long skipped = page instanceof Outcome outcome ? outcome.getScan().getSkipped() : 0;
-    long bytes = page.getSerializedSize() + SKIPPED_BYTES * skipped;
+    end(slot, page.getSerializedSize() + SKIPPED_BYTES * skipped);
+  }
+
+  private void end(TaskLimiter.Slot slot, long bytes) {
     slot.end(
         bytes, nodeState.traffic().isActive() ? bytes * SECOND_NANOS / SHARED_BYTES_PER_SECOND : 0);
   }

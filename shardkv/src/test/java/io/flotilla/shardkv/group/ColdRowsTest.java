@@ -17,9 +17,12 @@ import io.flotilla.raft.StateMachine;
 import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.PreviousValues;
+import io.flotilla.shardkv.rules.command.Branch;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.OpId;
+import io.flotilla.shardkv.rules.command.Part;
 import io.flotilla.shardkv.rules.command.ReservedStep;
 import io.flotilla.shardkv.rules.state.Reservation;
 import io.flotilla.shardkv.rules.state.Stamp;
@@ -151,6 +154,43 @@ class ColdRowsTest {
     assertThat(machine.prefetch(appends.subList(11, 12), () -> {}))
         .as("the last value is still only in its file")
         .isTrue();
+  }
+
+  @Test
+  void aBacklogOfWideRangesIsFetchedAndAppliedOneByOne() {
+    Part.Key prefix = new Part.Key(SHARD, bytes("a"));
+    Part.Span span = new Part.Span(prefix, KeyRange.ofPrefix(prefix.bytes()), 10_000, 0);
+    Part part = new Part(List.of(), List.of(), List.of(), List.of(), List.of(span));
+    KvCommand decide =
+        new KvCommand.Decide(
+            SHARD, new OpId(EARLY, 3, 3), part, List.of(), Branch.THEN, List.of(), false);
+    List<Entry> log = entries(decide, decide, decide);
+
+    for (int next = 0; next < log.size(); next++) {
+      List<Entry> rest = log.subList(next, log.size());
+      ApplyBatch<KvResult> batch = new ApplyBatch<>(rest, log.getLast().position(), (_, _) -> {});
+      machine.prefetch(rest, () -> {});
+      readLoop.run();
+      simulation.runFor(HOUR);
+
+      assertThat(machine.applyStep(batch)).isEqualTo(rest.getFirst().position());
+    }
+  }
+
+  @Test
+  void aStepEndsAfterSomeRangeDeletesOfLongKeys() {
+    String name = "k".repeat(4_090);
+    Change put = new Change.Put(ByteString.EMPTY);
+    for (int i = 0; i < 1_100; i++) {
+      apply(new KvCommand.Mutate(SHARD, OpId.NONE, bytes(i + name), put));
+    }
+    KvCommand delete =
+        new KvCommand.DeleteRange(
+            SHARD, OpId.NONE, KeyRange.ofPrefix(bytes("")), 1_000, Long.MAX_VALUE, false);
+    List<Entry> log = entries(delete, delete, delete);
+
+    assertThat(machine.applyStep(new ApplyBatch<>(log, log.getLast().position(), (_, _) -> {})))
+        .isNotEqualTo(log.getLast().position());
   }
 
   @Test

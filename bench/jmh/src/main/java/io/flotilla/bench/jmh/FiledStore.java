@@ -76,7 +76,7 @@ final class FiledStore implements AutoCloseable {
             loop,
             sizes,
             new TableMemory(1),
-            seams.backlog(),
+            seams.reads(),
             seams.space(),
             seams.mapped(),
             seams.cache(),

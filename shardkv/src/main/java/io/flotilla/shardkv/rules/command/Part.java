@@ -194,6 +194,15 @@ public record Part(
     };
   }
 
+  /** The keys in its ranges, if their conditions hold. */
+  public long rangeKeys() {
+    long keys = 0;
+    for (Span span : spans) {
+      keys += span.count();
+    }
+    return keys;
+  }
+
   /** What is left of this part once a compare has failed. */
   public Part withoutThen() {
     return new Part(compares, List.of(), otherwise, reads, spans);

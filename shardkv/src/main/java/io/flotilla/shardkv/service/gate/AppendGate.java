@@ -20,6 +20,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactionOutcome;
 import io.flotilla.v1.Write;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -61,7 +62,8 @@ public final class AppendGate {
     }
     Part part = partOf(request);
     if (operation.beginsFetch()) {
-      group.machine().fetch(part, () -> admission.admit(operation, mayDelay));
+      Part writes = new Part(List.of(), part.then(), part.otherwise(), List.of());
+      group.machine().fetch(writes, () -> admission.admit(operation, mayDelay));
       return false;
     }
     return count(group, operation, part);

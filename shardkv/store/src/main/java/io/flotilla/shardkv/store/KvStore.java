@@ -147,10 +147,16 @@ public interface KvStore extends CheckedDirectory {
   /** The first {@code max} live data rows of a range, as they are now. Reads no large value. */
   List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage;
 
+  /** Passes on the {@link #heads} without holding them all. The action must change no row. */
+  default void forEachHead(Namespace namespace, KeyRange range, int max, KeyHead.Visitor action)
+      throws StoreDamage {
+    heads(namespace, range, max).forEach(action::visit);
+  }
+
   /**
-   * Reads the files for a following {@link #heads}, so that it neither blocks nor passes removed
-   * keys. {@code then} is called once on the loop, possibly immediately; the store may be closed by
-   * then.
+   * Reads the files for a following {@link #heads}, so that it does not block. As far as the node
+   * has memory for the keys, it does not pass removed keys either. {@code then} is called once on
+   * the loop, possibly immediately; the store may be closed by then.
    */
   void fetchHeads(Namespace namespace, KeyRange range, int max, Runnable then);
 

@@ -49,6 +49,20 @@ record OnDiskPage(List<Entry> entries, Optional<KeyRange> unread) {
       int pages,
       int keysMax)
       throws StoreDamage {
+    return read(files, gaps, namespaces, query, range, pages, keysMax, HELD_BYTES_MAX);
+  }
+
+  /** Reads as above, and ends with the entry that takes the page to {@code heldBytesMax}. */
+  static OnDiskPage read(
+      Checkpoint files,
+      RangeSet<RowKey> gaps,
+      List<Namespace> namespaces,
+      PageQuery query,
+      KeyRange range,
+      int pages,
+      int keysMax,
+      long heldBytesMax)
+      throws StoreDamage {
     Direction direction = query.direction();
     NamespacesWalk walk = new NamespacesWalk(range, direction);
     for (Namespace namespace : namespaces) {
@@ -62,7 +76,7 @@ record OnDiskPage(List<Entry> entries, Optional<KeyRange> unread) {
       boolean isEnough =
           rows > (long) pages * query.rowsMax() + (entries.size() > rows ? SPARE_ROWS : 0)
               || (rows > 1 && bytes / pages > query.bytesMax());
-      if (isEnough || entries.size() >= keysMax || heldBytes >= HELD_BYTES_MAX) {
+      if (isEnough || entries.size() >= keysMax || heldBytes >= heldBytesMax) {
         return new OnDiskPage(entries, Optional.of(direction.rest(range, walk.key())));
       }
       Optional<StoredRow> row = walk.row();

@@ -12,7 +12,7 @@ import io.flotilla.shardkv.store.checkpoint.LayerEntry;
 import io.flotilla.shardkv.store.checkpoint.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.integrity.ParityFiles;
 import io.flotilla.shardkv.store.integrity.Scrubber;
-import io.flotilla.shardkv.store.resources.ReadBacklog;
+import io.flotilla.shardkv.store.resources.ReadBudget;
 import io.flotilla.shardkv.store.resources.StoreSeams;
 import io.flotilla.shardkv.store.row.DirectoryEntries;
 import io.flotilla.shardkv.store.row.HeadHint;
@@ -206,7 +206,7 @@ final class OnDiskRows {
   interface Found {
     /**
      * One result per requested key, in order, until they exceed {@link #BATCH_BYTES_MAX} or the
-     * {@link ReadBacklog} is full. {@code areNewest} is false if the checkpoint was replaced
+     * {@link ReadBudget} is full. {@code areNewest} is false if the checkpoint was replaced
      * meanwhile.
      */
     void rows(List<Optional<Row>> rows, boolean areNewest);
@@ -225,15 +225,17 @@ final class OnDiskRows {
     }
     Checkpoint view = newest;
     Map<RowKey, Optional<RowHead>> foundHeads = new LinkedHashMap<>(2 * headKeys.size());
+    ReadBudget.Rows held = seams.reads().new Rows();
     reads.read(
         keys.size() + headKeys.size(),
         () -> {
           for (RowKey key : headKeys) {
             foundHeads.put(key, view.head(key));
           }
-          return rowsOf(view, keys);
+          return rowsOf(view, keys, held);
         },
         rows -> {
+          held.release();
           // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
           boolean areNewest = view == newest;
           if (areNewest && !headKeys.isEmpty()) {
@@ -241,32 +243,27 @@ final class OnDiskRows {
           }
           found.rows(rows, areNewest);
         },
-        onLost);
+        () -> {
+          held.release();
+          onLost.run();
+        });
     return true;
   }
 
   /**
    * On the read loop. Of the keys past its limits, it only brings the heads into the page cache.
    */
-  private List<Optional<Row>> rowsOf(Checkpoint view, List<RowKey> keys) throws StoreDamage {
-    ReadBacklog backlog = seams.backlog();
+  private static List<Optional<Row>> rowsOf(
+      Checkpoint view, List<RowKey> keys, ReadBudget.Rows held) throws StoreDamage {
     List<Optional<Row>> rows = new ArrayList<>(keys.size());
-    long bytes = 0;
-    long counted = 0;
-    try {
-      while (rows.size() < keys.size() && bytes < BATCH_BYTES_MAX && !backlog.isFull()) {
-        RowKey key = keys.get(rows.size());
-        Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
-        int size = row.isPresent() ? row.get().value().size() : 0;
-        rows.add(row);
-        bytes += size;
-        counted += backlog.add(size);
-      }
-      for (RowKey key : keys.subList(rows.size(), keys.size())) {
-        view.head(key);
-      }
-    } finally {
-      backlog.release(counted);
+    while (rows.size() < keys.size() && held.bytes() < BATCH_BYTES_MAX && held.hasRoom()) {
+      RowKey key = keys.get(rows.size());
+      Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
+      rows.add(row);
+      held.add(row.isPresent() ? row.get().value().size() : 0);
+    }
+    for (RowKey key : keys.subList(rows.size(), keys.size())) {
+      view.head(key);
     }
     return rows;
   }

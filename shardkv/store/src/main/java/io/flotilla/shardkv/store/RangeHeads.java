@@ -3,11 +3,11 @@ package io.flotilla.shardkv.store;
 import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.OnDiskPage.OnDiskRow;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
 import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.resources.ReadBudget;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -15,87 +15,157 @@ import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.WalkCursor;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds the first keys of a range for a rule, which needs them within one step of the loop.
  *
  * <p>Any number of removed keys may lie before them in the files. That number differs between
  * replicas, so a rule cannot stop at a limit. Instead, the read loop passes them beforehand, in
- * slices, and this class keeps the keys that it found. The result is the same without that
- * preparation. Owned by the loop.
+ * slices, and this class keeps the keys that it found, as far as the {@link ReadBudget} has room.
+ * The others are then at least in the page cache. The result is the same without that preparation.
+ * Owned by the loop.
  */
 final class RangeHeads {
-
-  /** Older searches are dropped above this size, and each one after this time. */
-  private static final long KEPT_BYTES_MAX = 2 << 20;
-
-  private static final long KEPT_NANOS = 1_000_000_000;
 
   /** The objects around a key or a search. */
   private static final long OBJECT_BYTES = 128;
 
+  /** A narrow search gets this much for each key that it asks for, within the next two bounds. */
+  private static final long NARROW_KEY_BYTES = 1 << 10;
+
+  private static final long NARROW_BYTES_MIN = 16 << 10;
+  private static final long NARROW_BYTES_MAX = 128 << 10;
+
+  /** A search that has passed more removed keys needs the long slices of a wide one. */
+  private static final int NARROW_HIDDEN_MAX = 64;
+
+  /** A wide search reads so many more rows than it lacks, because they may be removed too. */
+  private static final int WIDE_SPARE_ROWS = 512;
+
   private record Start(Namespace namespace, ByteString key) {}
 
-  private record Kept(Search search, long bytes, Timeout expiry) {}
+  private record Kept(Search search, ReadBudget.Kept memory) {}
 
   private final EventLoop loop;
+  private final ReadBudget budget;
   private final RecentRows recent;
   private final OnDiskRows files;
   private final KeyGaps gaps;
   private final Map<Start, Kept> kept = new LinkedHashMap<>();
-  private long keptBytes;
 
-  RangeHeads(EventLoop loop, RecentRows recent, OnDiskRows files, KeyGaps gaps) {
+  RangeHeads(EventLoop loop, ReadBudget budget, RecentRows recent, OnDiskRows files, KeyGaps gaps) {
     this.loop = loop;
+    this.budget = budget;
     this.recent = recent;
     this.files = files;
     this.gaps = gaps;
   }
 
-  /** See {@link KvStore#heads}. */
-  List<KeyHead> first(Namespace namespace, KeyRange range, int max) throws StoreDamage {
+  /** See {@link KvStore#forEachHead}. It holds one slice of the files at a time. */
+  void forEach(Namespace namespace, KeyRange range, int max, KeyHead.Visitor action)
+      throws StoreDamage {
     Search search = new Search(namespace, range, max);
-    while (!search.isDone()) {
-      search.take(search.nextSlice().look());
+    WalkCursor changed = new WalkCursor(recent.walk(namespace, RowKind.DATA, range.from()));
+    KeyHead inMemory = changed.nextHead(range);
+    for (int passed = 0; passed < max; passed++) {
+      while (search.found.isEmpty() && !search.isDone()) {
+        search.take(search.nextSlice(0, OnDiskPage.HELD_BYTES_MAX).look());
+      }
+      KeyHead filed = search.found.peek();
+      if (inMemory != null
+          && (filed == null || KeyOrder.UNSIGNED.compare(inMemory.key(), filed.key()) < 0)) {
+        action.visit(inMemory);
+        inMemory = changed.nextHead(range);
+      } else if (filed != null) {
+        action.visit(search.found.remove());
+      } else {
+        return;
+      }
     }
-    List<KeyHead> heads =
-        new ArrayList<>(
-            new WalkCursor(recent.walk(namespace, RowKind.DATA, range.from())).heads(range, max));
-    heads.addAll(search.found);
-    heads.sort(Comparator.comparing(KeyHead::key, KeyOrder.UNSIGNED));
-    return heads.subList(0, Math.min(max, heads.size()));
   }
 
   /** See {@link KvStore#fetchHeads}. */
   void prepare(Namespace namespace, KeyRange range, int max, Runnable then) {
-    new Search(namespace, range, max).goOn(then);
+    long share = Math.clamp(max * NARROW_KEY_BYTES, NARROW_BYTES_MIN, NARROW_BYTES_MAX);
+    new Preparation(() -> new Search(namespace, range, max), budget.narrow(), share, then).enter();
   }
 
   private void keep(Search search) {
     Start start = new Start(search.namespace, search.range.from());
-    long bytes = OBJECT_BYTES + start.key().size();
-    for (KeyHead each : search.found) {
-      bytes += OBJECT_BYTES + each.key().size();
+    Kept old = kept.get(start);
+    if (old != null) {
+      old.memory().drop();
     }
-    drop(start);
-    while (!kept.isEmpty() && keptBytes + bytes > KEPT_BYTES_MAX) {
-      drop(kept.keySet().iterator().next());
-    }
-    keptBytes += bytes;
-    kept.put(start, new Kept(search, bytes, loop.schedule(KEPT_NANOS, () -> drop(start))));
+    long bytes = OBJECT_BYTES + start.key().size() + search.foundBytes;
+    kept.put(start, new Kept(search, budget.keep(bytes, () -> kept.remove(start))));
   }
 
-  private void drop(Start start) {
-    Kept old = kept.remove(start);
-    if (old != null) {
-      keptBytes -= old.bytes();
-      old.expiry().cancel();
+  /** A search on the read loop. A slice takes a third of its share, and its keys the rest. */
+  private final class Preparation {
+    private final Supplier<Search> begin;
+    private final ReadBudget.Lane lane;
+    private final long share;
+    private final Runnable then;
+
+    Preparation(Supplier<Search> begin, ReadBudget.Lane lane, long share, Runnable then) {
+      this.begin = begin;
+      this.lane = lane;
+      this.share = share;
+      this.then = then;
+    }
+
+    void enter() {
+      lane.enter(share, () -> goOn(begin.get()));
+    }
+
+    /** Does a bounded amount of work in each turn of the loop. */
+    private void goOn(Search search) {
+      if (files.isClosed() || files.isFull()) {
+        end();
+      } else if (files.newest() != search.view) {
+        goOn(begin.get());
+      } else if (!search.isDone()) {
+        read(search);
+      } else if (recent.order(search.namespace, RowKind.DATA, RecentRows.ORDERED_MAX)
+          == RecentRows.ORDERED_MAX) {
+        loop.execute(() -> goOn(search));
+      } else {
+        keep(search);
+        end();
+      }
+    }
+
+    private void read(Search search) {
+      boolean isFull = search.foundBytes >= share / 3 * 2;
+      boolean isNarrow = lane == budget.narrow();
+      if (isNarrow && (isFull || search.hidden > NARROW_HIDDEN_MAX)) {
+        keep(search);
+        new Preparation(begin, budget.wide(), budget.wide().bytesMax(), then).enter();
+        lane.leave(share);
+        return;
+      }
+      if (isFull) {
+        search.stopKeeping();
+      }
+      files.look(
+          search.nextSlice(isNarrow ? 0 : WIDE_SPARE_ROWS, share / 3),
+          slice -> {
+            search.take(slice);
+            goOn(search);
+          },
+          this::end);
+    }
+
+    /** The caller goes first, because the next search may push these keys out. */
+    private void end() {
+      then.run();
+      lane.leave(share);
     }
   }
 
@@ -109,8 +179,14 @@ final class RangeHeads {
     private final Namespace namespace;
     private final KeyRange range;
     private final int max;
-    private final List<KeyHead> found = new ArrayList<>();
+    private final ArrayDeque<KeyHead> found = new ArrayDeque<>(0);
+    private long foundBytes;
     private Optional<KeyRange> unread;
+
+    /** The part of the range after {@link #found}, once its keys are only counted. */
+    private Optional<KeyRange> unkept = Optional.empty();
+
+    private int count;
     private int hidden;
 
     Search(Namespace namespace, KeyRange range, int max) {
@@ -133,21 +209,29 @@ final class RangeHeads {
       if (earlier.range.equals(range)
           || (!range.to().isEmpty() && earlier.range.isBelowEnd(range.to()))) {
         earlier.found.stream().filter(each -> range.isBelowEnd(each.key())).forEach(this::add);
-        unread = earlier.unread.map(KeyRange::from).filter(range::isBelowEnd).map(range::atOrAfter);
+        Optional<KeyRange> rest = earlier.unkept.isPresent() ? earlier.unkept : earlier.unread;
+        unread = rest.map(KeyRange::from).filter(range::isBelowEnd).map(range::atOrAfter);
       }
     }
 
     boolean isDone() {
-      return unread.isEmpty() || found.size() >= max;
+      return unread.isEmpty() || count >= max;
     }
 
-    /** Slices grow while memory overrides their keys, up to the limits of a {@link OnDiskPage}. */
-    FileReads.Look<OnDiskPage> nextSlice() {
+    void stopKeeping() {
+      if (unkept.isEmpty()) {
+        unkept = unread;
+      }
+    }
+
+    /** Slices grow while memory overrides their keys, up to about {@code bytesMax}. */
+    FileReads.Look<OnDiskPage> nextSlice(int spareRows, long bytesMax) {
       KeyRange rest = unread.orElseThrow();
-      PageQuery query = new PageQuery(rest, max - found.size() + hidden, Integer.MAX_VALUE, 0);
+      PageQuery query = new PageQuery(rest, max - count + hidden + spareRows, Integer.MAX_VALUE, 0);
       RangeSet<RowKey> known = gaps.known();
+      int keysMax = Math.clamp(bytesMax / OBJECT_BYTES, 1, OnDiskPage.KEYS_MAX);
       return () ->
-          OnDiskPage.read(view, known, List.of(namespace), query, rest, 1, OnDiskPage.KEYS_MAX);
+          OnDiskPage.read(view, known, List.of(namespace), query, rest, 1, keysMax, bytesMax);
     }
 
     void take(OnDiskPage slice) {
@@ -163,36 +247,13 @@ final class RangeHeads {
       // SAFETY memory-hides-heads: a row in files may have been changed or deleted since
       if (recent.hidesFiles(namespace, RowKind.DATA, each.key())) {
         hidden++;
-      } else {
+        return;
+      }
+      count++;
+      if (unkept.isEmpty()) {
         found.add(each);
+        foundBytes += OBJECT_BYTES + each.key().size();
       }
-    }
-
-    /** Does a bounded amount of work in each turn of the loop. */
-    void goOn(Runnable then) {
-      if (files.isClosed() || files.isFull()) {
-        then.run();
-      } else if (files.newest() != view) {
-        prepare(namespace, range, max, then);
-      } else if (!isDone()) {
-        read(then);
-      } else if (recent.order(namespace, RowKind.DATA, RecentRows.ORDERED_MAX)
-          == RecentRows.ORDERED_MAX) {
-        loop.execute(() -> goOn(then));
-      } else {
-        keep(this);
-        then.run();
-      }
-    }
-
-    private void read(Runnable then) {
-      files.look(
-          nextSlice(),
-          slice -> {
-            take(slice);
-            goOn(then);
-          },
-          then);
     }
   }
 }

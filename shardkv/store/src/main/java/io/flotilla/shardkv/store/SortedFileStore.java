@@ -31,6 +31,7 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.WalkCursor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class SortedFileStore implements KvStore {
     this.filedHeads = files::head;
     this.maintenance = new StoreMaintenance(seams, recent, files);
     this.gaps = maintenance.gaps();
-    this.ranges = new RangeHeads(seams.loop(), recent, files, gaps);
+    this.ranges = new RangeHeads(seams.loop(), seams.reads(), recent, files, gaps);
     this.directory = maintenance.directory();
     this.builder = new DirectoryBuilder(seams, recent, files, maintenance, directory);
     this.check = new DirectoryCheck(seams.meter(), recent, files, directory, builder);
@@ -333,7 +334,15 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
-    return ranges.first(namespace, range, max);
+    List<KeyHead> heads = new ArrayList<>();
+    forEachHead(namespace, range, max, heads::add);
+    return heads;
+  }
+
+  @Override
+  public void forEachHead(Namespace namespace, KeyRange range, int max, KeyHead.Visitor action)
+      throws StoreDamage {
+    ranges.forEach(namespace, range, max, action);
   }
 
   @Override

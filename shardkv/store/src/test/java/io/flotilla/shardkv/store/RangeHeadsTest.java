@@ -11,8 +11,11 @@ import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +51,48 @@ final class RangeHeadsTest {
     assertThat(fetch(ALL, 1)).as("turns, of which a slice takes two").isBetween(6, 40);
     assertThat(fetch(ALL, 1)).isZero();
     assertThat(store.heads(SHARD, ALL, 1)).extracting(KeyHead::key).containsExactly(key(removed));
+  }
+
+  @Test
+  void wideRangesAreSearchedOneByOneAndLetANarrowOnePass() throws Exception {
+    int keys = 10_000;
+    IntStream.range(0, keys).forEach(this::put);
+    world.checkpoint(store, 1, "");
+    List<Integer> ended = new ArrayList<>();
+    int[] turns = {0};
+    for (int first = 0; first < 8; first++) {
+      store.fetchHeads(SHARD, ALL.atOrAfter(key(31 + first)), keys, () -> ended.add(turns[0]));
+    }
+    for (; ended.size() < 2; turns[0]++) {
+      world.simulation.step();
+    }
+
+    fetch(ALL.atOrAfter(key(100)), 5);
+
+    assertThat(ended).hasSizeLessThan(4);
+    assertThat(ended.get(1) - ended.get(0)).as("turns between two ends").isGreaterThan(4);
+  }
+
+  @Test
+  void keysBeyondTheBudgetAreFoundAgain() throws Exception {
+    SortedFileStore small = SortedFileStore.open(world.seams(StoreSizes.of(1 << 20)), "t");
+    for (int number = 0; number < 6_000; number++) {
+      small.put(SHARD, RowKind.DATA, key(number), Row.of(bytes("value"), ++counter));
+    }
+    world.checkpoint(small, 1, "");
+    for (int number = 0; number < 6_000; number += 7) {
+      small.remove(SHARD, RowKind.DATA, key(number));
+      small.put(SHARD, RowKind.DATA, key(number + 1), Row.of(bytes("newer"), ++counter));
+    }
+    AtomicBoolean isDone = new AtomicBoolean();
+    small.fetchHeads(SHARD, ALL, 5_000, () -> isDone.set(true));
+    while (!isDone.get()) {
+      world.simulation.step();
+    }
+
+    assertThat(small.heads(SHARD, ALL, 5_000))
+        .isEqualTo(small.scan(SHARD, RowKind.DATA, ALL.from()).heads(ALL, 5_000));
+    small.close();
   }
 
   @Test

@@ -15,17 +15,21 @@ import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.RangeState;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Bursts of small requests of every kind, for keys with large values. The kinds come from kv.proto,
- * so a new operation on a key, a new write and a new compare each get a burst by themselves.
+ * Bursts of small requests of every kind, for keys with large values and for ranges of many keys.
+ * The kinds for keys come from kv.proto, so a new operation on a key, a new write and a new compare
+ * each get a burst by themselves.
  */
 public final class SmallRequests {
   private static final ByteString DOT = ByteString.copyFromUtf8(".");
@@ -69,6 +73,40 @@ public final class SmallRequests {
       shuffled.add(all.bursts.remove(random.nextInt(all.bursts.size())));
     }
     return shuffled;
+  }
+
+  /**
+   * One burst of each kind that checks or deletes a range, with {@code calls} requests each. The
+   * sorted {@code keys} are all that start with {@code prefix}, which has a tag. The last burst
+   * deletes them.
+   */
+  public static List<Burst> ofRanges(String prefix, List<ByteString> keys, int calls) {
+    Function<ByteString, Transaction> checking =
+        key -> {
+          RangeState.Builder state =
+              RangeState.newBuilder()
+                  .setFrom(key)
+                  .setCount(keys.size() - keys.indexOf(key))
+                  .setNewest(Long.MAX_VALUE);
+          return Transaction.when(
+              Compare.newBuilder().setKey(ByteString.copyFromUtf8(prefix)).setRange(state).build());
+        };
+    ByteString beside = DOT.concat(ByteString.copyFromUtf8(prefix));
+    Map<String, Function<ByteString, List<Write>>> writes = new LinkedHashMap<>();
+    writes.put("nothing", _ -> List.of());
+    writes.put("a put", _ -> List.of(Transaction.put(beside, DOT)));
+    writes.put("an append", _ -> List.of(Transaction.append(beside, DOT)));
+    writes.put(
+        "a put elsewhere",
+        key -> List.of(Transaction.put(ByteString.copyFromUtf8("." + keys.indexOf(key)), DOT)));
+    SmallRequests all = new SmallRequests(keys.subList(0, calls), () -> 0);
+    writes.forEach((name, then) ->
+        all.addEach(
+            "range condition and " + name,
+            (client, key) -> client.transact(checking.apply(key).then(then.apply(key)))));
+    all.addEach(
+        "delete of a range", (client, key) -> client.deleteRange(Range.prefix(prefix).from(key)));
+    return all.bursts;
   }
 
   private void addOperation(FieldDescriptor kind) {

@@ -19,7 +19,7 @@
  * PlainChanges, PlainResponses                   watches and feeds without the library
  * TagLoad                                        steady calls on chosen shards, which nobody judges
  * ShardProbes                                    light calls that notice when a shard stops serving
- * SmallRequests                                  bursts of every kind of call, against large values
+ * SmallRequests                                  bursts of every kind of call, against large values and wide ranges
  * Mover                                          moves shards and replicas all the time
  * ViewLoss                                       when a view may end without a fault
  * ReadsAtFreeze                                  a frozen shard answers no read

@@ -15,7 +15,7 @@ import io.flotilla.shardkv.store.table.TableCache;
  * @param readLoop reads rows from files, so that reads do not wait for writes
  * @param sizes memory and file sizes
  * @param memory the budget for in-memory tables
- * @param backlog bounds the rows between the read loop and {@code loop}
+ * @param reads bounds what was read from files and is not yet used
  * @param space shares the disk's free space among merges
  * @param mapped deletes files
  * @param cache bounds the memory of filters, and knows whether the files are in memory
@@ -29,7 +29,7 @@ public record StoreSeams(
     EventLoop readLoop,
     StoreSizes sizes,
     TableMemory memory,
-    ReadBacklog backlog,
+    ReadBudget reads,
     MergeSpace space,
     MappedFiles mapped,
     TableCache cache,
@@ -50,7 +50,7 @@ public record StoreSeams(
         readLoop,
         sizes,
         new TableMemory(sizes.memoryBytes()),
-        new ReadBacklog(loop),
+        new ReadBudget(loop, sizes.readBytes()),
         new MergeSpace(disk),
         new MappedFiles(disk),
         new TableCache(sizes.filterBytes(), sizes.coldLookups()),

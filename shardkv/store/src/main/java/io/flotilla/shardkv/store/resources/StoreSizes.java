@@ -56,6 +56,11 @@ public record StoreSizes(
     return memoryBytes / 2;
   }
 
+  /** The size of the {@link ReadBudget}, beside that of the rows. */
+  long readBytes() {
+    return Math.clamp(memoryBytes / 4, 1 << 20, 64 << 20);
+  }
+
   /** The default file sizes with the given memory. */
   public static StoreSizes of(long memoryBytes) {
     return new StoreSizes(memoryBytes, 64 << 20, TableFile.PAGE_BYTES / 4);

@@ -4,7 +4,7 @@
  * <pre>
  * StoreSeams, StoreSizes    the disk and the loops; the sizes of memory and files
  * ├ MergeTurns, MergeSpace  share the file loop and the free space among merges
- * ├ ReadBacklog             bounds the rows that were read and not yet taken
+ * ├ ReadBudget              bounds the rows and keys that were read and not yet used
  * └ MappedFiles             deletes files so that their space returns
  * </pre>
  */

@@ -7,10 +7,12 @@ import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A cursor over the rows of a walk, skipping removed keys. Not thread-safe. */
 public final class WalkCursor implements RowCursor {
@@ -35,16 +37,24 @@ public final class WalkCursor implements RowCursor {
   public List<KeyHead> heads(KeyRange range, int max) throws StoreDamage {
     List<KeyHead> heads = new ArrayList<>();
     while (heads.size() < max) {
-      walk.advance();
-      if (walk.atEnd() || !range.isBelowEnd(walk.key())) {
+      KeyHead next = nextHead(range);
+      if (next == null) {
         break;
       }
-      walk.row()
-          .filter(any -> !range.omits(walk.key()))
-          .flatMap(StoredRow::head)
-          .ifPresent(head -> heads.add(new KeyHead(copyOfKey(), head)));
+      heads.add(next);
     }
     return heads;
+  }
+
+  /** The next of the {@link #heads}; null if there is none, and then the cursor is spent. */
+  public @Nullable KeyHead nextHead(KeyRange range) throws StoreDamage {
+    for (walk.advance(); !walk.atEnd() && range.isBelowEnd(walk.key()); walk.advance()) {
+      Optional<RowHead> head = walk.row().flatMap(StoredRow::head);
+      if (head.isPresent() && !range.omits(walk.key())) {
+        return new KeyHead(copyOfKey(), head.get());
+      }
+    }
+    return null;
   }
 
   /** Returns a copy, because the walk's memory may be reused. */

@@ -178,11 +178,12 @@ final class TableMemoryTest {
   }
 
   @Test
-  void largeRowsDoNotPileUpBeforeABusyLoop() throws Exception {
+  void rowsDoNotPileUpBeforeABusyLoop() throws Exception {
     SortedFileStore store = stores.get(0);
-    store.put(ONE, DATA, bytes("large"), Row.of(ByteString.copyFrom(new byte[1 << 20]), 1));
+    store.put(ONE, DATA, bytes("large"), Row.of(ByteString.copyFrom(new byte[2 << 10]), 1));
+    put(store, 0, 100);
     world.checkpoint(store, 1, "");
-    put(stores.get(1), 0, 100);
+    put(stores.get(1), 0, 400);
     List<String> results = new ArrayList<>();
     KvStore.RowReader reader =
         new KvStore.RowReader() {
@@ -203,14 +204,14 @@ final class TableMemoryTest {
         };
 
     world.node.occupy(world.loop, 1_000_000_000L);
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 300; i++) {
       store.read(ONE, DATA, bytes("large"), reader);
     }
     world.settle();
 
-    assertThat(results.subList(0, 32)).containsOnly("found");
-    assertThat(results.subList(32, 40)).containsOnly("busy");
-    assertThat(seams.backlog().isFull()).isFalse();
+    assertThat(results.subList(0, 256)).containsOnly("found");
+    assertThat(results.subList(256, 300)).containsOnly("busy");
+    assertThat(seams.reads().new Rows().hasRoom()).isTrue();
   }
 
   @Test

@@ -4,12 +4,18 @@ import static io.flotilla.bench.simulation.scene.LargeValues.MIB;
 import static io.flotilla.bench.simulation.scene.LargeValues.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.LargeValues;
 import io.flotilla.bench.simulation.workload.SmallRequests;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.v1.Write;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,13 +27,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Small requests of every kind meet 200 MB of values. Whatever they ask for, no step stores more
- * than a transaction may, and no task of any loop allocates half of that data.
+ * than a transaction may, and no task of any loop allocates half of that data. Others meet a range
+ * of many keys, and the node gets on with one before it reads for the rest.
  */
 @Tag("seeds")
 final class SmallRequestsTest {
   private static final int VALUES = 200;
   private static final long STORED_BYTES_MAX = 17 * MIB;
   private static final long ALLOCATED_BYTES_MAX = 100 * MIB;
+  private static final int RANGE_KEYS = 2_000;
+  private static final int RANGE_KEY_BYTES = 500;
+  private static final int RANGE_CALLS = 24;
+
+  /** Reading for all calls at once allocates several times as much. */
+  private static final long AHEAD_BYTES_MAX = 48 * MIB;
+
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final Set<ByteString> shortened = new LinkedHashSet<>();
@@ -64,6 +78,43 @@ final class SmallRequestsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, false"})
+  void fewRangesAreReadAhead(long seed, boolean areInFiles) {
+    LargeValues scene = new LargeValues(seed, 1, 2, 64 * MIB, 16 * MIB);
+    List<ByteString> keys =
+        LargeValues.keys("{tag}/" + "x".repeat(RANGE_KEY_BYTES), RANGE_KEYS).stream()
+            .sorted(KeyOrder.UNSIGNED)
+            .toList();
+    for (List<ByteString> some : Lists.partition(keys, 500)) {
+      List<Write> puts = Lists.transform(some, key -> Transaction.put(key, ByteString.EMPTY));
+      scene.await(scene.client.transact(Transaction.always().then(puts)));
+    }
+    for (int gid = 1; gid <= 2; gid++) {
+      OpenGroup group = LargeValues.group(scene.leader(gid), gid);
+      group.machine().listeners().onApplied(this::hasMeasured);
+      if (areInFiles) {
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        group.raft().checkpointNow(() -> written.complete(true));
+        scene.await(written);
+      }
+    }
+    for (SmallRequests.Burst burst : SmallRequests.ofRanges("{tag}/", keys, RANGE_CALLS)) {
+      List<CompletableFuture<?>> calls = burst.send().apply(scene.client);
+      calls.forEach(call -> call.thenRun(this::hasMeasured));
+      allocated = 0;
+      allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
+
+      calls.forEach(scene::await);
+
+      assertThat(calls)
+          .noneMatch(call -> call.join() instanceof TransactionResult it && !it.succeeded());
+      assertThat(allocated)
+          .as("allocated between two answers or steps of %s", burst.name())
+          .isLessThan(AHEAD_BYTES_MAX);
+    }
+  }
+
   private void observe(LargeValues scene, int gid, String prefix) {
     ClusterNode node = scene.leader(gid);
     LargeValues.onStep(
@@ -85,7 +136,7 @@ final class SmallRequestsTest {
         });
   }
 
-  /** Runs after each event of the simulation. */
+  /** Notes what was allocated since it last ran. */
   private boolean hasMeasured() {
     long now = THREADS.getCurrentThreadAllocatedBytes();
     allocated = Math.max(allocated, now - allocatedBefore);
