@@ -83,7 +83,7 @@ public abstract class FunctionRunner {
       LongSupplier priorities,
       RangeStore ranges) {
     OptimisticTransaction.Schedule schedule =
-        (conflicts, run) -> {
+        (conflicts, _, run) -> {
           if (conflicts == IMMEDIATE_RUNS_MAX || (conflicts > 0 && isLate.getAsBoolean())) {
             return false;
           }

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * a conflict. A closed client starts waiting runs at once, so that their calls fail.
  */
 public final class ConflictBackoff {
-  private record Run(int conflicts, LongConsumer task) {}
+  private record Run(int conflicts, long pauseNanos, LongConsumer task) {}
 
   private final EventLoop loop;
   private final RandomGenerator random;
@@ -35,11 +35,11 @@ public final class ConflictBackoff {
   /** A schedule that gives up at the first conflict after {@code nanos}. Any thread. */
   public OptimisticTransaction.Schedule within(long nanos) {
     long deadline = loop.nanoTime() + nanos;
-    return (conflicts, task) -> {
+    return (conflicts, pauseNanos, task) -> {
       if (conflicts > 0 && loop.nanoTime() - deadline >= 0) {
         return false;
       }
-      inbox.add(new Run(conflicts, task));
+      inbox.add(new Run(conflicts, pauseNanos, task));
       return true;
     };
   }
@@ -59,7 +59,9 @@ public final class ConflictBackoff {
       start(run);
     } else {
       waiting.add(run);
-      loop.schedule(backoff.nanosAfter(run.conflicts() - 2), () -> wake(run));
+      long pause =
+          run.pauseNanos() > 0 ? run.pauseNanos() : backoff.nanosAfter(run.conflicts() - 2);
+      loop.schedule(pause, () -> wake(run));
     }
   }
 

@@ -68,8 +68,12 @@ public final class OptimisticTransaction<T> {
 
   /** Decides when the function runs. */
   public interface Schedule {
-    /** Starts {@code run} now or later, with the number of its priorities or 0. False gives up. */
-    boolean next(int conflicts, LongConsumer run);
+    /**
+     * Starts {@code run} now or later, with the number of its priorities or 0. False gives up.
+     *
+     * @param pauseNanos above 0, this takes the place of the back-off
+     */
+    boolean next(int conflicts, long pauseNanos, LongConsumer run);
   }
 
   /**
@@ -160,9 +164,13 @@ public final class OptimisticTransaction<T> {
    * @param keys those of the previous run
    */
   private void next(int conflicts, KeyPriorities.Used keys) {
+    next(conflicts, 0, keys);
+  }
+
+  private void next(int conflicts, long pauseNanos, KeyPriorities.Used keys) {
     if (!setting
         .schedule()
-        .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
+        .next(conflicts, pauseNanos, priority -> takePriorities(conflicts, keys, priority))) {
       fail(FlotillaException.atKey(Code.BUSY, whyLost(conflicts), contended));
     }
   }
@@ -214,9 +222,7 @@ public final class OptimisticTransaction<T> {
           } else {
             priorities.end();
             ranges.end();
-            setting
-                .loop()
-                .schedule(Math.min(retryNanos, PAUSE_NANOS_MAX), () -> next(conflicts, keys));
+            next(conflicts, Math.min(retryNanos, PAUSE_NANOS_MAX), keys);
           }
         });
   }

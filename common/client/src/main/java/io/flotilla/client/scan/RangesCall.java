@@ -122,7 +122,9 @@ public final class RangesCall extends RangeCall {
     return switch (refusal.code()) {
       case INVALID_ARGUMENT -> FlotillaException.withEffect(Code.UNSUPPORTED, NEEDS_UPGRADE, "");
       case PERMISSION_DENIED ->
-          new FlotillaException(refusal.code(), refusal.getMessage() + "; " + NEEDS_UPGRADE);
+          new FlotillaException(
+              refusal.code(),
+              refusal.getMessage() + "; if you may read the range, note that " + NEEDS_UPGRADE);
       default -> refusal;
     };
   }

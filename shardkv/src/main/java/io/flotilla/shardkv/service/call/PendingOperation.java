@@ -109,11 +109,9 @@ public final class PendingOperation {
           Outcome.newBuilder().setCall(request.getCall()).setProvisional(provisional).build());
       return;
     }
-    boolean isComplete = outcome.getCall() == request.getCall() && yieldNanos == 0;
-    caller.answer(
-        isComplete
-            ? outcome
-            : outcome.toBuilder().setCall(request.getCall()).setYieldNanos(yieldNanos).build());
+    Outcome sent = yields() ? outcome.toBuilder().setYieldNanos(yieldNanos).build() : outcome;
+    boolean isNumbered = sent.getCall() == request.getCall();
+    caller.answer(isNumbered ? sent : sent.toBuilder().setCall(request.getCall()).build());
   }
 
   /** The other refusals only cause a retry, so it does no harm if they are outdated. */
