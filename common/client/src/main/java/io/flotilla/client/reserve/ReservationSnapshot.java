@@ -74,6 +74,11 @@ public record ReservationSnapshot(List<ReservationResponse> shards) {
     return shards.stream().mapToLong(ReservationResponse::getCounter).max().orElseThrow();
   }
 
+  /** Every later write gets a higher version. */
+  public long lowestCounter() {
+    return shards.stream().mapToLong(ReservationResponse::getCounter).min().orElseThrow();
+  }
+
   /** The newest writer of any shard. */
   public long writer() {
     return shards.stream().mapToLong(ReservationResponse::getWriter).max().orElseThrow();

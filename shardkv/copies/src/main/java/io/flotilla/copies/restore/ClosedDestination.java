@@ -9,6 +9,7 @@ import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservationResponse;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,7 @@ final class ClosedDestination implements Destination {
   private final FlotillaClient client;
   private final CopySeams seams;
   private final SurplusKeys surplus;
+  private final SavedVersions versions;
 
   /** A live collection may have the saved id, and pages that its saved head does not name. */
   private final long salt;
@@ -36,10 +38,11 @@ final class ClosedDestination implements Destination {
   /** Whether this run or an earlier one may have changed a key. */
   private volatile boolean isMixed;
 
-  ClosedDestination(FlotillaClient client, CopySeams seams, SurplusKeys surplus, long salt) {
+  ClosedDestination(FlotillaClient client, CopySeams seams, SurplusKeys surplus, SavedVersions versions, long salt) {
     this.client = client;
     this.seams = seams;
     this.surplus = surplus;
+    this.versions = versions;
     this.salt = salt;
   }
 
@@ -52,6 +55,13 @@ final class ClosedDestination implements Destination {
     // The way back from a promotion needs that memo, to find lost writes and removed users.
     if (!seen.hasStandbyMemo()) {
       seams.await(writer.get().remember(NAME, 0, /* isReached= */ false));
+    }
+    if (!continuesVersions(seen)) {
+      // The leases end first, because a repetition may find no need for a floor any more.
+      // SAFETY a-floor-ends-the-locks: their waiters would get tokens from below the old cluster's
+      seams.await(writer.get().endLeases());
+      // SAFETY replacements-get-a-floor: the old cluster's versions would be issued again
+      seams.await(writer.get().reserve(Purpose.RESTORE, versions.floor(seams.now())));
     }
     positions =
         seams.await(client.reservations().look()).shards().stream()
@@ -99,6 +109,11 @@ final class ClosedDestination implements Destination {
   @Override
   public String unfinished() {
     return "the cluster may be restored in part and then rejects its clients, so run the command again";
+  }
+
+  private boolean continuesVersions(ReservationSnapshot seen) {
+    return versions.areContinuedBy(
+        seams.await(client.admin().clusterId()), seen, seams.await(client.admin().sites()));
   }
 
   private long delete(List<KeyValue> rows) {

@@ -6,7 +6,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
@@ -202,26 +201,26 @@ final class ClusterDestination implements Destination {
   }
 
   private void reserve(ReservationSnapshot seen) {
-    long now = seams.now().toEpochMilli();
-    long highest = Math.max(backup.highestVersion(), replay.map(Replay::highestVersion).orElse(0L));
-    long epoch =
-        Math.max(backup.manifest().highestEpoch(), replay.map(Replay::highestEpoch).orElse(0L));
-    long floor = VersionFloor.above(highest, epoch, now);
+    SavedVersions versions = SavedVersions.of(backup, replay);
+    long floor = versions.floor(seams.now());
     boolean isEmpty = !options.accepts(RestoreRisk.OVERWRITE) && !hasData(seen);
     mayBeReserved = true;
     // A key that is not restored yet would read as absent. Only live keys are worth serving.
     boolean closes = seen.rows() == 0 || seen.isClosed() || !options.accepts(RestoreRisk.OVERWRITE);
     ReservedWriter reserved = new Reserving(client, seams).reserve(seen, floor, closes);
-    if (isEmpty) {
-      ReservationSnapshot held = seams.await(client.reservations().look());
-      if (hasData(held)) {
-        seams.await(reserved.release(0));
-        throw holdsData();
-      }
-      if (held.rows() > 0) {
-        // Their holders would go on with tokens from below the restored versions.
-        seams.await(reserved.endLeases());
-      }
+    ReservationSnapshot held = seams.await(client.reservations().look());
+    if (isEmpty && hasData(held)) {
+      seams.await(reserved.release(0));
+      throw holdsData();
+    }
+    // An earlier run may have set its floor, and stopped before it had ended the leases.
+    boolean mayHaveLowTokens =
+        isEmpty
+            || seen.role() == ClusterRole.RESTORING
+            || !versions.arePassedBy(seen.lowestCounter());
+    if (mayHaveLowTokens && held.rows() > 0) {
+      // Their holders and waiters would go on with tokens from below the restored versions.
+      seams.await(reserved.endLeases());
     }
     writer = Optional.of(reserved);
     long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
@@ -229,7 +228,7 @@ final class ClusterDestination implements Destination {
     long salt = seen.rows() == 0 || isEmpty ? 0 : unreserved.salt();
     RestoredParts stored = new RestoredParts(seams, reserved, name, moment, salt);
     // A forced recovery may also have come between the look and the reservation.
-    if (seen.isWhole() && !seams.await(client.reservations().look()).isRecovered()) {
+    if (seen.isWhole() && !held.isRecovered()) {
       stored.inherit(seen);
     }
     stored.begin(seen);

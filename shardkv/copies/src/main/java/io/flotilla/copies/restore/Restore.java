@@ -235,6 +235,7 @@ public final class Restore {
         backup,
         backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> seams.warn(backup + ": " + what));
+    new LowVersionsCheck(client, seams, options).check(SavedVersions.of(backup, replay));
     if (options.overwrites() && replay.isPresent() && preview.isEmpty()) {
       seams.warn(
           "with --to, --overwrite also deletes a key whose last change in the archive is a delete"
@@ -337,12 +338,12 @@ public final class Restore {
   private Destination destination(SavedBackup backup, Optional<Replay> replay) {
     return switch (options.mode()) {
       case CLUSTER -> new ClusterDestination(client, seams, writer, options, backup, replay);
-      case REPLACE -> replacing(backup);
+      case REPLACE -> replacing(backup, SavedVersions.of(backup, replay));
       case BESIDE, ONLY_MISSING -> new AddingDestination(client, seams, clock, writer, options);
     };
   }
 
-  private Destination replacing(SavedBackup backup) {
+  private Destination replacing(SavedBackup backup, SavedVersions versions) {
     SurplusKeys surplus = new SurplusKeys(client, seams, options, backup, collections);
     if (options.replacesAll()) {
       if (!new Reserving(client, seams).isAllowed()) {
@@ -351,7 +352,7 @@ public final class Restore {
                 + " give --prefix with --replace",
             Reserving.NO_ADMIN);
       }
-      return new ClosedDestination(client, seams, surplus, writer.salt());
+      return new ClosedDestination(client, seams, surplus, versions, writer.salt());
     }
     return new PrefixDestination(client, seams, writer, surplus);
   }

@@ -10,6 +10,8 @@
  * │ └ ArchivedCollections   finds those that the archive breaks, also for a check of the series
  * ├ RestoredReceipts        takes the receipts of a prefix's work back with it
  * ├ Reserving               keeps other writers, or all clients, out of the cluster
+ * ├ SavedVersions           the floor of versions, and which clusters need none
+ * │ └ LowVersionsCheck      warns where a restore cannot set it
  * ├ LiveDeadlines           what the keys with a sliding TTL keep
  * └ BatchSender             sends the records to a destination
  * Destination               where the records go
