@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One caller's way through a {@link LockQueue}. A waiter watches only a key just ahead of its own,
@@ -48,6 +49,13 @@ final class Contender {
   private final Optional<Duration> patience;
 
   private Optional<Place> current = Optional.empty();
+
+  /** Its latest turn at the {@link Turnstile}. */
+  private Turnstile.@Nullable Pass pass;
+
+  /** Whether it has no time left to wait for such a turn. */
+  private boolean isHurried;
+
   private boolean hasSeenQueue;
   private boolean isPatienceOver;
 
@@ -71,6 +79,7 @@ final class Contender {
   CompletableFuture<Optional<HeldLock>> start() {
     tasks.track(result, result::completeExceptionally);
     tasks.then(result, lock -> {}, failure -> current.ifPresent(place -> place.lease.leave()));
+    tasks.then(result, _ -> atTurnstile(Turnstile.Pass::end), _ -> atTurnstile(Turnstile.Pass::end));
     tasks.loop.execute(() -> {
       patience.ifPresent(this::keepTime);
       enter();
@@ -79,6 +88,25 @@ final class Contender {
   }
 
   private void enter() {
+    if (isHurried) {
+      grant();
+    } else if (!result.isDone()) {
+      pass = tasks.turnstile.enter(queue.name(), this::grant);
+    }
+  }
+
+  private void hurry() {
+    isHurried = true;
+    atTurnstile(Turnstile.Pass::hurry);
+  }
+
+  private void atTurnstile(Consumer<Turnstile.Pass> step) {
+    if (pass != null) {
+      step.accept(pass);
+    }
+  }
+
+  private void grant() {
     if (!result.isDone()) {
       tasks.then(
           KeptLease.grant(store, tasks, queue.prefix(), ttl),
@@ -89,6 +117,7 @@ final class Contender {
 
   /** A cluster that was never reached fails the call. Later outages are waited out. */
   private void retry(FlotillaException failure) {
+    atTurnstile(Turnstile.Pass::fail);
     if (current.isPresent() && Tasks.passes(failure)) {
       tasks.loop.schedule(Tasks.RETRY_NANOS, this::enter);
     } else {
@@ -98,7 +127,10 @@ final class Contender {
 
   private void keepTime(Duration wait) {
     isPatienceOver = wait.isZero();
+    isHurried = isPatienceOver;
     if (!isPatienceOver) {
+      // The other half is left for joining, and for a look at the queue.
+      unlessDoneIn(wait.toNanos() / 2, this::hurry);
       unlessDoneIn(
           wait.toNanos(),
           () -> {
@@ -191,6 +223,9 @@ final class Contender {
     }
 
     private void joined(Range first) {
+      if (lease.isSure()) {
+        atTurnstile(Turnstile.Pass::end);
+      }
       front = Optional.of(first);
       look();
     }

@@ -24,6 +24,7 @@ public final class Tasks {
   static final long RETRY_NANOS = 100_000_000;
 
   final LastingLoop loop;
+  final Turnstile turnstile = new Turnstile();
   private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
   private final Map<Long, KeptLease> unrevoked = new ConcurrentSkipListMap<>();
   private final BooleanSupplier isConnected;
@@ -43,6 +44,7 @@ public final class Tasks {
   public Tasks(LastingLoop loop, BooleanSupplier isConnected) {
     this.loop = loop;
     this.isConnected = isConnected;
+    loop.keep(turnstile::clear);
   }
 
   /**

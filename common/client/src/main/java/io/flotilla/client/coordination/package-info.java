@@ -8,7 +8,8 @@
  * ├ KeptLease      renews a lease, and knows how long it is surely alive
  * ├ HeldLock       a lock or a leadership, with its fencing token
  * │ ├ LockQueue    the keys of one lock, in the order of their versions
- * │ └ Contender    one process in that queue, from its entry to its end
+ * │ ├ Contender    one process in that queue, from its entry to its end
+ * │ └ Turnstile    lets a client's contenders join a few at a time
  * ├ PrefixCache    a copy of a prefix
  * │ ├ CacheLoader  scans and watches for it
  * │ └ CatchUps     the callers that wait until it has their writes

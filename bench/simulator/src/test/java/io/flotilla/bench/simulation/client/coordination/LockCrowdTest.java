@@ -88,6 +88,44 @@ final class LockCrowdTest {
   }
 
   @Test
+  void aCrowdThatArrivesAtOncePaysNoMoreForEachTurn() {
+    List<FlotillaClient> crowd =
+        IntStream.range(0, 2)
+            .mapToObj(_ -> delayed(_ -> random.nextLong(10 * MILLI)))
+            .toList();
+
+    long few = bytesOfATurn(crowd, 25);
+    long many = bytesOfATurn(crowd, 120);
+
+    assertThat(many).isLessThan(few * 2);
+    finish();
+  }
+
+  @Test
+  void anOutageFailsAllCallersOfAClientInTwoDeadlines() {
+    FlotillaClient own = distant(1).getFirst();
+    scene.await(scene.await(own.coordination().lock(LOCK)).release());
+    scene.cluster().nodes().forEach(node -> node.process().crash(true));
+
+    List<CompletableFuture<HeldLock>> calls =
+        IntStream.range(0, 40).mapToObj(_ -> own.coordination().lock(LOCK)).toList();
+    scene.pass(25 * SECOND);
+
+    assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void aCallerWithLittleTimeGetsAFreeLockPastThoseThatAreSlowToJoin() {
+    boolean[] isSlow = {true};
+    FlotillaClient own = delayed(_ -> isSlow[0] ? 5 * SECOND : 0);
+    IntStream.range(0, 10).forEach(_ -> own.coordination().lock(LOCK));
+    scene.pass(SECOND / 10);
+    isSlow[0] = false;
+
+    assertThat(scene.await(tryLock(own, Duration.ofMillis(400)))).isPresent();
+  }
+
+  @Test
   void aContenderWhoseKeyComesLateWaitsForThoseWithLaterLeases() {
     FlotillaClient slow = delayed(call -> call.hasDecide() ? SECOND : 0);
     CompletableFuture<HeldLock> late = slow.coordination().lock(LOCK);
@@ -163,6 +201,21 @@ final class LockCrowdTest {
     long before = answerBytes;
     awaitTurns(50);
     return (answerBytes - before) / 50;
+  }
+
+  /** Each caller takes the lock once. */
+  private long bytesOfATurn(List<FlotillaClient> crowd, int count) {
+    long before = answerBytes;
+    for (int i = 0; i < count; i++) {
+      callers.add(
+          crowd.get(i % crowd.size())
+              .coordination()
+              .withTtl(Duration.ofHours(1))
+              .lock(LOCK)
+              .thenCompose(lock -> work(Turn.of(lock))));
+    }
+    callers.forEach(caller -> scene.await(60 * SECOND, caller));
+    return (answerBytes - before) / count;
   }
 
   private void awaitTurns(int turns) {
