@@ -35,7 +35,7 @@ final class Inbox {
     final ChannelCounts.Builder counts = ChannelCounts.newBuilder();
 
     private Iterator<Topics.Topic> candidates = Collections.emptyIterator();
-    private Supplier<ByteString> payload = () -> ByteString.EMPTY;
+    private Supplier<Payload> payload = () -> new Payload(ByteString.EMPTY);
 
     Delivery(ChannelBatch batch, Consumer<ChannelCounts> done) {
       this.batch = batch;
@@ -51,7 +51,7 @@ final class Inbox {
       } else if (last + 1 < batch.getMessagesCount()) {
         ChannelMessage next = batch.getMessages(last + 1);
         candidates = topics.candidates(next).iterator();
-        payload = Suppliers.memoize(() -> Topics.encode(Reply.of(next.getPayload())));
+        payload = Suppliers.memoize(() -> new Payload(Topics.encode(Reply.of(next.getPayload()))));
         counts.addCounts(0);
       } else {
         return false;

@@ -50,8 +50,8 @@ public final class Subscriber {
     /** Whether it has ended. Its subscriptions are cleared a moment later. */
     boolean isClosed();
 
-    /** Queues a message. Returns false if the client has left too many unread. */
-    boolean push(ByteString message);
+    /** Queues a message that ends with {@code payload}, unless too many are unread. */
+    boolean push(ByteString message, Payload payload);
 
     /** Closes the connection after the replies to its running commands. */
     void end();
@@ -179,7 +179,7 @@ public final class Subscriber {
   }
 
   /** Returns whether the message with these encoded items is on its way to the client. */
-  boolean receive(ChannelMessage message, List<ByteString> items) {
+  boolean receive(ChannelMessage message, List<ByteString> items, Payload payload) {
     if (!isSubscribed()
         || connection.isClosed()
         || !meets(message.getDatabase(), message.getSpansDatabases())) {
@@ -188,7 +188,7 @@ public final class Subscriber {
     ByteString key = Databases.prefix(connection.database()).concat(message.getChannel());
     if (connection.access().check(Access.Role.READ, key).isPresent()) {
       disconnect("RIGHTS");
-    } else if (!connection.push(ReplyWriter.push(items, connection.protocol()))) {
+    } else if (!connection.push(ReplyWriter.push(items, connection.protocol()), payload)) {
       disconnect("SLOW");
     }
     return isSubscribed();

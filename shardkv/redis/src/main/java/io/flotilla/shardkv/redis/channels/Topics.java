@@ -126,21 +126,22 @@ final class Topics {
    *
    * @param payload encodes it once, so that all receivers share its bytes
    */
-  long deliver(Topic topic, ChannelMessage message, Supplier<ByteString> payload) {
+  long deliver(Topic topic, ChannelMessage message, Supplier<Payload> payload) {
     work += VISIT_WORK + topic.glob.map(glob -> glob.workFor(message.getChannel())).orElse(0L);
     if (topic.glob.filter(glob -> !glob.matches(message.getChannel())).isPresent()) {
       return 0;
     }
     ByteString channel = encode(Reply.of(message.getChannel()));
+    ByteString body = payload.get().encoded();
     List<ByteString> items =
         topic.glob.isEmpty()
-            ? List.of(encode(topic.kind.heading()), channel, payload.get())
+            ? List.of(encode(topic.kind.heading()), channel, body)
             : List.of(
-                encode(topic.kind.heading()), encode(Reply.of(topic.name)), channel, payload.get());
+                encode(topic.kind.heading()), encode(Reply.of(topic.name)), channel, body);
     long receivers = 0;
     for (Subscriber subscriber : List.copyOf(topic.subscribers)) {
       work += VISIT_WORK;
-      receivers += subscriber.receive(message, items) ? 1 : 0;
+      receivers += subscriber.receive(message, items, payload.get()) ? 1 : 0;
     }
     return receivers;
   }

@@ -10,6 +10,7 @@
  * ├ Topics           the channels and patterns that have subscribers here
  * └ PubSubCommand    PUBSUB
  * Subscriber         the subscriptions of one connection, and its commands
+ * Payload            the bytes that the receivers of a message share, and who pays for them
  * </pre>
  *
  * <p>As in Redis, a subscriber loses messages only with its connection. So a node closes the

@@ -157,7 +157,7 @@ final class RedisConnection implements ByteStream.Listener {
     isEnding = true;
     onEnd();
     if (!stream.isWritable()) {
-      stream.close();
+      replies.close();
     }
   }
 
@@ -305,7 +305,7 @@ final class RedisConnection implements ByteStream.Listener {
       stuck = Optional.of(loop.schedule(STUCK_NANOS, this::warn));
     }
     if ((isEnding || hasClientEnded) && backlog.isEmpty() && replies.isEmpty()) {
-      stream.close();
+      replies.close();
     }
   }
 

@@ -9,6 +9,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.NamedKeys;
 import io.flotilla.shardkv.redis.ReplyRoom;
+import io.flotilla.shardkv.redis.channels.Payload;
 import io.flotilla.shardkv.redis.commit.Multi;
 import io.flotilla.shardkv.redis.resp.Refusal;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -65,7 +66,7 @@ final class ReplyQueue {
   private final ArrayDeque<Place> places = new ArrayDeque<>();
 
   /** The messages for a subscriber that leave before all replies. */
-  private ByteString pushed = ByteString.EMPTY;
+  private final PushQueue pushed;
 
   /** The last confirmation of subscriptions, until it leaves. Messages must not overtake it. */
   private Optional<Place> confirmation = Optional.empty();
@@ -79,7 +80,7 @@ final class ReplyQueue {
   private Mode mode = Mode.ON;
 
   /**
-   * @param onReply runs when a command has got its reply, or waits for room
+   * @param onReply runs when a command has got its reply or waits for room, and for messages
    */
   ReplyQueue(EventLoop loop, ByteStream stream, Meter meter, Refusals refusals, Runnable onReply) {
     this.loop = loop;
@@ -88,6 +89,7 @@ final class ReplyQueue {
     this.meter = meter;
     this.refusals = refusals;
     this.onReply = onReply;
+    this.pushed = new PushQueue(stream, onReply);
     this.refusedReads = new RefusedReads(loop, this::report);
   }
 
@@ -242,15 +244,16 @@ final class ReplyQueue {
   }
 
   /** Queues a message for a subscriber. Returns false if its client has left too many unread. */
-  boolean push(ByteString message) {
-    long unsent = pushed.size() + confirmation.map(place -> place.bytes).orElse(0L);
-    if (unsent > PUSHED_BYTES_MAX || !(stream.isWritable() || hasRoom(message.size()))) {
+  boolean push(ByteString message, Payload payload) {
+    long unsent = pushed.waitingBytes() + confirmation.map(place -> place.bytes).orElse(0L);
+    if (unsent > PUSHED_BYTES_MAX
+        || !(stream.isWritable() || hasRoom(PushQueue.costOf(message, payload)))) {
       return false;
     }
     if (confirmation.isPresent()) {
       confirmation.get().set(confirmation.get().reply.concat(message));
     } else {
-      pushed = pushed.concat(message);
+      pushed.add(message, payload);
       report();
       onReply.run();
     }
@@ -317,14 +320,15 @@ final class ReplyQueue {
         confirmation = Optional.empty();
       }
     }
-    if (count > 0 || (!pushed.isEmpty() && stream.isWritable())) {
-      ready = pushed.concat(ready);
-      pushed = ByteString.EMPTY;
+    if (count > 0) {
       report();
       meter.count("flotilla_redis_commands_total", count);
-      if (!ready.isEmpty()) {
-        stream.write(ready);
-      }
+    }
+    if (!pushed.isEmpty()) {
+      pushed.send(ready);
+      report();
+    } else if (!ready.isEmpty()) {
+      stream.write(ready);
     }
     if (!places.isEmpty() && stream.isWritable()) {
       places.element().wake();
@@ -332,12 +336,19 @@ final class ReplyQueue {
     return ready.size();
   }
 
+  /** Closes the stream after the replies that have left their places. */
+  void close() {
+    pushed.finish();
+    report();
+    stream.close();
+  }
+
   void discard() {
     isDiscarded = true;
     places.forEach(Place::wake);
     places.clear();
     refusedReads.close();
-    pushed = ByteString.EMPTY;
+    pushed.clear();
     memory.add(-reportedBytes);
     reportedBytes = 0;
   }
@@ -355,7 +366,7 @@ final class ReplyQueue {
   }
 
   private void report() {
-    long held = queuedBytes + inputBytes + pushed.size() + refusedReads.heldBytes();
+    long held = queuedBytes + inputBytes + pushed.heldBytes() + refusedReads.heldBytes();
     long change = held - reportedBytes;
     if (!isDiscarded && (Math.abs(change) > UNREPORTED_BYTES_MAX || (held == 0 && change != 0))) {
       reportedBytes = held;

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Command.Flag;
 import io.flotilla.shardkv.redis.CommandError;
 import io.flotilla.shardkv.redis.RedisCommands;
+import io.flotilla.shardkv.redis.channels.Payload;
 import io.flotilla.shardkv.redis.channels.Subscriber;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -158,8 +159,8 @@ final class Subscriptions implements Subscriber.Connection {
   }
 
   @Override
-  public boolean push(ByteString message) {
-    boolean isQueued = replies.push(message);
+  public boolean push(ByteString message, Payload payload) {
+    boolean isQueued = replies.push(message, payload);
     if (!isQueued) {
       port.log()
           .accept(

@@ -15,6 +15,7 @@
  *   └ AdvertisedMasters   what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies
  * ├ ReplyQueue            sends the replies in order
+ * │ ├ PushQueue           sends a subscriber's messages in slices
  * │ └ RefusedReads        stops the removal of a key that its pipeline has failed to read
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ PortCommands        the table of commands, with their flags and handlers
