@@ -79,7 +79,8 @@ final class Contender {
   CompletableFuture<Optional<HeldLock>> start() {
     tasks.track(result, result::completeExceptionally);
     tasks.then(result, lock -> {}, failure -> current.ifPresent(place -> place.lease.leave()));
-    tasks.then(result, _ -> atTurnstile(Turnstile.Pass::end), _ -> atTurnstile(Turnstile.Pass::end));
+    tasks.then(
+        result, _ -> atTurnstile(Turnstile.Pass::end), _ -> atTurnstile(Turnstile.Pass::end));
     tasks.loop.execute(() -> {
       patience.ifPresent(this::keepTime);
       enter();

@@ -38,7 +38,12 @@ final class ClosedDestination implements Destination {
   /** Whether this run or an earlier one may have changed a key. */
   private volatile boolean isMixed;
 
-  ClosedDestination(FlotillaClient client, CopySeams seams, SurplusKeys surplus, SavedVersions versions, long salt) {
+  ClosedDestination(
+      FlotillaClient client,
+      CopySeams seams,
+      SurplusKeys surplus,
+      SavedVersions versions,
+      long salt) {
     this.client = client;
     this.seams = seams;
     this.surplus = surplus;

@@ -38,7 +38,9 @@ record SavedVersions(String cluster, Optional<Cut> cut, long highest, long epoch
     return VersionFloor.above(highest, epoch, now.toEpochMilli());
   }
 
-  /** Whether a cluster has reached {@code counter} by a floor, as a restored or promoted one has. */
+  /**
+   * Whether a cluster has reached {@code counter} by a floor, as a restored or promoted one has.
+   */
   boolean arePassedBy(long counter) {
     return counter >= highest + Epochs.CHANGES / 2;
   }

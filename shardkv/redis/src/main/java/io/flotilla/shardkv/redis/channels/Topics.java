@@ -136,8 +136,7 @@ final class Topics {
     List<ByteString> items =
         topic.glob.isEmpty()
             ? List.of(encode(topic.kind.heading()), channel, body)
-            : List.of(
-                encode(topic.kind.heading()), encode(Reply.of(topic.name)), channel, body);
+            : List.of(encode(topic.kind.heading()), encode(Reply.of(topic.name)), channel, body);
     long receivers = 0;
     for (Subscriber subscriber : List.copyOf(topic.subscribers)) {
       work += VISIT_WORK;

@@ -22,7 +22,9 @@ final class PushQueue {
   private final ByteStream stream;
   private final Runnable onCharge;
 
-  /** The messages that have begun to leave, and replies. A connection that ends still sends them. */
+  /**
+   * The messages that have begun to leave, and replies. A connection that ends still sends them.
+   */
   private ByteString committed = ByteString.EMPTY;
 
   /** The messages after those. */
@@ -74,7 +76,7 @@ final class PushQueue {
 
   /** By how much {@link #add} would raise {@link #heldBytes}. */
   static long costOf(ByteString message, Payload payload) {
-    return message.size() - (payload.isPaid() ? payload.size() - SHARE_BYTES : 0);
+    return (long) message.size() - (payload.isPaid() ? payload.size() - SHARE_BYTES : 0);
   }
 
   /** Queues a message, which ends with its payload. */
@@ -141,7 +143,8 @@ final class PushQueue {
     stream.write(committed.substring(0, bytes));
     committed = committed.substring(bytes);
     sentBytes += bytes;
-    while (!shares.isEmpty() && shares.getFirst().start + shares.getFirst().payload.size() <= sentBytes) {
+    while (!shares.isEmpty()
+        && shares.getFirst().start + shares.getFirst().payload.size() <= sentBytes) {
       shares.remove().release();
     }
   }

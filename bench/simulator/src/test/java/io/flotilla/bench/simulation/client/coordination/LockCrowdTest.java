@@ -90,9 +90,7 @@ final class LockCrowdTest {
   @Test
   void aCrowdThatArrivesAtOncePaysNoMoreForEachTurn() {
     List<FlotillaClient> crowd =
-        IntStream.range(0, 2)
-            .mapToObj(_ -> delayed(_ -> random.nextLong(10 * MILLI)))
-            .toList();
+        IntStream.range(0, 2).mapToObj(_ -> delayed(_ -> random.nextLong(10 * MILLI))).toList();
 
     long few = bytesOfATurn(crowd, 25);
     long many = bytesOfATurn(crowd, 120);
@@ -208,7 +206,8 @@ final class LockCrowdTest {
     long before = answerBytes;
     for (int i = 0; i < count; i++) {
       callers.add(
-          crowd.get(i % crowd.size())
+          crowd
+              .get(i % crowd.size())
               .coordination()
               .withTtl(Duration.ofHours(1))
               .lock(LOCK)
