@@ -67,7 +67,8 @@ final class CallerRuns<T> {
   /** The heap may have had no room for the empty element, so this also looks at the result. */
   private Optional<Runnable> take(CompletableFuture<T> result) throws InterruptedException {
     while (true) {
-      Optional<Runnable> next = Parking.managed(() -> tasks.poll(1, TimeUnit.SECONDS));
+      Parking.Wait<Optional<Runnable>> poll = () -> tasks.poll(1, TimeUnit.SECONDS);
+      Optional<Runnable> next = tasks.isEmpty() ? Parking.managed(poll) : poll.run();
       if (next != null) {
         return next;
       } else if (result.isDone() && tasks.isEmpty()) {

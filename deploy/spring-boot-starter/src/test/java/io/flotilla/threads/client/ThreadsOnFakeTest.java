@@ -1,9 +1,12 @@
-package io.flotilla.threads;
+package io.flotilla.threads.client;
 
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.testkit.FakeFlotilla;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 
+@Tag("process")
+@Tag("sample")
 class ThreadsOnFakeTest extends ThreadsContract {
   private static final FakeFlotilla FAKE = new FakeFlotilla();
 

@@ -1,4 +1,4 @@
-package io.flotilla.threads;
+package io.flotilla.threads.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

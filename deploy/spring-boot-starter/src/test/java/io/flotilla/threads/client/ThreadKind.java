@@ -1,4 +1,4 @@
-package io.flotilla.threads;
+package io.flotilla.threads.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,4 +1,4 @@
-package io.flotilla.threads;
+package io.flotilla.threads.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,9 +25,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
@@ -36,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -47,7 +51,8 @@ import org.springframework.cache.Cache;
 
 /**
  * What the manual's section on threads promises, for the cluster and the fake. It lives in this
- * module because that has all the libraries. Each instance has keys of its own.
+ * module because that has all the libraries, and outside the package of the client, whose frames
+ * count as no task. Each instance has keys of its own.
  */
 @Timeout(120)
 abstract class ThreadsContract {
@@ -184,11 +189,12 @@ abstract class ThreadsContract {
 
   @ParameterizedTest
   @EnumSource
-  void tasksTakeTurnsWithALock(ThreadKind kind) {
+  void tasksTakeTurnsWithALock(ThreadKind kind) throws InterruptedException {
     Runnable count = () -> store.put("count", store.get("count").orElse(0L) + 1);
-    kind.run(
-        TASKS,
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    IntConsumer task =
         _ -> {
+          threads.add(Thread.currentThread());
           try (HeldLock _ = store.lock("lock")) {
             count.run();
           }
@@ -201,8 +207,14 @@ abstract class ThreadsContract {
           count.run();
           lock.unlock();
           lock.unlock();
-        });
+        };
+    CompletableFuture<Void> all;
+    try (HeldLock _ = store.lock("lock")) {
+      all = kind.start(TASKS, task);
+      awaitParked(threads, 1);
+    }
 
+    all.join();
     assertThat(store.get("count")).contains(3L * TASKS);
     assertThat(store.leader("lock")).isEmpty();
   }
@@ -288,18 +300,22 @@ abstract class ThreadsContract {
   @Test
   void callsBeyondTheLimitOfThePoolWaitAndTakeEffectOnce() throws InterruptedException {
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    CountDownLatch full = new CountDownLatch(SPARE_THREADS + 1);
-    BlockingStore<String, String> paused = pausedUntil(resumed, full::countDown).blocking();
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    BlockingStore<String, String> paused =
+        pausedUntil(resumed, () -> threads.add(Thread.currentThread())).blocking();
     int tasks = ForkJoinPool.getCommonPoolParallelism() + SPARE_THREADS + 20;
-    CompletableFuture<Void> all =
-        ThreadKind.COMMON_POOL.start(tasks, _ -> paused.increment(prefix + "count", 1));
+    List<CompletableFuture<Long>> all =
+        IntStream.range(0, tasks)
+            .mapToObj(
+                _ -> CompletableFuture.supplyAsync(() -> paused.increment(prefix + "count", 1)))
+            .toList();
     try {
-      assertThat(full.await(1, TimeUnit.MINUTES)).isTrue();
+      awaitParked(threads, SPARE_THREADS + 1);
     } finally {
       resumed.complete(true);
     }
 
-    all.join();
+    assertThat(all).map(CompletableFuture::join).doesNotHaveDuplicates();
     assertThat(store.get("count")).contains((long) tasks);
   }
 
@@ -346,6 +362,26 @@ abstract class ThreadsContract {
   }
 
   @Test
+  void tasksOnTopOfTwoLoadersDoNotWaitForEachOthersLoad() {
+    Cache cache = cacheOn(client);
+    CyclicBarrier loading = new CyclicBarrier(2);
+    ThreadKind.VIRTUAL_THREADS.run(
+        2,
+        own -> {
+          CompletableFuture<Integer> shared = new CompletableFuture<>();
+          CompletableFuture<String> stage = shared.thenApply(key -> cache.get(key, () -> "value"));
+          cache.get(
+              own,
+              () -> {
+                loading.await();
+                shared.complete(1 - own);
+                return "value";
+              });
+          assertThat(stage.join()).isEqualTo("value");
+        });
+  }
+
+  @Test
   void asynchronousCachedCallsWaitOnNoThreadOfAPool() throws InterruptedException {
     int calls = SPARE_THREADS + 20;
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
@@ -388,6 +424,13 @@ abstract class ThreadsContract {
         }
         assertThat(next.resultNow()).hasSize(1);
       }
+    }
+  }
+
+  private static void awaitParked(Set<Thread> threads, int count) throws InterruptedException {
+    while (threads.size() < count
+        || threads.stream().anyMatch(thread -> thread.getState() == Thread.State.RUNNABLE)) {
+      Thread.sleep(1);
     }
   }
 

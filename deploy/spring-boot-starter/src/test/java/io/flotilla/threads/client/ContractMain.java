@@ -1,4 +1,4 @@
-package io.flotilla.threads;
+package io.flotilla.threads.client;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
