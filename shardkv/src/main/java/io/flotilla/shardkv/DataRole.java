@@ -3,6 +3,7 @@ package io.flotilla.shardkv;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
@@ -32,12 +33,13 @@ public final class DataRole implements NodeRole {
   private final WallClock clock;
   private Optional<HistoryLimits> onDisk = Optional.empty();
   private PreviousValues previous = PreviousValues.NONE;
+  private long memoryBytes = HeapBudget.AMPLE_BYTES;
   private BooleanSupplier isUnborn = () -> false;
   private Optional<DataNode> node = Optional.empty();
 
-  /** A role with {@code memoryBytes} of memory for tables. */
-  public DataRole(long memoryBytes, WallClock clock) {
-    this(MoveSizes.DEFAULT, StoreSizes.of(memoryBytes), clock);
+  /** A role with {@code rowBytes} of memory for tables. */
+  public DataRole(long rowBytes, WallClock clock) {
+    this(MoveSizes.DEFAULT, StoreSizes.of(rowBytes), clock);
   }
 
   /** A role with custom sizes. All nodes of a cluster must use the same move sizes. */
@@ -51,6 +53,11 @@ public final class DataRole implements NodeRole {
     this.historyBytes = historyBytes;
     this.moves = moves;
     this.store = store;
+  }
+
+  /** Sizes the budgets of calls and watches for so much memory. Call it before the role starts. */
+  public void limitMemory(long bytes) {
+    memoryBytes = bytes;
   }
 
   /** Keeps a history of changes on disk too. Call it before the role starts. */
@@ -80,7 +87,9 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(new DataNode(access, moves, store, historyBytes, onDisk, previous, clock));
+    node =
+        Optional.of(
+            new DataNode(access, moves, store, memoryBytes, historyBytes, onDisk, previous, clock));
     node.get().state().unbornWhile(isUnborn);
     node.get().start();
   }

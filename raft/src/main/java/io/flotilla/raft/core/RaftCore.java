@@ -300,6 +300,11 @@ public final class RaftCore {
     }
   }
 
+  /** The bytes of the entries that cannot leave memory yet. */
+  public long unsettledBytes() {
+    return log.unsettledBytes();
+  }
+
   /** The bytes of the entries that are committed and not applied. */
   public long unappliedBytes() {
     return log.unappliedBytes();

@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.wal.WalConfig;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param quota empty if the node may fill its disk
  * @param process the first node of the process that runs this one; 0 if that is this node
  * @param stableAfterNanos how long it must run until its unplanned restarts are forgotten
+ * @param logMemoryBytes the memory for the entries of all groups that are not applied or durable
  */
 public record NodeConfig(
     int node,
@@ -40,7 +42,8 @@ public record NodeConfig(
     String clusterName,
     Optional<DiskQuota> quota,
     int process,
-    long stableAfterNanos) {
+    long stableAfterNanos,
+    long logMemoryBytes) {
   public NodeConfig {
     controllers = List.copyOf(controllers);
   }
@@ -70,7 +73,8 @@ public record NodeConfig(
         "",
         Optional.empty(),
         0,
-        Fitness.STABLE_AFTER.toNanos());
+        Fitness.STABLE_AFTER.toNanos(),
+        HeapBudget.LOGS.of(HeapBudget.AMPLE_BYTES));
   }
 
   /** A data node without a zone. */
@@ -112,6 +116,15 @@ public record NodeConfig(
 
   /** The same node, which forgets its unplanned restarts after {@code nanos}. */
   public NodeConfig withStableAfter(long nanos) {
+    return with(nanos, logMemoryBytes);
+  }
+
+  /** This node with another {@link #logMemoryBytes}. */
+  public NodeConfig withLogMemory(long bytes) {
+    return with(stableAfterNanos, bytes);
+  }
+
+  private NodeConfig with(long nanos, long logBytes) {
     return new NodeConfig(
         node,
         clientAddress,
@@ -126,7 +139,8 @@ public record NodeConfig(
         clusterName,
         quota,
         process,
-        nanos);
+        nanos,
+        logBytes);
   }
 
   private NodeConfig with(
@@ -145,6 +159,7 @@ public record NodeConfig(
         name,
         limit,
         first,
-        stableAfterNanos);
+        stableAfterNanos,
+        logMemoryBytes);
   }
 }

@@ -105,9 +105,9 @@ public final class RaftHost {
     this.notes = links.carryNotes(seams.loop());
     this.closed = new ClosedReplicas(recovered);
     this.turns = new TurnQueue(seams.loop(), this::run);
-    this.acks = new PendingAcks(wal, seams.loop(), links, turns, delay);
+    this.acks = new PendingAcks(wal, seams.loop(), links, turns, delay, settings.logMemoryBytes());
     this.turn = new LoopTurn(seams.loop(), config.heartbeatNanos(), links, acks);
-    this.budget = new LogBudget(config.checkpointLogBytes());
+    this.budget = new LogBudget(config.checkpointLogBytes(), settings.logMemoryBytes());
     this.space =
         new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.reclaimer = new SpaceReclaimer(seams.loop(), wal, runners.values());
@@ -475,7 +475,7 @@ public final class RaftHost {
       // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);
-      } else if (acks.hasCapacityFor(message)) {
+      } else if (acks.hasCapacityFor(message) && runner.hasCapacityFor(message)) {
         runner.step(from, message);
       }
     }

@@ -49,6 +49,7 @@ public final class PendingAcks {
   private final PeerLinks links;
   private final TurnQueue turns;
   private final WriteDelay delay;
+  private final long waitingBytesMax;
 
   /**
    * Each write keeps equal promises once. A leader retries with every heartbeat and a disk may stay
@@ -62,7 +63,14 @@ public final class PendingAcks {
   /** Bytes of entries that wait for the disk, of all replicas. */
   private long waitingBytes;
 
-  public PendingAcks(Wal wal, EventLoop loop, PeerLinks links, TurnQueue turns, WriteDelay delay) {
+  public PendingAcks(
+      Wal wal,
+      EventLoop loop,
+      PeerLinks links,
+      TurnQueue turns,
+      WriteDelay delay,
+      long memoryBytes) {
+    this.waitingBytesMax = Math.min(wal.maxWaitingBytes() / 2, memoryBytes);
     this.wal = wal;
     this.loop = loop;
     this.links = links;
@@ -72,12 +80,13 @@ public final class PendingAcks {
 
   /**
    * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
-   * queue overflows. So entries are dropped from half that limit on; the leader resends them.
+   * queue overflows. So entries are dropped from half that limit on, or when they fill their
+   * memory; the leader resends them.
    */
   public boolean hasCapacityFor(Message message) {
     return !(message instanceof AppendEntries append)
         || append.entries().isEmpty()
-        || waitingBytes < wal.maxWaitingBytes() / 2;
+        || waitingBytes < waitingBytesMax;
   }
 
   /**

@@ -124,7 +124,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     boolean isTaken =
         room == StateMachine.Room.ENOUGH
             || (room == StateMachine.Room.LITTLE && machine.isUrgent(command));
-    return isTaken && !logBudget.isSpent();
+    return isTaken && !logBudget.isSpent() && logBudget.mayHoldMore(core.unsettledBytes());
   }
 
   @Override

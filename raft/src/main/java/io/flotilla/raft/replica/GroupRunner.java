@@ -62,6 +62,9 @@ public final class GroupRunner<R>
   /** Whether a tick has found entries that were not applied since. */
   private boolean isOverdue;
 
+  /** What the budget knows of the entries that cannot leave memory. */
+  private long heldBytes;
+
   /**
    * Creates the replica around its core and state machine.
    *
@@ -323,6 +326,22 @@ public final class GroupRunner<R>
     }
   }
 
+  /**
+   * Whether the node has memory for the entries of a message. Only committed entries count against
+   * it: the others may need a further entry to be committed.
+   */
+  public boolean hasCapacityFor(Message message) {
+    return !(message instanceof Message.AppendEntries append)
+        || append.entries().isEmpty()
+        || ports.budget().mayHoldMore(core.unappliedBytes());
+  }
+
+  private void reportHeld() {
+    long now = isClosed() ? 0 : core.unsettledBytes();
+    ports.budget().held(now - heldBytes);
+    heldBytes = now;
+  }
+
   public void step(int from, Message message) {
     boolean wasQuiescent = core.isQuiescent();
     core.step(from, message);
@@ -395,6 +414,7 @@ public final class GroupRunner<R>
     if (!gathers(ready)) {
       apply(budget);
     }
+    reportHeld();
     handle.ended(ready);
     if (ready.statusChanged()) {
       if (!core.status().isLeader()) {
@@ -407,6 +427,7 @@ public final class GroupRunner<R>
   /** This replica's log is durable up to {@code last}. */
   public void persisted(LogPosition last) {
     core.persisted(last);
+    reportHeld();
     handle.persisted(last);
     wakeIfNeeded(core.isQuiescent());
   }
@@ -427,6 +448,7 @@ public final class GroupRunner<R>
    */
   public void close() {
     handle.close();
+    reportHeld();
     snapshots.close();
     retained.close();
     machine.close();

@@ -11,6 +11,10 @@ import java.util.List;
  *
  * <p>Above half the bound, the replicas with the most log write checkpoints. At the bound, or while
  * the disk is full, proposals are refused.
+ *
+ * <p>It also bounds the entries that cannot leave memory, because they are not yet applied or not
+ * yet durable. Three quarters of that memory go to whichever replica comes first. The rest is
+ * divided equally, so a group without a majority, which keeps its entries, stops no other group.
  */
 public final class LogBudget {
   /** The bound for all groups, as a multiple of one group's checkpoint threshold. */
@@ -22,10 +26,19 @@ public final class LogBudget {
    */
   private static final int GROUPS_KEPT = 4;
 
+  /**
+   * The bound as a multiple of the memory for entries. A restart reads all that it replays at once,
+   * before clients need memory.
+   */
+  private static final int REPLAYED_PER_HELD = 8;
+
+  private final long heldBytesMax;
   private final long bytesMax;
   private final long keptBytesMax;
   private long bytes;
   private long keptBytes;
+  private long heldBytes;
+  private int members = 1;
   private long allowedBytes = Long.MAX_VALUE;
   private boolean isDiskFull;
 
@@ -42,9 +55,11 @@ public final class LogBudget {
    * An unused budget.
    *
    * @param checkpointLogBytes one group's checkpoint threshold
+   * @param memoryBytes the memory for the entries of all replicas
    */
-  public LogBudget(long checkpointLogBytes) {
-    this.bytesMax = GROUPS_DUE * checkpointLogBytes;
+  public LogBudget(long checkpointLogBytes, long memoryBytes) {
+    this.heldBytesMax = memoryBytes;
+    this.bytesMax = Math.min(GROUPS_DUE * checkpointLogBytes, REPLAYED_PER_HELD * memoryBytes);
     this.keptBytesMax = GROUPS_KEPT * checkpointLogBytes;
   }
 
@@ -87,6 +102,16 @@ public final class LogBudget {
     bytes += more;
   }
 
+  /** Adds the change in a replica's entries that cannot leave memory; may be negative. */
+  void held(long more) {
+    heldBytes += more;
+  }
+
+  /** Whether a replica that holds {@code ownBytes} of those entries may take more. */
+  boolean mayHoldMore(long ownBytes) {
+    return heldBytes < heldBytesMax / 4 * 3 || ownBytes <= heldBytesMax / 4 / members;
+  }
+
   /** Adds the change in a replica's retained log; may be negative. */
   void kept(long more) {
     keptBytes += more;
@@ -104,6 +129,7 @@ public final class LogBudget {
 
   /** Starts checkpoints if needed; only then does it iterate over {@code replicas}. */
   public void tick(Collection<? extends Member> replicas) {
+    members = Math.max(1, replicas.size());
     long enough = isDiskFull ? 0 : Math.min(allowedBytes, bytesMax / 2);
     if (bytes > enough) {
       checkpointLargest(replicas, enough);

@@ -35,6 +35,8 @@ public final class SimRaftNode {
   private EventLoop fileLoop;
   private boolean isStarted;
 
+  private long logMemoryBytes = 1L << 30;
+
   public SimRaftNode(Simulation simulation, int id, RaftConfig config, Supplier<NodeRole> role) {
     this(simulation, id, config, WalConfig.SMALL, role);
   }
@@ -161,6 +163,11 @@ public final class SimRaftNode {
     config = next;
   }
 
+  /** Takes effect at the next start. */
+  public void limitLogMemory(long bytes) {
+    logMemoryBytes = bytes;
+  }
+
   public void restart() {
     process.restart(this::boot);
   }
@@ -184,7 +191,8 @@ public final class SimRaftNode {
     node =
         new Node(
             seams,
-            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal),
+            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal)
+                .withLogMemory(logMemoryBytes),
             List.of(role.get()),
             new NodeListener() {
               @Override

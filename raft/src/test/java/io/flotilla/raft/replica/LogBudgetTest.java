@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.host.LabRaft;
 import io.flotilla.raft.host.LedgerGroup;
 import io.flotilla.raft.host.SimRaftCluster;
@@ -16,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bounds on the log that a restart replays, and on its disk space. */
+/** Bounds on the log that a restart replays, on its disk space, and on its memory. */
 final class LogBudgetTest {
   private static final long SECOND = LabRaft.SECOND;
   private static final int VALUE_BYTES = 1_000;
@@ -64,6 +65,58 @@ final class LogBudgetTest {
     }
     assertThat(done).isEqualTo(30 * 40);
     assertThat(most).isBetween(3L * CHECKPOINT_BYTES, 6L * CHECKPOINT_BYTES);
+  }
+
+  @Test
+  void aSmallMemoryBoundsWhatARestartReplays() {
+    begin(10);
+    restartWithLogMemory(8_000);
+    long most = 0;
+    for (int round = 0; round < 20; round++) {
+      ledgers.forEach(this::propose);
+      simulation.runFor(SECOND / 5);
+      most = Math.max(most, (long) simulation.meter().gauged("flotilla_raft_log_bytes"));
+    }
+    assertThat(done).isEqualTo(20 * 10);
+    assertThat(most).isBetween(16_000L, 64_000L);
+  }
+
+  @Test // each of them may hold 64 KiB by itself
+  void groupsThatCannotCommitShareTheMemoryOfTheirNodeAndLeaveSomeForEach() {
+    int memoryBytes = 24_000;
+    begin(9);
+    restartWithLogMemory(memoryBytes);
+    for (SimRaftNode node : cluster.nodes()) {
+      node.lose(message -> message instanceof Message.AppendEntries it && !it.entries().isEmpty());
+    }
+    for (LedgerGroup ledger : ledgers) {
+      long before = busy;
+      for (int i = 0; i < 40; i++) {
+        propose(ledger);
+        simulation.runFor(SECOND / 1_000);
+      }
+      assertThat(busy - before).isLessThan(40);
+    }
+    long taken = 9 * 40 - busy;
+    assertThat(taken * VALUE_BYTES).isLessThan(3 * memoryBytes);
+
+    cluster.nodes().forEach(node -> node.lose(_ -> false));
+    simulation.runFor(2 * SECOND);
+    assertThat(done).isEqualTo(taken);
+    for (int i = 0; i < 10; i++) {
+      propose(ledgers.getFirst());
+    }
+    simulation.runFor(SECOND);
+    assertThat(done).as("once the memory is free again").isEqualTo(taken + 10);
+  }
+
+  private void restartWithLogMemory(long bytes) {
+    for (SimRaftNode node : cluster.nodes()) {
+      node.limitLogMemory(bytes);
+      node.crash(false);
+      node.restart();
+    }
+    simulation.runFor(2 * SECOND);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.history;
 
-import com.google.common.primitives.Longs;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.Seams;
@@ -34,8 +34,6 @@ public final class DiskHistory {
 
   /** The log can supply unwritten changes, but not once a snapshot has replaced it. */
   private static final int UNWRITTEN_TICKS_MAX = 5;
-
-  private static final long WRITING_BYTES_MAX = 64 << 20;
 
   /** A file loop that has written no batch for this long is stuck, and holds up nobody. */
   private static final long STUCK_NANOS = 3_000_000_000L;
@@ -71,7 +69,7 @@ public final class DiskHistory {
   private DiskHistory(
       Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space, long memoryBytes) {
     this.seams = seams;
-    this.writingBytesMax = Longs.constrainToRange(memoryBytes / 4, BATCH_BYTES, WRITING_BYTES_MAX);
+    this.writingBytesMax = HeapBudget.FEED_HISTORY.besideRows(memoryBytes);
     this.limits = limits;
     this.clock = clock;
     this.space = space;
@@ -82,7 +80,7 @@ public final class DiskHistory {
    * Begins to read the directory, before any later task of the file loop. If the limits turn the
    * history off, it deletes the files of earlier runs and returns nothing.
    *
-   * @param memoryBytes the node's budget for rows. Unwritten changes may take a quarter as much
+   * @param memoryBytes the node's budget for rows. That of unwritten changes follows from it
    */
   public static Optional<DiskHistory> open(
       Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space, long memoryBytes) {

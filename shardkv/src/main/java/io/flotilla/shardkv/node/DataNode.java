@@ -81,6 +81,7 @@ public final class DataNode {
       NodeAccess node,
       MoveSizes sizes,
       StoreSizes store,
+      long memoryBytes,
       long historyBytes,
       Optional<HistoryLimits> onDisk,
       PreviousValues previous,
@@ -99,9 +100,8 @@ public final class DataNode {
     DiskSpace space = node.host().space();
     stores.space().spareBytesFrom(space::spareBytes);
     stores.cache().onHintsOff(line -> scope.execute(() -> node.listener().noticed(line)));
-    this.nodeState =
-        new NodeState(seams.loop(), seams.meter(), node.level()::value, node.host()::distanceNanos);
-    Shortages shortages = shortages(space, stores, new LockMemory(nodeState, store.memoryBytes()));
+    this.nodeState = nodeState(memoryBytes);
+    Shortages shortages = shortages(space, stores, new LockMemory(nodeState));
     this.operations = new Operations(seams.loop(), seams.meter(), nodeState, clocks, shortages);
     this.usage = new UsageService(scope, seams.random(), nodeState);
     this.stored = new StoredBytes(nodeState, usage);
@@ -152,6 +152,11 @@ public final class DataNode {
                 clientConfig.with(ClientConfig.OnSuccessor.FAIL));
     clocks.bind(server);
     bindServices(clientSeams, scans);
+  }
+
+  private NodeState nodeState(long memoryBytes) {
+    return new NodeState(
+        seams.loop(), seams.meter(), node.level()::value, node.host()::distanceNanos, memoryBytes);
   }
 
   private WatchService watchService(

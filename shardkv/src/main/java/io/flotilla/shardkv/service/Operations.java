@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.GroupId;
@@ -86,7 +87,13 @@ public final class Operations {
     this.expiry = new ExpiryGate(loop, time, meter, room.queue(Reason.EXPIRY), traffic, admission);
     this.locks =
         new LockQueues(
-            loop, room.queue(Reason.LOCK), meter, admission, expiry, nodeState::distanceNanos);
+            loop,
+            room.queue(Reason.LOCK),
+            meter,
+            admission,
+            expiry,
+            nodeState::distanceNanos,
+            nodeState.bytesMax(HeapBudget.PRIORITIES));
     this.lockedReads = new LockedReads(room.queue(Reason.LOCKED_READ), meter);
     Scans scans = new Scans(loop, nodeState);
     this.rangeChecks = new RangeChecks(room, expiry, lockedReads);

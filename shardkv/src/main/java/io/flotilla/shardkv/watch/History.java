@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.shardkv.service.ChangedKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,15 +119,16 @@ final class History implements ChangedKeys {
   private void addPage(int capacity) {
     arrivals.list();
     Optional<HistoryPage> free = Optional.empty();
-    while (!pages.isEmpty() && bytes + capacity > bytesMax) {
+    long footprint = HeapBudget.footprint(capacity);
+    while (!pages.isEmpty() && bytes + footprint > bytesMax) {
       free = Optional.of(evict());
     }
     pages.add(
         free.filter(page -> page.capacity() == capacity)
             .orElseGet(() -> new HistoryPage(capacity)));
     arrivals.turnTo(pages.get(pages.size() - 1).segments);
-    bytes += capacity;
-    bytesOfQuarter += capacity;
+    bytes += footprint;
+    bytesOfQuarter += footprint;
     if (bytesOfQuarter >= bytesMax / 4) {
       bytesOfQuarter = 0;
       onQuarter.run();
@@ -136,7 +138,7 @@ final class History implements ChangedKeys {
   private HistoryPage evict() {
     HistoryPage oldest = pages.remove(0);
     firstPage++;
-    bytes -= oldest.capacity();
+    bytes -= HeapBudget.footprint(oldest.capacity());
     for (Segment segment : oldest.segments) {
       segment.dropBelow(firstPage << Integer.SIZE);
       removeIfSpent(segment);

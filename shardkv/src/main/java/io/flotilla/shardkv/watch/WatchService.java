@@ -6,6 +6,7 @@ import io.flotilla.base.call.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
@@ -31,12 +32,6 @@ import java.util.function.BooleanSupplier;
 public final class WatchService {
   private static final long TICK_NANOS = 1_000_000_000L;
 
-  /** About 75,000 polls of one key each. */
-  private static final long POLL_BYTES_MAX = 36L << 20;
-
-  /** About 64,000 plain watches of one key each, or 1,800 of a prefix over 256 shards. */
-  private static final long WATCH_BYTES_MAX = 64L << 20;
-
   /** Refusing a smaller response would save less than the open watch holds. */
   private static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
@@ -56,7 +51,7 @@ public final class WatchService {
   private final Watchers watchers;
   private final Polls polls;
   private final LeaderProbe probe;
-  private final WatchMemory pollMemory = new WatchMemory(POLL_BYTES_MAX);
+  private final WatchMemory pollMemory;
 
   /**
    * Keeps the latest {@code historyBytes} of changes in memory, and more on {@code disk}.
@@ -77,9 +72,10 @@ public final class WatchService {
     this.loop = seams.loop();
     this.meter = meter;
     this.nodeState = nodeState;
+    this.pollMemory = new WatchMemory(nodeState.bytesMax(HeapBudget.POLLS));
     this.history =
         new History(historyBytes, () -> replicas.values().forEach(WatchedReplica::wakeOutdated));
-    this.watchers = new Watchers(seams, List.of(), maps, WATCH_BYTES_MAX);
+    this.watchers = new Watchers(seams, List.of(), maps, nodeState.bytesMax(HeapBudget.WATCHES));
     Optional<DiskPolls> diskPolls = disk.map(files -> new DiskPolls(files, history, isOpening));
     this.polls =
         new Polls(maps.cluster(), nodeState, replicas, history, diskPolls, watchers.links(), stats);

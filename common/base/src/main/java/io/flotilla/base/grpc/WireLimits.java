@@ -32,4 +32,10 @@ public record WireLimits(
     Check.that(peersMax > 0, "peers %d", peersMax);
     Check.that(backoffNanosMin > 0 && backoffNanosMax >= backoffNanosMin, "backoff");
   }
+
+  /** These limits with a queue of at most {@code bytes}. */
+  public WireLimits queuing(long bytes) {
+    long queue = Math.min(bytes, queueBytesMax);
+    return new WireLimits(frameBytesMax, queue, peersMax, backoffNanosMin, backoffNanosMax);
+  }
 }

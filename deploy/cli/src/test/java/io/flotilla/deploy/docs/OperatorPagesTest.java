@@ -2,9 +2,11 @@ package io.flotilla.deploy.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.runtime.HeapBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,20 @@ final class OperatorPagesTest {
     assertThat(Page.matches("(?m)^### (.*)", runbook))
         .isNotEmpty()
         .isEqualTo(Page.matches("- alert: (\\w+)", alerts));
+  }
+
+  @Test
+  void everyBudgetOfTheHeapIsListedWithItsSizes() {
+    String page = Page.of("docs/formats/space.md").text();
+    assertThat(Page.matches("\\| ([\\d,]+ \\| [\\d,]+ \\| [\\d,]+) \\|", page))
+        .map(sizes -> sizes.replace(",", ""))
+        .isEqualTo(
+            Stream.of(HeapBudget.values())
+                .map(budget ->
+                    Stream.of(256L, 1_024L, 4_096L)
+                        .map(mib -> Long.toString(budget.of(mib << 20) >> 20))
+                        .collect(Collectors.joining(" | ")))
+                .toList());
   }
 
   @Test

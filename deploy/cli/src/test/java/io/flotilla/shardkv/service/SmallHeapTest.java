@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class SmallHeapTest {
   private static final ByteString VALUE = ByteString.copyFromUtf8("0123456789".repeat(100_000));
+  private static final ByteString LARGEST = ByteString.copyFrom(new byte[1 << 20]);
   private static final List<ByteString> KEYS =
       IntStream.range(100, 400)
           .mapToObj(i -> ByteString.copyFromUtf8((i % 2 == 0 ? "doc/{tag}/" : "doc/") + i))
@@ -57,7 +58,7 @@ final class SmallHeapTest {
       List<CompletableFuture<TransactionResult>> commits =
           Lists.partition(IntStream.range(0, 240).boxed().toList(), 15).stream()
               .map(some -> some.stream().map(i -> ByteString.copyFromUtf8("large/" + i)))
-              .map(keys -> keys.map(key -> Transaction.put(key, VALUE)).toList())
+              .map(keys -> keys.map(key -> Transaction.put(key, LARGEST)).toList())
               .map(puts -> client.transact(Transaction.always().then(puts)))
               .toList();
 

@@ -19,13 +19,15 @@ import java.util.function.Consumer;
  */
 final class DeferredWire implements Wire, AutoCloseable {
   private final HostPort address;
+  private final WireLimits limits;
   private final NetworkLoop loop;
   private final Consumer<Throwable> onFatal;
   private Optional<Listener> listener = Optional.empty();
   private volatile Optional<GrpcWire> opened = Optional.empty();
 
-  DeferredWire(HostPort address, NetworkLoop loop, Consumer<Throwable> onFatal) {
+  DeferredWire(HostPort address, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal) {
     this.address = address;
+    this.limits = limits;
     this.loop = loop;
     this.onFatal = onFatal;
   }
@@ -34,14 +36,7 @@ final class DeferredWire implements Wire, AutoCloseable {
   synchronized void open(Tls tls, PortGuard guard) throws IOException {
     GrpcWire wire =
         GrpcWire.open(
-            address.host(),
-            address.port(),
-            WireLimits.DEFAULT,
-            loop,
-            onFatal,
-            tls,
-            Frame::isFrom,
-            guard);
+            address.host(), address.port(), limits, loop, onFatal, tls, Frame::isFrom, guard);
     listener.ifPresent(wire::listen);
     opened = Optional.of(wire);
   }

@@ -4,8 +4,10 @@ import io.flotilla.base.call.InternalApi.RedisCommits;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.text.Reasons;
@@ -125,7 +127,12 @@ public final class ServerNode implements AutoCloseable {
     this.clients = new ClientPorts(config, loop, this::loop, meter, security);
     // Load balancers and gRPC clients use the health service as others use /readyz.
     monitoring.onReadiness(clients.grpc::serving);
-    this.wire = new DeferredWire(config.listen().peer(), loop, this::fatal);
+    this.wire =
+        new DeferredWire(
+            config.listen().peer(),
+            WireLimits.DEFAULT.queuing(HeapBudget.LOGS.of(config.heapBytes())),
+            loop,
+            this::fatal);
     offerReload(
         () -> SettingsReload.refusal("it runs inside another program, and reloads no file"));
   }
@@ -351,6 +358,7 @@ public final class ServerNode implements AutoCloseable {
                 config.raft(),
                 WalConfig.DEFAULT)
             .withProcess(config.process().first().id())
+            .withLogMemory(HeapBudget.LOGS.of(config.heapBytes()))
             .withClusterName(config.cluster())
             .withFeatureLevel(config.featureLevel())
             .withQuota(

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -24,12 +25,6 @@ import java.util.Optional;
 
 /** The roles of a node. Every node gets the controller role, because seats can move to it. */
 final class ServerRoles {
-  /** The heap size divided by this is the memory for the tables of data groups. */
-  private static final int TABLE_SHARE = 4;
-
-  /** The heap size divided by this caps the history for watches. */
-  private static final int HISTORY_SHARE = 16;
-
   /** A node's part of the history must still hold several of the largest changes. */
   private static final long HISTORY_PART_MIN = 8 << 20;
 
@@ -52,7 +47,7 @@ final class ServerRoles {
     data.ifPresent(role -> users.quotas().countWith(role::bytesBelow));
     data.ifPresent(any -> warnOfUnusedHistory(config, monitoring.events()));
     data.map(Sweeper::new).ifPresent(roles::add);
-    data.flatMap(redis::role).ifPresent(roles::add);
+    data.flatMap(role -> redis.role(role, config.heapBytes())).ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));
     return roles;
   }
@@ -87,9 +82,10 @@ final class ServerRoles {
     DataRole role =
         new DataRole(
             MoveSizes.DEFAULT,
-            StoreSizes.of(heap / TABLE_SHARE).compressing(config.compresses()),
-            Math.min(history, heap / HISTORY_SHARE),
+            StoreSizes.of(HeapBudget.ROWS.of(heap)).compressing(config.compresses()),
+            Math.min(history, HeapBudget.WATCH_HISTORY.of(heap)),
             new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
+    role.limitMemory(heap);
     // A setting that is merely missing, as after a start with the wrong file, must delete nothing.
     config
         .feedHistoryBytes()

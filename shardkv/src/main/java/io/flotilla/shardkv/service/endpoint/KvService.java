@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -42,8 +43,6 @@ import java.util.function.Supplier;
  * executed, so the caller gets an unknown outcome and never a refusal.
  */
 public final class KvService {
-  /** Forwarded calls outlive their callers, and queue up while their leader does not answer. */
-  private static final long FORWARDED_BYTES_MAX = 64L << 20;
 
   private static final int FORWARDED_CALL_BYTES = 2 << 10;
 
@@ -252,7 +251,9 @@ public final class KvService {
       long remainingNanos,
       Caller caller) {
     int bytes = operation.getSerializedSize() + FORWARDED_CALL_BYTES;
-    if (forwardedBytes + bytes > FORWARDED_BYTES_MAX) {
+    // Forwarded calls outlive their callers, and queue up while their leader does not answer.
+    long bytesMax = nodeState.bytesMax(HeapBudget.FORWARDED_CALLS);
+    if (forwardedBytes > 0 && forwardedBytes + bytes > bytesMax) {
       refuse(Refusals.busy(), caller);
       return;
     }

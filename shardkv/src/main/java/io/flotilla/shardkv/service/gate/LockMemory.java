@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.gate;
 
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.TransactionId;
@@ -24,17 +25,12 @@ import java.util.TreeMap;
  * and wait for the rest until they time out. So the one that holds the most always goes on.
  */
 public final class LockMemory {
-  private static final long BYTES_MIN = 32 << 20;
-
   private final NodeState node;
   private final long bytesMax;
 
-  /**
-   * @param rowBytes the part of the heap for rows, in which each lock has a copy
-   */
-  public LockMemory(NodeState node, long rowBytes) {
+  public LockMemory(NodeState node) {
     this.node = node;
-    this.bytesMax = Math.max(BYTES_MIN, rowBytes / 2);
+    this.bytesMax = node.bytesMax(HeapBudget.LOCKS);
   }
 
   /** Whether a write may be proposed now. */
@@ -47,8 +43,18 @@ public final class LockMemory {
             .map(OpenGroup::machine)
             .map(machine -> machine.transactions())
             .toList();
-    return replicas.stream().mapToLong(TransactionRows::largeLockBytes).sum() < bytesMax
+    long bytes = replicas.stream().mapToLong(TransactionRows::largeLockBytes).sum();
+    return 2 * bytes < bytesMax
+        || footprint(replicas) < bytesMax
         || largest(replicas).equals(Optional.of(TransactionIntake.lockOf(write).transaction()));
+  }
+
+  /** A lock has an array for each value, which takes at most twice its length from the heap. */
+  private static long footprint(List<TransactionRows> replicas) {
+    return replicas.stream()
+        .flatMap(replica -> replica.largeLocks().values().stream())
+        .mapToLong(bytes -> HeapBudget.footprint(bytes) == bytes ? bytes : 2L * bytes)
+        .sum();
   }
 
   private static Optional<TransactionId> largest(List<TransactionRows> replicas) {

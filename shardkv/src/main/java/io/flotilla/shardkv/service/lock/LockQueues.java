@@ -78,12 +78,13 @@ public final class LockQueues {
       Meter meter,
       Admission admission,
       ExpiryGate expiry,
-      LongSupplier distance) {
+      LongSupplier distance,
+      long priorityBytesMax) {
     this.expiry = expiry;
     this.loop = loop;
     this.meter = meter;
     this.admission = admission;
-    this.priorities = new Priorities(loop, distance);
+    this.priorities = new Priorities(loop, distance, priorityBytesMax);
     this.waits = waits;
     // This finds the calls whose leader or shard has gone, or that were behind a refused one.
     waits.afterReview(() -> List.copyOf(queued.keySet()).forEach(this::release));

@@ -33,9 +33,6 @@ import java.util.function.LongSupplier;
 final class Priorities {
   private static final long MILLI_NANOS = 1_000_000;
 
-  /** Enough for the keys of the largest transaction, or for four of 16,384 short keys. */
-  private static final long BYTES_MAX = 24L << 20;
-
   /** What a priority and its timer take beside the key. */
   private static final int ENTRY_BYTES = 320;
 
@@ -94,6 +91,7 @@ final class Priorities {
 
   private final EventLoop loop;
   private final LongSupplier distance;
+  private final long bytesMax;
   private final List<KeptRange> ranges = new ArrayList<>();
   private final TreeMap<ByteString, Priority> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
 
@@ -104,8 +102,9 @@ final class Priorities {
   private final TreeMap<Long, Holder> holders = new TreeMap<>();
   private long bytes;
 
-  Priorities(EventLoop loop, LongSupplier distance) {
+  Priorities(EventLoop loop, LongSupplier distance, long bytesMax) {
     this.loop = loop;
+    this.bytesMax = bytesMax;
     this.distance = distance;
   }
 
@@ -199,7 +198,7 @@ final class Priorities {
     ByteString key = claim.key().bytes();
     int shard = claim.key().shard();
     boolean isPrefix = claim.range().isPresent();
-    if (bytes + bytesOf(claim) > BYTES_MAX
+    if (bytes + bytesOf(claim) > bytesMax
         || (isPrefix && prefixes.get(shard).size() >= RANGES_MAX)) {
       return;
     }

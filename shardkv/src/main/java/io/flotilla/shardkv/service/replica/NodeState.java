@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service.replica;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
@@ -28,6 +29,7 @@ public final class NodeState {
 
   private final IntSupplier level;
   private final LongSupplier distance;
+  private final long memoryBytes;
   private final WaitingRoom room;
   private final Traffic traffic;
   private final OperationStats stats;
@@ -36,7 +38,15 @@ public final class NodeState {
   private Map<GroupId, List<Integer>> diverged = new TreeMap<>();
   private BooleanSupplier isUnborn = () -> false;
 
+  /** A node with ample memory. */
   public NodeState(EventLoop loop, Meter meter, IntSupplier level, LongSupplier distance) {
+    this(loop, meter, level, distance, HeapBudget.AMPLE_BYTES);
+  }
+
+  /** A node that divides {@code memoryBytes} among its budgets. */
+  public NodeState(
+      EventLoop loop, Meter meter, IntSupplier level, LongSupplier distance, long memoryBytes) {
+    this.memoryBytes = memoryBytes;
     this.level = level;
     this.distance = distance;
     this.room = new WaitingRoom(loop);
@@ -83,6 +93,11 @@ public final class NodeState {
   /** The round trip to the farthest peer without load, up to 300 ms. */
   public long distanceNanos() {
     return distance.getAsLong();
+  }
+
+  /** The size of a budget on this node. */
+  public long bytesMax(HeapBudget budget) {
+    return budget.of(memoryBytes);
   }
 
   /** The newest map this node has seen. */

@@ -4,6 +4,7 @@ import com.google.common.collect.RangeSet;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.checkpoint.Checkpoint;
@@ -260,7 +261,7 @@ final class OnDiskRows {
       RowKey key = keys.get(rows.size());
       Optional<Row> row = view.get(key.namespace(), key.kind(), key.key());
       rows.add(row);
-      held.add(row.isPresent() ? row.get().value().size() : 0);
+      held.add(row.isPresent() ? HeapBudget.footprint(row.get().value().size()) : 0);
     }
     for (RowKey key : keys.subList(rows.size(), keys.size())) {
       view.head(key);

@@ -6,6 +6,7 @@ import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.RedisConfig;
 import io.flotilla.deploy.server.os.Resources;
@@ -52,7 +53,7 @@ public final class RedisPorts implements AutoCloseable {
   }
 
   /** Creates the role that serves the sockets, unless both faces are off. */
-  public Optional<RedisRole> role(DataRole data) {
+  public Optional<RedisRole> role(DataRole data, long memoryBytes) {
     if (config.addresses().findAny().isPresent()) {
       role =
           Optional.of(
@@ -64,8 +65,8 @@ public final class RedisPorts implements AutoCloseable {
                   new Store.Options(
                       config.isOrdered(),
                       config.mayFlushAll(),
-                      new ScriptLanes(loops),
-                      new PageCache(PagedMap.PAGE_BYTES),
+                      new ScriptLanes(loops, HeapBudget.SCRIPTS.of(memoryBytes)),
+                      new PageCache(PagedMap.PAGE_BYTES, HeapBudget.PAGES.of(memoryBytes)),
                       WorkLimit.within(budget.bytesMax())),
                   new RedisRole.Host(
                       Resources.version(),

@@ -51,11 +51,11 @@ public final class Channels {
   private final PubSubCommand surveys;
 
   /** Serves the other nodes from now on. */
-  public Channels(Seams seams, Cluster cluster, Consumer<String> log) {
+  public Channels(Seams seams, Cluster cluster, long unsentBytesMax, Consumer<String> log) {
     Inbox inbox = new Inbox(seams.loop(), topics, log);
     this.meter = seams.meter();
     this.members = new Members(seams, cluster, inbox);
-    this.outbox = new Outbox(seams, members, inbox);
+    this.outbox = new Outbox(seams, members, inbox, unsentBytesMax);
     this.surveys = new PubSubCommand(topics, members);
     LoopServer server = new LoopServer(seams.loop(), seams.server());
     server.answer(RedisChannels.GREET, members::welcome);

@@ -22,8 +22,6 @@ final class Outbox {
   /** A round takes no further message above this size. */
   private static final int ROUND_BYTES = 1 << 20;
 
-  private static final long QUEUED_BYTES_MAX = 64L << 20;
-
   private record Entry(ChannelMessage message, Consumer<Long> counted) {
     long bytes() {
       return Publish.MESSAGE_BYTES + (long) message.getSerializedSize();
@@ -34,11 +32,13 @@ final class Outbox {
   private final Meter meter;
   private final Members members;
   private final Inbox inbox;
+  private final long queuedBytesMax;
   private final ArrayDeque<Entry> queued = new ArrayDeque<>();
   private long queuedBytes;
   private boolean isBusy;
 
-  Outbox(Seams seams, Members members, Inbox inbox) {
+  Outbox(Seams seams, Members members, Inbox inbox, long queuedBytesMax) {
+    this.queuedBytesMax = queuedBytesMax;
     this.loop = seams.loop();
     this.meter = seams.meter();
     this.members = members;
@@ -47,7 +47,7 @@ final class Outbox {
 
   /** Whether it takes only the messages of commits, which cannot be refused any more. */
   boolean isFull() {
-    return queuedBytes > QUEUED_BYTES_MAX;
+    return queuedBytes > queuedBytesMax;
   }
 
   /** Gives {@code counted} the number of receivers in a later task, in the order of the calls. */

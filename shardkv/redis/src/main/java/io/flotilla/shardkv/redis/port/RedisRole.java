@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
@@ -122,6 +123,7 @@ public final class RedisRole implements NodeRole {
                 () -> nodeState.map().isPresent(),
                 () -> Topology.otherNodes(nodeState, node.identity().node()),
                 nodeState::distanceNanos),
+            nodeState.bytesMax(HeapBudget.MESSAGES),
             log);
     MissingCommands missing = new MissingCommands(seams.meter(), log);
     Function<Optional<Topology>, PortContext> faces =

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.redis.rows;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.shardkv.redis.pages.Page;
 import io.flotilla.shardkv.redis.pages.PageRef;
@@ -13,8 +14,6 @@ import java.util.Optional;
  * tree names, so nothing here can be stale. Any thread.
  */
 public final class PageCache {
-  private static final long KEPT_BYTES_MAX = 16 << 20;
-
   /** The memory of a page beside its entries and its key, and that of each entry. */
   private static final int PAGE_OVERHEAD_BYTES = 256;
 
@@ -30,16 +29,22 @@ public final class PageCache {
   private record Kept(long stamp, Page page) {}
 
   private final int pageBytes;
-  private final Cache<PageKey, Kept> kept =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(KEPT_BYTES_MAX)
-          .weigher(PageCache::bytes)
-          .build();
+  private final Cache<PageKey, Kept> kept;
 
-  /** Makes an empty one, for a node that splits its pages above this size. */
+  /** Makes an empty one, for a node with ample memory that splits its pages above this size. */
   public PageCache(int pageBytes) {
+    this(pageBytes, HeapBudget.PAGES.of(HeapBudget.AMPLE_BYTES));
+  }
+
+  /** Makes an empty one that keeps up to {@code bytesMax}. */
+  public PageCache(int pageBytes, long bytesMax) {
     this.pageBytes = pageBytes;
+    this.kept =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(bytesMax)
+            .weigher(PageCache::bytes)
+            .build();
   }
 
   /** The size of the pages that this node writes. */

@@ -18,8 +18,6 @@ import java.util.Optional;
 
 /** Compiles scripts, and keeps those that were used last. Any thread. */
 public final class Programs {
-  private static final long KEPT_BYTES_MAX = 16 << 20;
-
   /** The other flags allow what this port always allows, or never needs. */
   private static final List<String> FLAGS =
       List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
@@ -27,12 +25,17 @@ public final class Programs {
   private static final String NOT_COMPILED = "Error compiling script (new function): ";
   private static final String FLAGS_OPTION = "flags=";
 
-  private final Cache<ByteString, Program.Compiled> kept =
-      CacheBuilder.newBuilder()
-          .concurrencyLevel(1)
-          .maximumWeight(KEPT_BYTES_MAX)
-          .weigher(Programs::bytes)
-          .build();
+  private final Cache<ByteString, Program.Compiled> kept;
+
+  /** Keeps up to {@code bytesMax} of compiled scripts. */
+  public Programs(long bytesMax) {
+    this.kept =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(bytesMax)
+            .weigher(Programs::bytes)
+            .build();
+  }
 
   /** The name of a script: its SHA-1, in lower case. */
   public static String sha(ByteString source) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.script;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.shardkv.service.call.Sender;
 import io.flotilla.shardkv.service.queue.FairQueue;
 import java.util.function.Consumer;
@@ -31,14 +32,21 @@ public final class ScriptLanes {
     }
   }
 
-  public final Programs programs = new Programs();
+  public final Programs programs;
   private final Turns quick;
   private final Turns slow;
 
+  /** The lanes of a node with ample memory. */
+  public ScriptLanes(Function<String, EventLoop> loops) {
+    this(loops, HeapBudget.SCRIPTS.of(HeapBudget.AMPLE_BYTES));
+  }
+
   /**
    * @param loops opens a loop with the given name
+   * @param programBytesMax the memory for compiled scripts
    */
-  public ScriptLanes(Function<String, EventLoop> loops) {
+  public ScriptLanes(Function<String, EventLoop> loops, long programBytesMax) {
+    this.programs = new Programs(programBytesMax);
     this.quick = new Turns(loops.apply("scripts"));
     this.slow = new Turns(loops.apply("slow-scripts"));
   }

@@ -5,21 +5,21 @@ import io.flotilla.base.Meter;
 
 /** Counts and bounds the keys that wait in all {@link PageReaper}s of a node. Owned by the loop. */
 final class Backlog {
-  private static final long BYTES_MAX = 8 << 20;
-
   /** What a waiting key takes beside its own bytes and those of its range. */
   private static final int ENTRY_BYTES = 256;
 
   private final Meter meter;
+  private final long bytesMax;
   private int keys;
   private long bytes;
 
-  Backlog(Meter meter) {
+  Backlog(Meter meter, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.meter = meter;
   }
 
   boolean isFull() {
-    return bytes >= BYTES_MAX;
+    return bytes >= bytesMax;
   }
 
   /** {@code change} is 1 for a key that begins to wait, and -1 for one that is done. */

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.sweep;
 
 import com.google.common.base.Suppliers;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.base.runtime.Scope;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.host.NodeAccess;
@@ -78,7 +79,7 @@ public final class Sweeper implements NodeRole {
     }
 
     void start() {
-      Backlog backlog = new Backlog(seams.meter());
+      Backlog backlog = new Backlog(seams.meter(), node.state().bytesMax(HeapBudget.SWEEPS));
       node.onOpened(group -> {
         PageReaper reaper =
             new PageReaper(scope, seams, client, group, backlog, pauseNanos / GATHER_SHARE);

@@ -65,7 +65,7 @@ public final class MemoryPort {
 
   private final int pageBytes;
   private final SplittableRandom seeds = new SplittableRandom(1);
-  private final Programs programs = new Programs();
+  private final Programs programs = new Programs(16 << 20);
   private long version;
 
   public MemoryPort(int pageBytes) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -93,7 +94,7 @@ final class RowPages {
     this.memory = memory;
   }
 
-  /** Bytes of all records, and of the large values. */
+  /** Bytes of all records, and what the large values take from the heap. */
   long bytes() {
     return bytes;
   }
@@ -114,7 +115,7 @@ final class RowPages {
     int now = address;
     if (capacity == ELSEWHERE) {
       int index = (int) INT.get(page, at + VALUE);
-      bytes += value.size() - large.get(index).size();
+      bytes += footprint(value) - footprint(large.get(index));
       large.set(index, value);
     } else if (value.size() <= capacity) {
       value.copyTo(page, at + KEY + keyBytes(page, at));
@@ -133,7 +134,7 @@ final class RowPages {
     byte[] page = page(address);
     int at = at(address);
     if ((int) INT.get(page, at + CAPACITY) == ELSEWHERE) {
-      bytes -= large.set((int) INT.get(page, at + VALUE), ByteString.EMPTY).size();
+      bytes -= footprint(large.set((int) INT.get(page, at + VALUE), ByteString.EMPTY));
     }
     state(page, at, DEAD);
   }
@@ -247,7 +248,7 @@ final class RowPages {
       INT.set(page, at + CAPACITY, ELSEWHERE);
       INT.set(page, at + VALUE, large.size());
       large.add(value);
-      bytes += value.size();
+      bytes += footprint(value);
     }
     return address(pageCount - 1, at);
   }
@@ -379,6 +380,10 @@ final class RowPages {
 
   private static int at(int address) {
     return (address & ((1 << PAGE_BITS) - 1)) << UNIT_BITS;
+  }
+
+  private static long footprint(ByteString large) {
+    return HeapBudget.footprint(large.size());
   }
 
   private static int address(int page, int at) {

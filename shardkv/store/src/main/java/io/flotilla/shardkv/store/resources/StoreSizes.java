@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.resources;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.runtime.HeapBudget;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableFormat;
 
@@ -53,12 +54,12 @@ public record StoreSizes(
 
   /** The budget for the filters of all tables, beside that of the rows. */
   long filterBytes() {
-    return memoryBytes / 2;
+    return HeapBudget.FILTERS.besideRows(memoryBytes);
   }
 
   /** The size of the {@link ReadBudget}, beside that of the rows. */
   long readBytes() {
-    return Math.clamp(memoryBytes / 4, 1 << 20, 64 << 20);
+    return HeapBudget.READS.besideRows(memoryBytes);
   }
 
   /** The default file sizes with the given memory. */

@@ -215,6 +215,16 @@ final class TableMemoryTest {
   }
 
   @Test
+  void aLargeValueCountsWithTheRegionsThatItTakes() {
+    SortedFileStore store = stores.get(0);
+    store.put(ONE, DATA, bytes("large"), Row.of(ByteString.copyFrom(new byte[1 << 20]), 1));
+    assertThat(store.stats().overlayBytes()).isGreaterThan(2 << 20);
+
+    store.put(ONE, DATA, bytes("large"), Row.of(bytes("small"), 2));
+    assertThat(store.stats().overlayBytes()).isLessThan(64 << 10);
+  }
+
+  @Test
   void aClosedStoreLeavesNothingBehind() {
     put(stores.get(0), 0, 400);
     stores.get(0).close();
