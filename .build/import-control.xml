@@ -145,6 +145,8 @@
       <allow pkg="io\.flotilla\.client\.(reserve|host|handoff)" regex="true"/>
     </subpackage>
     <subpackage name="atomically">
+      <!-- An application's threads share a run. The lock is never held across a wait. -->
+      <allow class="java\.util\.concurrent\.locks\.(Lock|ReentrantLock)" regex="true"/>
       <allow class="io\.flotilla\.client\.(KeyValueStore|TransactionScope)(\..*)?" regex="true"/>
       <allow pkg="io\.flotilla\.client\.(atomically|host|handoff|request)" regex="true"/>
     </subpackage>

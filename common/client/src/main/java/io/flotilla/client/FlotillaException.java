@@ -73,6 +73,7 @@ public final class FlotillaException extends RuntimeException {
   private boolean isOfOtherHistory;
   private boolean isOfFlush;
   private ByteString key = ByteString.EMPTY;
+  private String index = "";
 
   /** The message without its words about the effect; empty if it has none. */
   private String reason = "";
@@ -187,6 +188,22 @@ public final class FlotillaException extends RuntimeException {
     return getCause() instanceof FlotillaException cause
         ? cause.key()
         : Optional.of(key).filter(bytes -> !bytes.isEmpty());
+  }
+
+  /** DUPLICATE, because {@code row} has the tuple in {@code index}. */
+  @Internal
+  public static FlotillaException duplicate(String message, String index, ByteString row) {
+    FlotillaException failure = atKey(Code.DUPLICATE, message, Optional.of(row));
+    failure.index = index;
+    return failure;
+  }
+
+  /** After DUPLICATE, the name of the unique index. It is empty for other failures. */
+  public Optional<String> index() {
+    if (getCause() instanceof FlotillaException cause) {
+      return cause.index();
+    }
+    return index.isEmpty() ? Optional.empty() : Optional.of(index);
   }
 
   /** Whether a watch or feed has ended with that gap, and not just because changes are gone. */

@@ -56,6 +56,12 @@ public abstract class FunctionRunner {
     return CompletableFuture.failedFuture(StrayCall.TRANSACTION.refusalIn(outer.get()));
   }
 
+  /** Asks the leaders whether the range of a page has changed. */
+  @Internal
+  public final RangeStore ranges() {
+    return setting.client().ranges();
+  }
+
   /** Whether two stores belong to the same client. */
   @Internal
   public static boolean isSameClient(KeyValueStore first, KeyValueStore second) {

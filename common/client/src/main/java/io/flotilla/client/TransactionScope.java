@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
+import io.flotilla.client.atomically.RunStep;
 import io.flotilla.client.handoff.WriteGate;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.v1.Expiry;
@@ -165,7 +166,19 @@ public final class TransactionScope {
   /** Reads pages like {@link #scan}, but without the writes that follow this call. */
   @Internal
   public Function<Range, CompletableFuture<ScanPage>> beginScan() {
-    return keys.beginScan();
+    return snapshot()::scan;
+  }
+
+  /** Reads pages and keys without the writes that follow this call. */
+  @Internal
+  public RunKeys.Snapshot snapshot() {
+    return keys.new Snapshot();
+  }
+
+  /** Begins reads and writes that the other threads of this run cannot come between. */
+  @Internal
+  public RunStep beginStep() {
+    return new RunStep(keys.active());
   }
 
   /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */

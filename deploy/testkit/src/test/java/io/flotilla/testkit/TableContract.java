@@ -14,6 +14,7 @@ import io.flotilla.client.blocking.Row;
 import io.flotilla.client.blocking.Table;
 import io.flotilla.client.blocking.Tuple;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link StoreContract} about tables. {@link TablesTest} has their other rules. */
@@ -43,6 +44,23 @@ interface TableContract {
     assertThat(table.verify()).isEmpty();
     store.revoke(lease);
     assertThat(store.count(Range.prefix("{table}/index/"))).isOne();
+  }
+
+  @Test
+  default void anyQueryWorksInATransaction() {
+    Index<Long> byNumber = Index.unique("number", number -> Tuple.of(number));
+    Table<String, Long> table =
+        store().blocking().table("queried-table/", Codec.TEXT, Codec.LONG, List.of(byNumber));
+    table.putAll(Map.of("a", 3L, "b", 1L));
+
+    List<Row<String, Long>> seen =
+        table.atomically(tx -> {
+          tx.put("c", tx.count(byNumber, Range.all()));
+          return tx.page(byNumber, Range.all(), 2).rows();
+        });
+
+    assertThat(seen).extracting(Row::key).containsExactly("b", "c");
+    assertThat(table.find(byNumber, Range.all()).map(Row::key)).containsExactly("b", "c", "a");
   }
 
   @Test

@@ -266,25 +266,6 @@ final class TablesTest {
   }
 
   @Test
-  void anUnreadableRowCanChangeWhileItsIndexAwaitsABuild() {
-    Index<Long> byValue = Index.of("value", Tuple::of);
-    Table<String, Long> numbers = store.table("n/", Codec.TEXT, Codec.LONG, List.of(byValue));
-    for (String key : List.of("1", "2")) {
-      numbers.put(key, 7L);
-      store.put("n/row/" + key, "no number");
-    }
-    assertFails(Code.UNREADABLE, "build the index 'value' before", () -> numbers.delete("1"));
-    assertThatThrownBy(() -> numbers.build(byValue)).hasMessageContaining("change these rows");
-
-    numbers.delete("1");
-    numbers.put("2", 8L);
-    numbers.build(byValue);
-
-    assertThat(numbers.count(byValue, Range.all())).isOne();
-    assertThat(numbers.verify()).isEmpty();
-  }
-
-  @Test
   void aRangeOfTextIsRefusedBecauseItWouldFindNothing() {
     users.put("1", "ada rome");
 
@@ -296,16 +277,6 @@ final class TablesTest {
             Range.all().to("z"))) {
       assertFails(Code.INVALID_ARGUMENT, "bounds()", () -> users.count(BY_CITY, text));
     }
-  }
-
-  @Test
-  void aQueryWithoutATagInATransactionNamesItsIndex() {
-    users.put("1", "ada rome");
-
-    assertFails(
-        Code.INVALID_ARGUMENT,
-        "a query on the index 'city' needs a {tag}",
-        () -> store.atomically(tx -> tx.on(users).count(BY_CITY, Range.all())));
   }
 
   @Test
@@ -340,7 +311,8 @@ final class TablesTest {
     plain.put("moved", "ada oslo");
     plain.touch("touched", PutOptions.forever());
 
-    assertThat(keys(users.find(BY_CITY, Range.all()))).containsExactly("touched");
+    assertThat(keys(users.find(BY_CITY, Tuple.of("rome")))).containsExactly("touched");
+    assertThat(users.find(BY_CITY, Tuple.of("oslo"))).isEmpty();
     assertThat(users.verify())
         .containsExactly(
             "the index 'city' has no entry for 'user/row/moved'",

@@ -13,6 +13,7 @@ import io.flotilla.client.VersionedValue;
 import io.flotilla.client.Written;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.WriteGate;
+import io.flotilla.client.request.ExpiryRequests;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.WriteOptions;
@@ -32,6 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,6 +66,12 @@ public final class RunKeys {
       new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
 
+  /** Shared with the runs that join this one. It is never held across a wait. */
+  private final Lock stepLock;
+
+  /** What the outer run had written to the keys on which a {@link RunStep} of this one depends. */
+  private final Map<ByteString, KeyWrites> seenOfOuter = new LinkedHashMap<>();
+
   private volatile Optional<Throwable> unseenRefusal = Optional.empty();
   private volatile Optional<Function<Collection<ByteString>, Write>> lastWrite = Optional.empty();
 
@@ -82,6 +91,7 @@ public final class RunKeys {
     this.isChecked = setting.hasConsistentReads() || outer.filter(run -> run.isChecked).isPresent();
     this.setting = setting;
     this.outer = outer;
+    this.stepLock = outer.map(run -> run.stepLock).orElseGet(ReentrantLock::new);
     this.stages = new RunStages(setting.loop());
     this.afterCommit = new AfterCommit(setting.runs());
   }
@@ -152,7 +162,13 @@ public final class RunKeys {
 
   /** Takes over what a transaction that has joined this run has done. */
   void adopt(RunKeys inner) {
-    inner.writes().forEach(this::buffer);
+    if (!bufferIfUnchanged(inner.seenOfOuter, inner.writes())) {
+      failAtEnd(
+          Requests.invalid(
+              "a nested transaction and a thread outside it have written the same row or unique"
+                  + " tuple of a table; give the threads the tx of the nested one. Nothing was"
+                  + " changed"));
+    }
     afterCommit.adopt(inner.afterCommit);
     outOfBounds.addAll(inner.outOfBounds);
   }
@@ -260,12 +276,19 @@ public final class RunKeys {
    */
   public <T> CompletableFuture<Map<ByteString, T>> readAll(
       Collection<ByteString> keys, BiFunction<ByteString, Long, T> convert) {
+    return readAll(keys, this::writesOf, convert);
+  }
+
+  private <T> CompletableFuture<Map<ByteString, T>> readAll(
+      Collection<ByteString> keys,
+      Function<ByteString, KeyWrites> written,
+      BiFunction<ByteString, Long, T> convert) {
     enter();
     try {
       Map<ByteString, Supplier<Optional<T>>> values = new LinkedHashMap<>();
       Map<ByteString, CompletableFuture<?>> answers = new LinkedHashMap<>();
       for (ByteString key : keys) {
-        KeyWrites own = writesOf(key);
+        KeyWrites own = written.apply(key);
         CompletableFuture<Optional<VersionedValue>> before =
             own.needsStored()
                 ? stored.get(key, isChecked)
@@ -347,13 +370,7 @@ public final class RunKeys {
   }
 
   private static Expiry lifetimeOf(GetResponse row) {
-    Expiry.Builder lifetime = Expiry.newBuilder();
-    if (row.getLease() != 0) {
-      lifetime.getLeaseBuilder().setId(row.getLease());
-    } else if (row.getExpiresAtMs() != 0) {
-      lifetime.setAtMs(row.getExpiresAtMs());
-    }
-    return lifetime.build();
+    return ExpiryRequests.lifetimeOf(row.getLease(), row.getExpiresAtMs());
   }
 
   private static CompletableFuture<Long> deadlineOf(Expiry expiry) {
@@ -365,16 +382,22 @@ public final class RunKeys {
   }
 
   /**
-   * Reads pages as the writes up to now have left them. With later writes, a function that renames
-   * the keys of one page would meet them again in the next.
+   * Reads keys as the writes up to one moment have left them. With later writes, a function that
+   * renames the keys of one page would meet them again in the next.
    */
-  public Function<Range, CompletableFuture<ScanPage>> beginScan() {
-    Map<ByteString, KeyWrites> earlier = active().copyOfWrites();
-    return range -> {
+  public final class Snapshot {
+    private final Map<ByteString, KeyWrites> earlier = betweenSteps(active()::copyOfWrites);
+
+    public CompletableFuture<ScanPage> scan(Range range) {
       RunKeys run = active();
       return FirstRows.page(range, request -> run.page(new RunScan(request, earlier)))
           .toCompletableFuture();
-    };
+    }
+
+    public CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
+      return active()
+          .readAll(keys, key -> earlier.getOrDefault(key, KeyWrites.NONE), VersionedValue::new);
+    }
   }
 
   private CompletableFuture<ScanPage> page(RunScan scan) {
@@ -415,6 +438,39 @@ public final class RunKeys {
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
     whileOpen(() -> buffer(WriteOptions.isBounded(write) ? checked(write) : write));
+  }
+
+  /** Ends a {@link RunStep}. */
+  boolean writeIfUnchanged(Map<ByteString, KeyWrites> seen, Collection<Write> all) {
+    enter();
+    try {
+      return bufferIfUnchanged(seen, all);
+    } finally {
+      leave();
+    }
+  }
+
+  private boolean bufferIfUnchanged(Map<ByteString, KeyWrites> seen, Collection<Write> all) {
+    return betweenSteps(() -> {
+      // SAFETY steps-of-a-run-take-turns: two threads would take one unique tuple
+      if (!seen.entrySet().stream()
+          .allMatch(each -> writesOf(each.getKey()).equals(each.getValue()))) {
+        return false;
+      }
+      outer.ifPresent(
+          run -> seen.keySet().forEach(key -> seenOfOuter.computeIfAbsent(key, run::writesOf)));
+      all.forEach(this::buffer);
+      return true;
+    });
+  }
+
+  private <T> T betweenSteps(Supplier<T> code) {
+    stepLock.lock();
+    try {
+      return code.get();
+    } finally {
+      stepLock.unlock();
+    }
   }
 
   /** Makes one more write at the end, because the stages of reads may outlast the function's. */
@@ -469,7 +525,7 @@ public final class RunKeys {
     }
   }
 
-  private KeyWrites writesOf(ByteString key) {
+  KeyWrites writesOf(ByteString key) {
     KeyWrites own = writes.getOrDefault(key, KeyWrites.NONE);
     return outer.map(run -> run.writesOf(key).then(own)).orElse(own);
   }

@@ -41,7 +41,7 @@ public final class BlockingView<K, V> implements AutoCloseable {
    */
   public <L, W> TableReader<L, W> on(Table<L, W> table) {
     store.requireOwn(table.store.store(), "table");
-    return new TableReader.InView<>(table.layout, new TableSource.OfView(view, waits));
+    return new TableReader.InView<>(table, new TableSource.OfView(view, waits));
   }
 
   /** The moment that this view shows. A watch from its token sees every later change. */

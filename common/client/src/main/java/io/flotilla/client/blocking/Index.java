@@ -1,8 +1,13 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import io.flotilla.base.text.KeyText;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.request.Requests;
+import io.flotilla.v1.ScanRequest;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,6 +22,12 @@ import java.util.function.Predicate;
  * @param <V> the type of the table's values
  */
 public final class Index<V> {
+  /**
+   * A range names its index in this field, which no message has. A second component of {@link
+   * Range} would break the record patterns of programs.
+   */
+  private static final int OWNER_FIELD = 18_999;
+
   final boolean isUnique;
   private final String name;
   private final Function<V, Tuple> tuple;
@@ -55,8 +66,22 @@ public final class Index<V> {
 
   /** Begins a range whose prefix and bounds are tuples of this index, or their first parts. */
   public Bounds<Tuple> bounds() {
+    Field owner = Field.newBuilder().addLengthDelimited(ByteString.copyFromUtf8(name)).build();
+    ScanRequest.Builder all = Range.all().request().toBuilder();
+    all.setUnknownFields(UnknownFieldSet.newBuilder().addField(OWNER_FIELD, owner).build());
     return new Bounds<>(
-        new KeyspaceLayout<>(ByteString.EMPTY, Codec.TUPLE, Codec.TEXT), Range.all());
+        new KeyspaceLayout<>(ByteString.EMPTY, Codec.TUPLE, Codec.TEXT), new Range(all.build()));
+  }
+
+  /** Throws if {@code tuples} comes from the {@link #bounds} of an index with another name. */
+  void requireOwn(Range tuples) {
+    Field owners = tuples.request().getUnknownFields().getField(OWNER_FIELD);
+    for (ByteString owner : owners.getLengthDelimitedList()) {
+      if (!owner.toStringUtf8().equals(name)) {
+        throw Requests.invalid(
+            "a query on " + this + " has the bounds of the index '" + owner.toStringUtf8() + "'");
+      }
+    }
   }
 
   @Override
@@ -68,6 +93,12 @@ public final class Index<V> {
     return condition.test(value)
         ? Optional.of(Objects.requireNonNull(tuple.apply(value), "it returned null"))
         : Optional.empty();
+  }
+
+  /** The refusal of {@code row}, because {@code other} has its tuple. */
+  FlotillaException duplicate(ByteString row, ByteString other) {
+    String both = KeyText.quoted(row) + " has the same tuple as " + KeyText.quoted(other);
+    return FlotillaException.duplicate(both + " in " + this, name, other);
   }
 
   static String describe(String name, boolean isUnique) {

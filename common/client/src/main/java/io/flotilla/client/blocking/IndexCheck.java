@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** One call of {@link Table#verify}. */
 final class IndexCheck<K, V> {
@@ -24,6 +25,7 @@ final class IndexCheck<K, V> {
   private final TableLayout<K, V> layout;
   private final TableSource.OfView view;
   private final List<String> differences = new ArrayList<>();
+  private final List<String> duplicates = new ArrayList<>();
 
   IndexCheck(TableReader<K, V> table, TableSource.OfView view) {
     this.table = table;
@@ -36,19 +38,29 @@ final class IndexCheck<K, V> {
     stored.indexes().stream()
         .filter(index -> !layout.declares(index))
         .map(index -> Index.describe(index.name(), index.isUnique()))
-        .forEach(index -> differences.add("the table was opened without " + index));
+        .forEach(index -> differs("the table was opened without " + index));
     for (Index<V> index : layout.indexes) {
-      if (stored.ready(index).isEmpty()) {
-        differences.add(index + " is not built");
-      } else {
-        forEachPage(layout.rows.prefix(), rows -> checkRows(index, rows));
+      if (stored.ready(index).isPresent()) {
+        forEachPage(layout.rows.prefix(), rows -> checkRows(index, rows, this::differs));
         forEachPage(layout.entries(index.name()), entries -> checkEntries(index, entries));
+      } else {
+        differs(index + " is not built");
+        if (index.isUnique && stored.find(index).isPresent()) {
+          forEachPage(layout.rows.prefix(), rows -> checkRows(index, rows, _ -> {}));
+        }
       }
     }
-    return differences.stream().limit(DIFFERENCES_MAX).toList();
+    return Stream.concat(differences.stream(), duplicates.stream()).toList();
   }
 
-  private void checkRows(Index<V> index, List<KeyValue> rows) {
+  private void differs(String difference) {
+    if (differences.size() < DIFFERENCES_MAX) {
+      differences.add(difference);
+    }
+  }
+
+  /** Notes the duplicates among {@code rows}, and tells {@code report} any other difference. */
+  private void checkRows(Index<V> index, List<KeyValue> rows, Consumer<String> report) {
     Map<KeyValue, ByteString> wanted = new LinkedHashMap<>();
     for (KeyValue row : rows) {
       try {
@@ -56,7 +68,7 @@ final class IndexCheck<K, V> {
             .entry(index, row.getKey(), layout.rows.valueOf(row.getKey(), row.getValue()))
             .ifPresent(entry -> wanted.put(row, entry));
       } catch (FlotillaException invalid) {
-        differences.add(String.valueOf(invalid.getMessage()));
+        report.accept(String.valueOf(invalid.getMessage()));
       }
     }
     Map<ByteString, GetResponse> entries = view.responses(List.copyOf(wanted.values()));
@@ -65,12 +77,27 @@ final class IndexCheck<K, V> {
       Optional<VersionedValue> own =
           VersionedValue.of(entry).filter(value -> layout.rowOf(value).equals(row.getKey()));
       if (own.isEmpty()) {
-        differences.add(index + " has no entry for " + KeyText.quoted(row.getKey()));
+        duplicate(index, key, row.getKey(), entry)
+            .ifPresentOrElse(
+                duplicates::add,
+                () -> report.accept(index + " has no entry for " + KeyText.quoted(row.getKey())));
       } else if (end(entry.getExpiresAtMs()) < end(row.getExpiresAtMs())
           || (row.getExpiresAtMs() != 0 && !TableLayout.mayOutliveRow(own.get()))) {
-        differences.add(index + " has another lifetime for " + KeyText.quoted(row.getKey()));
+        report.accept(index + " has another lifetime for " + KeyText.quoted(row.getKey()));
       }
     });
+  }
+
+  private Optional<String> duplicate(
+      Index<V> index, ByteString key, ByteString row, GetResponse entry) {
+    try {
+      return VersionedValue.of(entry)
+          .map(layout::rowOf)
+          .filter(other -> layout.fits(index, key, other, view.get(other)))
+          .map(other -> index.duplicate(row, other).getMessage());
+    } catch (FlotillaException unreadable) {
+      return Optional.empty();
+    }
   }
 
   private void checkEntries(Index<V> index, List<KeyValue> entries) {
@@ -85,10 +112,10 @@ final class IndexCheck<K, V> {
     named.forEach((entry, row) -> {
       try {
         if (!layout.fits(index, entry, row, Optional.ofNullable(rows.get(row)))) {
-          differences.add(index + " has a stale entry for " + KeyText.quoted(row));
+          differs(index + " has a stale entry for " + KeyText.quoted(row));
         }
       } catch (FlotillaException unreadable) {
-        differences.add(index + " has an entry for the unreadable " + KeyText.quoted(row));
+        differs(index + " has an entry for the unreadable " + KeyText.quoted(row));
       }
     });
   }
@@ -97,7 +124,7 @@ final class IndexCheck<K, V> {
     ScanRequest.Builder next =
         Range.prefix(prefix).pageSize(TableSource.ROWS_MAX).request().toBuilder()
             .setWithoutToken(true);
-    while (differences.size() < DIFFERENCES_MAX) {
+    while (true) {
       ScanResponse page = view.waits().read(() -> view.view().scan(next.build()));
       check.accept(page.getRowsList());
       if (!page.getMore()) {

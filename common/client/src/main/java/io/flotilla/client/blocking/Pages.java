@@ -31,13 +31,7 @@ final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
 
   static <K, V> Stream<Row<K, V>> stream(
       KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
-    return streamWhole(layout, layout.range(range), read);
-  }
-
-  /** The same for a range of whole keys, which need not be those of the rows. */
-  static <K, V> Stream<Row<K, V>> streamWhole(
-      KeyspaceLayout<K, V> layout, Range range, Function<Range, ScanPage> read) {
-    return StreamSupport.stream(new Pages<>(layout, range, read), false);
+    return StreamSupport.stream(new Pages<>(layout, layout.range(range), read), false);
   }
 
   /** A web framework gives null for a missing parameter. */

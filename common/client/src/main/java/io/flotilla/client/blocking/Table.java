@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
@@ -14,13 +15,12 @@ import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.blocking.TableTx.Decision;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.request.Requests;
-import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -43,11 +43,17 @@ import java.util.function.Supplier;
  * @param <V> the type of the values
  */
 public final class Table<K, V> extends TableReader<K, V> {
+  /** The rows of one transaction of {@link #putAll}. More would conflict too often. */
+  private static final int BATCH_ROWS = 128;
+
+  /** Such a transaction ends with the value that reaches this size. */
+  private static final int BATCH_BYTES = 512 << 10;
+
   final TableSource.OfStore store;
   private final BlockingStore<K, V> rows;
 
   Table(TableLayout<K, V> layout, TableSource.OfStore store, BlockingStore<K, V> rows) {
-    super(layout, store, new AtomicReference<>(Optional.empty()));
+    super(layout, store, new TableMemory());
     this.store = store;
     this.rows = rows;
   }
@@ -73,6 +79,36 @@ public final class Table<K, V> extends TableReader<K, V> {
     ByteString row = layout.rows.key(key);
     Write put = Transaction.put(row, layout.rows.value(value), options.withoutCondition());
     return write(row, before -> Optional.of(put).filter(any -> options.admits(versionOf(before))));
+  }
+
+  /**
+   * Sets any number of rows in the order of the map, but not atomically. If one is invalid, none is
+   * set.
+   *
+   * @throws FlotillaException as {@link #put(Object, Object)} does. Once some rows are set, the
+   *     code is UNKNOWN_OUTCOME, and the cause says why the others are not.
+   */
+  public void putAll(Map<K, V> values) {
+    requireNoTransaction();
+    List<Write> puts = layout.puts(values);
+    for (Write put : puts) {
+      Requests.checkPair(put.getKey(), put.getPut());
+      var _ = RowWrites.entriesAfter(layout, put);
+    }
+    int done = 0;
+    for (List<Write> batch : inBatches(puts)) {
+      try {
+        writeAll(batch);
+      } catch (FlotillaException failure) {
+        String part =
+            "only the first " + done + " of " + puts.size() + " rows are known to be set: ";
+        throw done == 0
+            ? failure
+            : new FlotillaException(
+                Code.UNKNOWN_OUTCOME, part + FlotillaException.reasonOf(failure), failure);
+      }
+      done += batch.size();
+    }
   }
 
   /** Gives an existing row another lifetime and a new version. The value stays. */
@@ -122,32 +158,47 @@ public final class Table<K, V> extends TableReader<K, V> {
 
   /**
    * Adds an index to the table, beside live writers, and returns when queries can use it. From its
-   * start on, writers that lack the index are refused, so call it after the deployment. Repeat it
-   * after any failure. On an index that is ready, it repairs the entries while queries go on.
+   * start on, writers that lack the index are refused, so call it after the deployment. After any
+   * failure, the next call resumes it. On an index that is ready, it repairs the entries while
+   * queries go on.
    *
    * @throws FlotillaException DUPLICATE, INVALID_ARGUMENT or UNREADABLE with the rows that cannot
-   *     be indexed, after which the index is unready; NO_INDEX if it is dropped meanwhile
+   *     get an entry, after which the index is unready; NO_INDEX if it is dropped meanwhile
    */
   public void build(Index<V> index) {
     layout.requireDeclared(index);
-    upkeep().build(index);
+    requireNoTransaction();
+    new IndexBuild<>(this, index).run();
   }
 
   /**
-   * Removes an index and its entries, so that writers no longer need it. Call it before you deploy
-   * code that lacks the index, and repeat it after any failure.
+   * Removes an index and its entries, so that writers no longer need it. Call it when no code
+   * queries the index, and before you deploy code that lacks it. Repeat it after any failure.
    *
    * @return whether the table had the index
    */
   public boolean drop(String name) {
-    return upkeep().drop(Index.checkedName(name));
+    requireNoTransaction();
+    return new IndexDrop<>(this, Index.checkedName(name)).run();
+  }
+
+  /** The indexes that the table has stored, whichever this process has opened it with. */
+  public List<IndexStatus> indexes() {
+    return rows.atomically(tx -> {
+      TableTx<K, V> run = tx.on(this);
+      return run.definition().stream()
+          .flatMap(definition -> definition.indexes().stream())
+          .map(index -> IndexStatus.of(index, BuildProgress.read(run, index)))
+          .toList();
+    });
   }
 
   /**
    * Compares the rows with the entries of all indexes, in a view. This finds what a plain store or
    * a changed index function has done, which {@link #build} repairs.
    *
-   * @return the first 100 differences as text. An index that is not ready is one.
+   * @return as text, all duplicates that a build has met, and the first 100 other differences. An
+   *     index that is not ready is one.
    */
   public List<String> verify() {
     View view = store.waits().open(store.store()::view, View::close);
@@ -156,82 +207,87 @@ public final class Table<K, V> extends TableReader<K, V> {
     }
   }
 
-  private IndexUpkeep<K, V> upkeep() {
-    requireNoTransaction();
-    return new IndexUpkeep<>(this, rows.withConsistentReads(false));
+  /** Runs a function that backs off and takes priority, so that it does not lose for ever. */
+  <T> T inRun(Function<TableTx<K, V>, T> function) {
+    return rows.withConsistentReads(false).atomically(tx -> function.apply(tx.on(this)));
   }
 
   private PutResult write(ByteString row, Decision decision) {
     requireNoTransaction();
-    if (guess().isEmpty() && definition().isEmpty()) {
-      decision.apply(Optional.empty()).ifPresent(this::createFor);
+    TableStep.Alone<V> step = new TableStep.Alone<>(this);
+    step.readWhole(row);
+    Optional<Write> write = decision.apply(step.before(row));
+    if (write.isEmpty()) {
+      return new PutResult(false, versionOf(step.before(row)));
     }
-    return guess()
-        .filter(this::allowsBlindEntries)
-        .flatMap(guess -> writeAtOnce(row, decision, guess))
+    return writeAlone(step, List.of(write.get()))
+        .map(done -> stored(done.written(row)))
         .orElseGet(() -> writeInRuns(row, decision));
   }
 
-  /**
-   * Stores the first definition, unless {@code write} is invalid. As a part of each write, this
-   * would line up all writers that start together in transactions across shards.
-   */
-  private void createFor(Write write) {
-    TableDefinition first = storedOrFirst();
-    var _ = new RowChange<>(layout, Optional.empty(), write, write.getExpiry()).moves(first);
-    store.waits().write(() -> store.store().putIfVersion(layout.firstCopy(), first.bytes(), 0));
-  }
-
-  /** A unique entry must be read first. A guess that refuses this writer may be out of date. */
-  private boolean allowsBlindEntries(TableDefinition guess) {
-    return guess.indexes().stream().allMatch(each -> !each.isUnique() && layout.declares(each));
-  }
-
-  /**
-   * One read and one commit. Empty if the write needs more reads, is refused, or has a failed
-   * compare.
-   */
-  private Optional<PutResult> writeAtOnce(
-      ByteString row, Decision decision, TableDefinition guess) {
-    Optional<VersionedValue> before = source.get(row);
-    Optional<Write> write = decision.apply(before);
-    if (write.isEmpty()) {
-      return Optional.of(new PutResult(false, versionOf(before)));
-    } else if (write.get().getExpiry().hasKeep()) {
-      return Optional.empty();
-    }
-    RowChange<V> change = new RowChange<>(layout, before, write.get(), write.get().getExpiry());
-    List<Write> writes;
-    try {
-      writes = change.writes(change.moves(guess));
-    } catch (FlotillaException refusal) {
-      // The guess may be out of date, so a function decides.
-      return Optional.empty();
-    }
-    List<Compare> compares = new ArrayList<>(List.of(Transaction.version(row, versionOf(before))));
-    // SAFETY definitions-fence-writers: a build may have added an index that this write skips
-    compares.add(Transaction.value(layout.copyFor(row), guess.bytes()));
-    Transaction commit = Transaction.when(compares).then(writes).report(row);
-    TransactionResult result = store.waits().write(() -> store.store().transact(commit));
-    return Optional.of(result)
-        .filter(TransactionResult::succeeded)
-        .map(done -> stored(done.written(row)));
-  }
-
-  /** A function backs off and takes priority, so that it does not lose a hot row for ever. */
   private PutResult writeInRuns(ByteString row, Decision decision) {
     Supplier<PutResult> result =
-        rows.withConsistentReads(false)
-            .atomically(tx -> {
-              TableTx<K, V> run = tx.on(this);
-              PutResult before = run.write(row, decision);
-              if (!before.stored()) {
-                return () -> before;
-              }
-              Written written = run.scope.written(row);
-              return () -> stored(Optional.of(written));
-            });
+        inRun(tx -> {
+          PutResult before = tx.write(row, decision);
+          if (!before.stored()) {
+            return () -> before;
+          }
+          Written written = tx.scope.written(row);
+          return () -> stored(Optional.of(written));
+        });
     return result.get();
+  }
+
+  private void writeAll(List<Write> writes) {
+    TableStep.Alone<V> step = new TableStep.Alone<>(this);
+    step.prefetch(writes.stream().map(Write::getKey).toList());
+    if (writeAlone(step, writes).isEmpty()) {
+      inRun(tx -> tx.writeAll(writes));
+    }
+  }
+
+  /** Empty if a compare has failed or the writes are refused. A function must then decide. */
+  private Optional<TransactionResult> writeAlone(TableStep.Alone<V> step, List<Write> writes) {
+    TableDefinition guess = memory.definition.or(this::definition).orElseGet(() -> create(writes));
+    try {
+      new RowWrites<>(this, step, guess).addAll(writes);
+    } catch (FlotillaException refusal) {
+      if (refusal.isTransient()) {
+        throw refusal;
+      }
+      // The guess may be out of date, and the reads may not belong together.
+      return Optional.empty();
+    }
+    ByteString row = writes.getFirst().getKey();
+    Transaction commit = step.commit(row, guess).report(row);
+    TransactionResult result = store.waits().write(() -> store.store().transact(commit));
+    return result.succeeded() ? Optional.of(result) : Optional.empty();
+  }
+
+  /**
+   * Stores the first definition, unless a write is invalid. As a part of each write, this would
+   * line up all writers that start together.
+   */
+  private TableDefinition create(List<Write> writes) {
+    writes.forEach(write -> RowWrites.entriesAfter(layout, write));
+    TableDefinition first = firstDefinition();
+    store.waits().write(() -> store.store().putIfVersion(layout.firstCopy(), first.bytes(), 0));
+    return first;
+  }
+
+  /** Divides {@code writes} into transactions. */
+  private List<List<Write>> inBatches(List<Write> writes) {
+    List<List<Write>> batches = new ArrayList<>();
+    long bytes = BATCH_BYTES;
+    for (Write write : writes) {
+      if (bytes >= BATCH_BYTES || batches.getLast().size() == BATCH_ROWS) {
+        batches.add(new ArrayList<>());
+        bytes = 0;
+      }
+      batches.getLast().add(write);
+      bytes += write.getPut().size();
+    }
+    return batches;
   }
 
   private static PutResult stored(Optional<Written> row) {

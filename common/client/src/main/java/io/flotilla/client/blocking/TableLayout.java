@@ -1,6 +1,7 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
@@ -10,12 +11,15 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.blocking.TupleEncoding.Tagging;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.Write;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -91,12 +95,19 @@ final class TableLayout<K, V> {
     return below("lease/" + lease + "/").concat(KeySlot.tag(row).orElse(ByteString.EMPTY));
   }
 
+  /** Holds the {@link BuildProgress} of an index. */
+  ByteString progress(String index) {
+    return below("build/" + index);
+  }
+
   ByteString entries(String index) {
     return below("index/" + index + "/");
   }
 
   /** The entries of a range of tuples. */
   Range entries(Index<V> index, Range tuples) {
+    requireDeclared(index);
+    index.requireOwn(tuples);
     ScanRequest given = tuples.request();
     if (!Stream.of(given.getPrefix(), given.getFrom(), given.getTo())
         .allMatch(TupleEncoding::mayBegin)) {
@@ -104,6 +115,7 @@ final class TableLayout<K, V> {
     }
     ScanRequest.Builder escaped =
         given.toBuilder()
+            .setUnknownFields(UnknownFieldSet.getDefaultInstance())
             .clearValueBytes()
             .setPrefix(escaped(given.getPrefix()))
             .setFrom(escaped(given.getFrom()))
@@ -111,6 +123,16 @@ final class TableLayout<K, V> {
             .setAfter(escaped(given.getAfter()));
     return new KeyspaceLayout<>(entries(index.name()), Codec.TEXT, Codec.TEXT)
         .range(new Range(escaped.build()));
+  }
+
+  /** A put for each row. Of keys with the same bytes, the last counts. */
+  List<Write> puts(Map<K, V> values) {
+    Map<ByteString, Write> puts = new LinkedHashMap<>();
+    values.forEach((key, value) -> {
+      ByteString row = rows.key(key);
+      puts.put(row, Transaction.put(row, rows.value(value)));
+    });
+    return List.copyOf(puts.values());
   }
 
   /** The key of the row's entry, if the index has one. Throws if the row cannot be indexed. */
@@ -138,24 +160,45 @@ final class TableLayout<K, V> {
   }
 
   /**
-   * The same for a stored row. One that cannot be indexed is older than the index, and has none.
+   * The key of a stored row's entry. Throws UNREADABLE if the codec or the function fails, because
+   * other code may have written the row, and given it any entry.
    */
-  Optional<ByteString> storedEntry(Index<V> index, ByteString row, Optional<VersionedValue> found) {
-    Optional<V> value = found.map(stored -> rows.valueOf(row, stored.valueOf(row)));
+  Optional<ByteString> storedEntry(Index<V> index, ByteString row, VersionedValue stored) {
     try {
-      return value.flatMap(decoded -> entry(index, row, decoded));
-    } catch (FlotillaException invalid) {
-      return Optional.empty();
+      return entry(index, row, rows.valueOf(row, stored.valueOf(row)));
+    } catch (FlotillaException failure) {
+      throw new FlotillaException(Code.UNREADABLE, String.valueOf(failure.getMessage()), failure);
     }
   }
 
+  /** Whether {@code entry} is that of the row, which may be absent. Throws if it is unreadable. */
   boolean fits(Index<V> index, ByteString entry, ByteString row, Optional<VersionedValue> found) {
-    return storedEntry(index, row, found).equals(Optional.of(entry));
+    return found.isPresent() && storedEntry(index, row, found.get()).equals(Optional.of(entry));
+  }
+
+  /** The entry that a unique index has for a whole tuple. */
+  ByteString uniqueEntry(Index<V> index, ByteString tuple) {
+    return entries(index.name()).concat(escaped(tuple));
+  }
+
+  /** How the tuple of an entry begins, or that of a bound of entries. */
+  Tagging taggingOf(Index<?> index, ByteString entry) {
+    return Tagging.of(entry.substring(entries(index.name()).size()));
+  }
+
+  /** The entries whose tuples begin in this way. */
+  Range entries(Index<?> index, Tagging tagging) {
+    return new KeyspaceLayout<>(entries(index.name()), Codec.TEXT, Codec.TEXT)
+        .range(tagging.tuples());
+  }
+
+  static boolean mayEnd(Expiry lifetime) {
+    return lifetime.hasTtlMs() || lifetime.hasAtMs() || lifetime.hasLease();
   }
 
   private ByteString entryKey(Index<V> index, ByteString row, ByteString tuple) {
     if (index.isUnique) {
-      return entries(index.name()).concat(escaped(tuple));
+      return uniqueEntry(index, tuple);
     }
     // No part begins with a zero, so a tuple sorts before the longer ones that begin with it.
     ByteString key = TupleEncoding.write(List.of(row.substring(rows.prefix().size())));
@@ -167,17 +210,10 @@ final class TableLayout<K, V> {
 
   /** Sets the entry of a row that has {@code lifetime}. Throws if it cannot share the lease. */
   Write put(Index<V> index, ByteString entry, ByteString row, Expiry lifetime) {
-    boolean mayEnd = lifetime.hasTtlMs() || lifetime.hasAtMs() || lifetime.hasLease();
-    ByteString value = (mayEnd ? ONE : ZERO).concat(row.substring(rows.prefix().size()));
+    ByteString value = (mayEnd(lifetime) ? ONE : ZERO).concat(row.substring(rows.prefix().size()));
     Write.Builder put = Transaction.put(entry, value).toBuilder();
     if (!lifetime.getLease().getKey().isEmpty()) {
-      if (!KeySlot.tag(entry).equals(KeySlot.tag(row))) {
-        throw Requests.invalid(
-            KeyText.quoted(row)
-                + " cannot have a lease, because its entry in "
-                + index
-                + " does not have its {tag}");
-      }
+      requireSharable(index, entry, row, lifetime);
       put.setExpiry(lifetime);
     } else if (lifetime.hasTtlMs()
         && lifetime.getTtlMs() < ExpiryLimits.TTL_MILLIS_MAX - GRACE_MILLIS) {
@@ -187,6 +223,17 @@ final class TableLayout<K, V> {
       put.setExpiry(Expiry.newBuilder().setAtMs(lifetime.getAtMs() + GRACE_MILLIS));
     }
     return put.build();
+  }
+
+  /** Throws if the row has a lease that its entry cannot have. */
+  void requireSharable(Index<V> index, ByteString entry, ByteString row, Expiry lifetime) {
+    if (lifetime.hasLease() && !KeySlot.tag(entry).equals(KeySlot.tag(row))) {
+      throw Requests.invalid(
+          KeyText.quoted(row)
+              + " cannot have a lease, because its entry in "
+              + index
+              + " does not have its {tag}");
+    }
   }
 
   /** The row that the value of an entry names. */

@@ -9,31 +9,46 @@ import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
 import io.flotilla.client.atomically.CurrentRun;
+import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Where a table reads its keys: in the store, in a transaction or in a view. */
-interface TableSource {
+sealed interface TableSource {
   /** The rows to read at once. Their size is unknown before, and each may have 1 MiB. */
   int ROWS_MAX = 64;
 
   /** Those of {@code keys} that exist. */
   Map<ByteString, VersionedValue> getAll(List<ByteString> keys);
 
-  /** Reads the pages of one scan. */
-  Function<Range, ScanPage> beginScan();
+  ScanPage scan(Range range);
+
+  /** The source for the pages of one query. In a transaction, it hides the later writes. */
+  default TableSource ofQuery() {
+    return this;
+  }
+
+  /** A scan on which no result depends, so that a transaction need not compare it. */
+  default ScanPage peek(Range range) {
+    return scan(range);
+  }
 
   default Optional<VersionedValue> get(ByteString key) {
     return Optional.ofNullable(getAll(List.of(key)).get(key));
   }
 
+  default Optional<ByteString> peekFirstKey(Range range) {
+    return peek(range.keysOnly().first(1)).rows().stream().map(ScanPage.Row::key).findFirst();
+  }
+
   default boolean hasAny(ByteString prefix) {
-    return !beginScan().apply(Range.prefix(prefix).keysOnly().first(1)).rows().isEmpty();
+    return peekFirstKey(Range.prefix(prefix)).isPresent();
   }
 
   record OfStore(KeyValueStore store, Waits waits) implements TableSource {
@@ -43,8 +58,13 @@ interface TableSource {
     }
 
     @Override
-    public Function<Range, ScanPage> beginScan() {
-      return range -> waits.read(() -> store.scan(range));
+    public ScanPage scan(Range range) {
+      return waits.read(() -> store.scan(range));
+    }
+
+    /** A page with the lifetimes of its keys, and with a watch token unless it asks for none. */
+    ScanResponse scan(ScanRequest request) {
+      return waits.read(() -> store.scan(request));
     }
 
     @Override
@@ -53,22 +73,27 @@ interface TableSource {
     }
   }
 
-  record OfRun(TransactionScope scope, OfStore outside) implements TableSource {
+  record OfRun(TransactionScope scope, Optional<RunKeys.Snapshot> snapshot, OfStore outside)
+      implements TableSource {
     @Override
     public Map<ByteString, VersionedValue> getAll(List<ByteString> keys) {
-      return outside.waits.read(() -> scope.getAllVersioned(keys));
+      return outside.waits.read(
+          () -> snapshot.isPresent() ? snapshot.get().getAll(keys) : scope.getAllVersioned(keys));
     }
 
     @Override
-    public Function<Range, ScanPage> beginScan() {
-      var scan = scope.beginScan();
-      return range -> outside.waits.read(() -> scan.apply(range));
+    public ScanPage scan(Range range) {
+      return outside.waits.read(() -> snapshot.orElseGet(scope::snapshot).scan(range));
     }
 
-    /** A transaction cannot scan all shards. */
     @Override
-    public boolean hasAny(ByteString prefix) {
-      return CurrentRun.apart(() -> outside.hasAny(prefix));
+    public TableSource ofQuery() {
+      return new OfRun(scope, Optional.of(scope.snapshot()), outside);
+    }
+
+    @Override
+    public ScanPage peek(Range range) {
+      return CurrentRun.apart(() -> outside.scan(range));
     }
   }
 
@@ -94,8 +119,8 @@ interface TableSource {
     }
 
     @Override
-    public Function<Range, ScanPage> beginScan() {
-      return range -> waits.read(() -> view.scan(range));
+    public ScanPage scan(Range range) {
+      return waits.read(() -> view.scan(range));
     }
   }
 }

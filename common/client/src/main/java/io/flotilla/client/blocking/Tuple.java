@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.request.Requests;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -15,7 +16,8 @@ import java.util.UUID;
  *
  * @param parts each a {@code String}, {@code Long}, {@code ByteString} or {@code UUID}, and the
  *     first may be a {@link #tag} or a {@link #plainTag}. An {@code Integer} becomes a {@code
- *     Long}, and a {@code byte[]} a {@code ByteString}.
+ *     Long}, a {@code Boolean} 0 or 1, and an enum its name. A {@code byte[]} becomes a {@code
+ *     ByteString}, and so does an {@code Instant}, which keeps its order and its nanoseconds.
  */
 public record Tuple(List<Object> parts) {
   /**
@@ -95,6 +97,16 @@ public record Tuple(List<Object> parts) {
     return (UUID) value(index);
   }
 
+  /** The part at {@code index}, which must have been a boolean or a tag of one. */
+  public boolean bool(int index) {
+    return number(index) != 0;
+  }
+
+  /** The part at {@code index}, which must have been an instant or a tag of one. */
+  public Instant instant(int index) {
+    return TupleEncoding.instantOf(binary(index));
+  }
+
   /** The encoding. It is a prefix of exactly those tuples that begin with the same parts. */
   public ByteString bytes() {
     return TupleEncoding.write(parts);
@@ -120,18 +132,18 @@ public record Tuple(List<Object> parts) {
   }
 
   private static Object normal(Object part) {
-    if (part instanceof Integer number) {
-      return number.longValue();
-    } else if (part instanceof byte[] array) {
-      return ByteString.copyFrom(array);
-    } else if (part instanceof String
-        || part instanceof Long
-        || part instanceof ByteString
-        || part instanceof UUID) {
-      return part;
-    }
-    throw Requests.invalid(
-        "a part of a tuple is a String, Long, Integer, byte[], ByteString or UUID, but not "
-            + part);
+    return switch (part) {
+      case String _, Long _, ByteString _, UUID _ -> part;
+      case Integer number -> number.longValue();
+      case Boolean isSet -> isSet ? 1L : 0L;
+      case Enum<?> constant -> constant.name();
+      case Instant time -> TupleEncoding.bytesOf(time);
+      case byte[] array -> ByteString.copyFrom(array);
+      case null, default ->
+          throw Requests.invalid(
+              "a part of a tuple is a String, Long, Integer, Boolean, enum, Instant, byte[],"
+                  + " ByteString or UUID, but not "
+                  + part);
+    };
   }
 }

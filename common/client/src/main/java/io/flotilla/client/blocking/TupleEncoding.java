@@ -1,9 +1,11 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.Range;
 import io.flotilla.client.request.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,7 +34,61 @@ final class TupleEncoding {
   /** A zero byte in text or bytes is followed by this, and the one that ends them by a zero. */
   private static final byte ESCAPED = (byte) 0xFF;
 
+  private static final int INSTANT_BYTES = Long.BYTES + Integer.BYTES;
+
+  /** How a tuple begins. A query finds only the tuples that begin in the way of its bounds. */
+  enum Tagging {
+    NONE("no tag", TEXT, PLAIN_TAG),
+    PLAIN("Tuple.plainTag", PLAIN_TAG, TAG),
+    ENCODED("Tuple.tag", TAG, (byte) (TAG + 1));
+
+    private final String words;
+    private final byte from;
+    private final byte to;
+
+    Tagging(String words, byte from, byte to) {
+      this.words = words;
+      this.from = from;
+      this.to = to;
+    }
+
+    static Tagging of(ByteString tuple) {
+      return switch (tuple.isEmpty() ? 0 : tuple.byteAt(0)) {
+        case TAG -> ENCODED;
+        case PLAIN_TAG -> PLAIN;
+        default -> NONE;
+      };
+    }
+
+    /** The tuples that begin in this way. */
+    Range tuples() {
+      return Range.all()
+          .from(ByteString.copyFrom(new byte[] {from}))
+          .to(ByteString.copyFrom(new byte[] {to}));
+    }
+
+    @Override
+    public String toString() {
+      return words;
+    }
+  }
+
   private TupleEncoding() {}
+
+  /** An instant is a part of bytes, which every release can read. */
+  static ByteString bytesOf(Instant time) {
+    ByteBuffer bytes = ByteBuffer.allocate(INSTANT_BYTES);
+    bytes.putLong(time.getEpochSecond() ^ Long.MIN_VALUE).putInt(time.getNano());
+    return ByteString.copyFrom(bytes.flip());
+  }
+
+  static Instant instantOf(ByteString part) {
+    if (part.size() != INSTANT_BYTES) {
+      throw new ClassCastException("the part is not an instant");
+    }
+    ByteBuffer bytes = part.asReadOnlyByteBuffer();
+    return Instant.ofEpochSecond(bytes.getLong() ^ Long.MIN_VALUE, bytes.getInt());
+  }
 
   static ByteString write(List<Object> parts) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -22,6 +22,17 @@ import java.util.concurrent.TimeUnit;
 public final class ExpiryRequests {
   private ExpiryRequests() {}
 
+  /** The lifetime that a read has found. A lease has only its id. */
+  public static Expiry lifetimeOf(long lease, long expiresAtMs) {
+    Expiry.Builder lifetime = Expiry.newBuilder();
+    if (lease != 0) {
+      lifetime.getLeaseBuilder().setId(lease);
+    } else if (expiresAtMs != 0) {
+      lifetime.setAtMs(expiresAtMs);
+    }
+    return lifetime.build();
+  }
+
   public static Operation.Builder put(
       ByteString key, ByteString value, Expiry expiry, OptionalLong version) {
     Requests.checkPair(key, value);

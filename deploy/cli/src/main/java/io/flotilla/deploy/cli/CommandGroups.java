@@ -33,7 +33,9 @@ public final class CommandGroups implements IHelpSectionRenderer {
         new Group("flotilla", "Getting started", "playground shell lab generate-completion"),
         new Group("flotilla", "Single keys", "get put delete exists append incr cas touch"),
         new Group(
-            "flotilla", "Many keys", "scan count get-many put-many delete-many import export"),
+            "flotilla",
+            "Many keys",
+            "scan count get-many put-many delete-many import export table"),
         new Group("flotilla", "Transactions, locks and changes", "txn lease lock watch feed"),
         new Group(
             "flotilla",

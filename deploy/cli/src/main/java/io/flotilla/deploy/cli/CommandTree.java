@@ -32,6 +32,7 @@ import io.flotilla.deploy.data.LeaseCommand;
 import io.flotilla.deploy.data.PutCommand;
 import io.flotilla.deploy.data.PutManyCommand;
 import io.flotilla.deploy.data.ScanCommand;
+import io.flotilla.deploy.data.TableCommand;
 import io.flotilla.deploy.data.TouchCommand;
 import io.flotilla.deploy.data.TxnCommand;
 import io.flotilla.deploy.data.WatchCommand;
@@ -132,6 +133,7 @@ public final class CommandTree implements Commands {
     add("import", ImportCommand::new);
     add("export", ExportCommand::new);
     add("txn", TxnCommand::new);
+    commands.put("table", TableCommand::line);
     commands.put("ctl", CtlCommand::line);
   }
 

@@ -31,17 +31,22 @@ public interface LooplessStore extends KeyValueStore {
         Optional.of(Runnable::run),
         () -> false,
         () -> 0,
-        new RangeStore() {
-          @Override
-          public CompletableFuture<RangesResponse> ask(RangesRequest request) {
-            throw new AssertionError("its functions scan only within a tag");
-          }
+        ranges());
+  }
 
-          @Override
-          public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-            return LooplessStore.this.scan(request);
-          }
-        });
+  /** The checks of ranges without a tag. */
+  default RangeStore ranges() {
+    return new RangeStore() {
+      @Override
+      public CompletableFuture<RangesResponse> ask(RangesRequest request) {
+        throw new AssertionError("its functions scan only within a tag");
+      }
+
+      @Override
+      public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+        return LooplessStore.this.scan(request);
+      }
+    };
   }
 
   @Override

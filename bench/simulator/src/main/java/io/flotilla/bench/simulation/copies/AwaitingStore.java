@@ -9,12 +9,15 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
+import io.flotilla.client.atomically.RangeStore;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.RangesRequest;
+import io.flotilla.v1.RangesResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
@@ -87,7 +90,23 @@ public record AwaitingStore(KeyValueStore store, SimProcess process) implements 
 
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
-    return ended(store.watch(spec));
+    return ended(store.watch(spec).thenApply(watch -> new AwaitingWatch(watch, process)));
+  }
+
+  @Override
+  public RangeStore ranges() {
+    RangeStore ranges = store.runner().ranges();
+    return new RangeStore() {
+      @Override
+      public CompletableFuture<RangesResponse> ask(RangesRequest request) {
+        return ended(ranges.ask(request));
+      }
+
+      @Override
+      public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+        return ended(ranges.scan(request));
+      }
+    };
   }
 
   @Override

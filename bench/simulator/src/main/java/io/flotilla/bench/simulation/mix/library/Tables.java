@@ -5,33 +5,37 @@ import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.copies.AwaitingStore;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.mix.Activity;
+import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.Range;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.blocking.BlockingStore;
-import io.flotilla.client.blocking.Index;
-import io.flotilla.client.blocking.Table;
 import io.flotilla.shardkv.rules.MoveSizes;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * A deployment that never ends: {@link TableUser writers} of one table use its old or its new code,
- * while operators build and drop the new indexes, and are killed in the middle.
+ * A deployment that never ends: {@link TableUser writers} of one table use any release of its
+ * {@linkplain TableApplication code}, while operators build and drop the new indexes, and are
+ * killed in the middle.
  */
 public final class Tables implements Activity {
   private static final String BUILT = "index built beside writers";
 
   /** What the seeds must reach. */
   public static final List<String> SITUATIONS =
-      List.of(BUILT, TableUser.REFUSED, TableUser.DUPLICATE, TableUser.QUERIED, TableUser.EXPIRED);
+      Stream.concat(Stream.of(BUILT), TableUser.SITUATIONS.stream()).toList();
 
   private static final int WRITERS = 2;
   private static final int OPERATORS = 2;
@@ -48,12 +52,33 @@ public final class Tables implements Activity {
 
   private final RandomGenerator random;
   private final List<SimProcess> processes = new ArrayList<>();
-  private final List<Index<String>> kept;
+  private final Set<String> residents = new TreeSet<>();
+  private final boolean hasNames;
   private boolean isCalm;
+
+  private record Simulated(Run run, RandomGenerator random) implements TableUser.World {
+    /** A wrong clock makes the deadline of a TTL provisional, and each is corrected by itself. */
+    @Override
+    public PutOptions endingIn(Duration time) {
+      return run.has(Feature.WRONG_CLOCK) || random.nextBoolean()
+          ? PutOptions.expiresAt(Instant.ofEpochMilli(run.cluster.trueMillis()).plus(time))
+          : PutOptions.ttl(time);
+    }
+
+    @Override
+    public void reached(String situation) {
+      run.reached(situation, 1);
+    }
+
+    @Override
+    public boolean together(Runnable first, Runnable second) {
+      return false;
+    }
+  }
 
   public Tables(RandomGenerator random) {
     this.random = random;
-    this.kept = random.nextInt(3) == 0 ? TableUser.NAMED : List.of();
+    this.hasNames = random.nextInt(3) == 0;
   }
 
   /**
@@ -78,7 +103,13 @@ public final class Tables implements Activity {
   }
 
   private void write(Run run, SimProcess process, BlockingStore<String, String> store) {
-    TableUser writer = new TableUser(run, store, process.name(), kept, random);
+    TableUser writer =
+        new TableUser(
+            new Simulated(run, random),
+            new TableApplication(store, hasNames),
+            process.name(),
+            residents,
+            random);
     for (int calmSteps = 0; calmSteps < CALM_STEPS; calmSteps += isCalm ? 1 : 0) {
       process.pause(Duration.ofMillis(isCalm ? 0 : random.nextInt(THINK_MILLIS_MAX)));
       writer.step();
@@ -98,21 +129,8 @@ public final class Tables implements Activity {
   }
 
   private void change(Run run, SimProcess process, BlockingStore<String, String> store) {
-    Table<String, String> table = newCode(store);
-    Index<String> index = TableUser.ADDED.get(random.nextInt(TableUser.ADDED.size()));
     process.killAfter(1 + random.nextInt(KILL_STEPS_MAX));
-    try {
-      if (random.nextInt(3) == 0) {
-        TableUser.ADDED.forEach(each -> table.drop(each.name()));
-      } else {
-        table.build(index);
-        run.reached(BUILT, 1);
-      }
-    } catch (FlotillaException failure) {
-      if (failure.code() != Code.NO_INDEX) {
-        Application.requireOfFaults(failure);
-      }
-    }
+    run.reached(BUILT, new TableApplication(store, hasNames).operate(random) ? 1 : 0);
   }
 
   private SimProcess launch(
@@ -129,20 +147,17 @@ public final class Tables implements Activity {
   public void finish(Run run) {
     isCalm = true;
     run.await("the users of a table have ended", this::haveEnded);
-    launch(run, "table-judge", (process, store) -> verify(process, newCode(store)));
+    launch(
+        run,
+        "table-judge",
+        (process, store) -> verify(process, new TableApplication(store, hasNames)));
     run.await("a table is verified", this::haveEnded);
   }
 
-  /** It builds only the indexes that are unready, because a build would also repair the others. */
-  private static void verify(SimProcess process, Table<String, String> table) {
+  private static void verify(SimProcess process, TableApplication code) {
     while (true) {
       try {
-        for (Index<String> index : TableUser.ADDED) {
-          if (TableUser.unlessUnready(() -> table.count(index, Range.all())).isEmpty()) {
-            table.build(index);
-          }
-        }
-        List<String> differences = table.verify();
+        List<String> differences = code.differences();
         Check.that(differences.isEmpty(), "tables: verify finds %s", differences);
         return;
       } catch (FlotillaException failure) {
@@ -152,10 +167,6 @@ public final class Tables implements Activity {
         process.pause(Duration.ofSeconds(1));
       }
     }
-  }
-
-  private Table<String, String> newCode(BlockingStore<String, String> store) {
-    return TableUser.open(store, TableUser.withAdded(kept));
   }
 
   private boolean haveEnded() {
