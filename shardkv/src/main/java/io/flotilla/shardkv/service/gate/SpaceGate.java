@@ -4,13 +4,16 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.flotilla.base.Meter;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.rules.command.OpId;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.message.OperationTable;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
@@ -18,18 +21,26 @@ import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.ReservedStepRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Refuses writes that add data while their user or a disk of their group is above its quota, all
  * writes while the logs of a majority cannot grow, and prepares beyond the {@link LockMemory}.
  * Owned by the loop.
  *
+ * <p>A transaction whose puts enlarge no stored value adds no data. Deleting often takes such a
+ * put, as when a table drops an index from its definition.
+ *
  * <p>A write with an id may be a retry. It is refused only if no earlier attempt has taken effect
  * or waits in the log. The check writes nothing, so refused calls cannot fill the disk.
  */
 public final class SpaceGate {
   private static final long CLAIM_MILLIS_MAX = 600_000;
+
+  /** The puts of one call that are held against the stored values. Each may read a file. */
+  private static final int OVERWRITES_MAX = 1_024;
 
   private final Shortages shortages;
   private final Admission admission;
@@ -99,6 +110,11 @@ public final class SpaceGate {
   }
 
   private Optional<String> shortageOf(OpenGroup group, Operation request) {
+    Optional<String> shortage = shortageIfPutsAdd(group, request);
+    return shortage.isPresent() && onlyOverwrites(group, request) ? Optional.empty() : shortage;
+  }
+
+  private Optional<String> shortageIfPutsAdd(OpenGroup group, Operation request) {
     if (!request.getOverQuota().isEmpty()
         && (addsData(request) ? !isClaim(request.getPutWith()) : keepsClaim(group, request))) {
       return Optional.of(request.getOverQuota());
@@ -106,6 +122,41 @@ public final class SpaceGate {
     return addsData(request) && !request.getAddsNothing()
         ? shortages.of(group.raft())
         : Optional.empty();
+  }
+
+  private static boolean onlyOverwrites(OpenGroup group, Operation request) {
+    if (!TransactionIntake.covers(request)) {
+      return false;
+    }
+    TransactRequest part = TransactionIntake.request(request);
+    List<Write> writes =
+        Stream.concat(part.getThenList().stream(), part.getOtherwiseList().stream())
+            .filter(write -> !write.hasDelete())
+            .toList();
+    return writes.size() <= OVERWRITES_MAX
+        && writes.stream().allMatch(write -> overwrites(group, write, request.getShardCount()));
+  }
+
+  /** An empty key with a deadline may have passed the quota as a claim, and must not stay. */
+  private static boolean overwrites(OpenGroup group, Write write, int shardCount) {
+    int shard = KeySlot.shard(write.getKey(), shardCount);
+    if (!write.hasPut() || !group.machine().shard(shard).phase().serves()) {
+      return false;
+    }
+    try {
+      return group
+          .machine()
+          .reads()
+          .head(shard, write.getKey())
+          .filter(row -> write.getPut().size() <= row.valueBytes() && !mayBeClaim(row))
+          .isPresent();
+    } catch (StoreDamage damage) {
+      return false;
+    }
+  }
+
+  private static boolean mayBeClaim(RowHead row) {
+    return row.valueBytes() == 0 && row.lifetime().expiresAt() != 0;
   }
 
   /** The workers of a queue claim each job before they delete it, and claims soon end. */
@@ -127,7 +178,7 @@ public final class SpaceGate {
           .machine()
           .reads()
           .head(request.getShard(), request.getTouch().getKey())
-          .filter(row -> row.valueBytes() == 0 && row.lifetime().expiresAt() != 0)
+          .filter(SpaceGate::mayBeClaim)
           .isPresent();
     } catch (StoreDamage damage) {
       return false;

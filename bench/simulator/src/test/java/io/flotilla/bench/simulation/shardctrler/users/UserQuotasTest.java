@@ -116,7 +116,7 @@ final class UserQuotasTest {
                   Transaction.always()
                       .then(
                           IntStream.range(0, 8)
-                              .mapToObj(i -> Transaction.put(key(i), key(i)))
+                              .mapToObj(i -> Transaction.put(key(i), VALUE.concat(key(i))))
                               .toList())))) {
         assertThat(failureOf(call)).hasMessageContaining("above its quota");
       }

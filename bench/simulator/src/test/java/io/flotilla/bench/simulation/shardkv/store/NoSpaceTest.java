@@ -12,6 +12,8 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.copies.AwaitingStore;
+import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.scene.Noise;
 import io.flotilla.bench.simulation.scene.TransactionScene;
 import io.flotilla.bench.simulation.seed.Scene;
@@ -19,8 +21,12 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.admin.GroupBackup;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Index;
+import io.flotilla.client.blocking.Tuple;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.rules.state.Phase;
@@ -40,6 +46,7 @@ import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -146,7 +153,7 @@ final class NoSpaceTest {
       assertThat(codeOf(node, "Put", PutRequest.newBuilder().setKey(KEY).build()))
           .isEqualTo(RpcFailure.Code.NO_SPACE);
     }
-    TransactRequest put = Transaction.always().then(Transaction.put(KEY, VALUE)).request();
+    TransactRequest put = Transaction.always().then(Transaction.put(KEY, OTHER)).request();
     assertThat(codeOf(1, "Transact", put)).isEqualTo(RpcFailure.Code.NO_SPACE);
     Refusal refusal = outcomeOf(append(leader(), session)).getRefusal();
     assertThat(refusal.getCode()).isEqualTo(Refusal.Code.BUSY);
@@ -388,6 +395,48 @@ final class NoSpaceTest {
     scene.await(writer.remember(VALUE, 1, true));
     scene.await(writer.release(1L << 47));
     assertThat(scene.await(client.get(KEY))).contains(OTHER);
+  }
+
+  @Test
+  void aTransactionWhosePutsEnlargeNoValuePasses() {
+    exceedQuota(1, 2, 3);
+
+    scene.await(
+        client.transact(
+            Transaction.always().then(Transaction.put(KEY, VALUE), Transaction.delete(OTHER))));
+    for (Write adding :
+        List.of(Transaction.put(OTHER, ByteString.EMPTY), Transaction.append(KEY, VALUE))) {
+      Transaction both = Transaction.always().then(Transaction.put(KEY, VALUE), adding);
+      assertThat(failureOf(client.transact(both)).code())
+          .isEqualTo(FlotillaException.Code.NO_SPACE);
+    }
+  }
+
+  @Test
+  void aTableDropsAnIndex() {
+    SimProcess process = new SimProcess(scene.simulation(), "operator");
+    var store =
+        new AwaitingStore(scene.client(process.name(), Duration.ofSeconds(10)), process).blocking();
+    Index<String> index = Index.unique("value", value -> Tuple.of(value));
+    var table = store.table("t/", Codec.TEXT, Codec.TEXT, List.of(index));
+    CompletableFuture<Boolean> isFilled = new CompletableFuture<>();
+    CompletableFuture<Boolean> isFull = new CompletableFuture<>();
+    CompletableFuture<Long> entries =
+        process.call(() -> {
+          List.of("a", "b", "c").forEach(key -> table.put(key, key));
+          isFilled.complete(true);
+          process.await(isFull);
+          assertThatThrownBy(() -> table.put("d", "d")).hasMessageContaining("low on space");
+          assertThat(table.delete("a")).isTrue();
+          assertThat(table.drop("value")).isTrue();
+          assertThat(store.table("t/", Codec.TEXT, Codec.TEXT, List.of()).delete("b")).isTrue();
+          return store.count(Range.prefix("t/index/"));
+        });
+    scene.await(isFilled);
+    exceedQuota(1, 2, 3);
+    isFull.complete(true);
+
+    assertThat(scene.await(entries)).isZero();
   }
 
   private List<String> warnings() {
