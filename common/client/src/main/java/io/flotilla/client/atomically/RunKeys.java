@@ -390,7 +390,9 @@ public final class RunKeys {
 
     public CompletableFuture<ScanPage> scan(Range range) {
       RunKeys run = active();
-      return FirstRows.page(range, request -> run.page(new RunScan(request, earlier)))
+      boolean isForFirstRows = range.rowsMax().isPresent();
+      return FirstRows.page(
+              range, request -> run.page(new RunScan(request, isForFirstRows, earlier)))
           .toCompletableFuture();
     }
 

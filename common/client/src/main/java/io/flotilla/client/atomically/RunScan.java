@@ -29,8 +29,12 @@ final class RunScan {
 
   private final long writtenInPrefix;
 
-  RunScan(ScanRequest request, Map<ByteString, KeyWrites> writes) {
+  /** Whether the function wants only so many rows, and never learns if more follow. */
+  private final boolean isForFirstRows;
+
+  RunScan(ScanRequest request, boolean isForFirstRows, Map<ByteString, KeyWrites> writes) {
     this.request = request;
+    this.isForFirstRows = isForFirstRows;
     this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
     this.own = new TreeMap<>(order);
     own.putAll(Maps.filterKeys(writes, key -> RangeRequests.selects(request, key)));
@@ -39,7 +43,7 @@ final class RunScan {
   }
 
   /** Asks for one more row for each that the run has deleted, so that the page is still full. */
-  Range stored() {
+  private Range stored() {
     long deletes = own.values().stream().filter(KeyWrites::deletes).count();
     long limit =
         Math.max(
@@ -49,6 +53,17 @@ final class RunScan {
             .setPrefix(RangeRequests.prefixOf(request))
             .setLimit((int) limit)
             .build());
+  }
+
+  /**
+   * The range whose page must stay as it is. That of the first rows ends at the last of them, also
+   * if no row follows it yet.
+   */
+  Range compared() {
+    Range stored = stored();
+    int limit = stored.request().getLimit();
+    // At the maximum, the run's deletes may leave the page short.
+    return isForFirstRows && limit < KeyLimits.SCAN_ROWS_MAX ? stored.first(limit) : stored;
   }
 
   /** Whether one shard has the whole range, so that a log entry can compare it. */

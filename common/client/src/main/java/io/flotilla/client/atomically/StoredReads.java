@@ -165,9 +165,9 @@ final class StoredReads {
     }
     mayBeOutdated = asksUnconfirmed;
     if (!scan.hasTag()) {
-      return untaggedPage(asked);
+      return untaggedPage(asked, scan.compared());
     }
-    Page page = new Page(scan.stored(), own(() -> store.scan(asked)));
+    Page page = new Page(scan.compared(), own(() -> store.scan(asked)));
     pages.add(page);
     return page.stored();
   }
@@ -176,8 +176,13 @@ final class StoredReads {
    * Only the scan of a request shows the positions. But an application's wrapper may map keys or
    * decode values in the scan of a range alone, so it gets both, and they must find the same rows.
    */
-  private CompletableFuture<ScanPage> untaggedPage(Range range) {
-    ScanRequest request = range.request().toBuilder().setWithRead(true).clearWithoutToken().build();
+  private CompletableFuture<ScanPage> untaggedPage(Range range, Range compared) {
+    ScanRequest request =
+        compared.request().toBuilder()
+            .setUnconfirmed(asksUnconfirmed)
+            .setWithRead(true)
+            .clearWithoutToken()
+            .build();
     return own(() -> store.scan(request))
         .thenCompose(response -> {
           ScanPage page = ScanPage.of(response);
