@@ -30,7 +30,8 @@ interface ConsistentReadsContract {
         List.of(
             tx -> tx.get("{b}").orElseThrow(),
             tx -> tx.getAll(List.of("{b}", "none")).get("{b}"),
-            tx -> tx.scan(Range.prefix("{b}")).findFirst().orElseThrow().value());
+            tx -> tx.scan(Range.prefix("{b}")).findFirst().orElseThrow().value(),
+            tx -> tx.scan(Range.all().from("{b}").first(1)).findFirst().orElseThrow().value());
 
     for (var read : reads) {
       assertThat(sumsSeen(store().blocking(), read)).containsExactly(0L);

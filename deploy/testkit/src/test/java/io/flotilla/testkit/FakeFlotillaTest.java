@@ -8,6 +8,9 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.Nesting;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Tx;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
@@ -18,6 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FakeFlotillaTest extends StoreContract {
@@ -45,6 +51,23 @@ class FakeFlotillaTest extends StoreContract {
   @Override
   public KeyValueStore storeToClose() {
     return FAKE.newClient();
+  }
+
+  /** The client counts the rows, with the same code as for a cluster. */
+  @Test
+  @Tag("slow")
+  void aFunctionReadsAtMostAHundredThousandRowsWithoutATag() {
+    BlockingStore<String, String> db = new FakeFlotilla().blocking();
+    IntStream.range(0, 100_000).forEach(row -> db.put("row/" + row, ""));
+    Consumer<Tx<String, String>> count =
+        tx -> tx.put("count", "" + tx.scan(Range.prefix("row/")).count());
+
+    db.runAtomically(count);
+    db.put("row/more", "");
+
+    assertThatThrownBy(() -> db.runAtomically(count))
+        .hasMessageContainingAll("100000 rows", "view");
+    assertThat(db.get("count")).contains("100000");
   }
 
   @Test

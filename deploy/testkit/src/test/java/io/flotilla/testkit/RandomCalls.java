@@ -114,7 +114,7 @@ final class RandomCalls {
   }
 
   private CompletableFuture<?> scanOwnWrites() {
-    Range range = range(prefix + "{a}");
+    Range range = random.nextBoolean() ? range() : range(prefix + "{a}");
     ByteString deleted = pick(keys);
     ByteString appended = pick(keys);
     return store.atomically(tx -> {

@@ -18,6 +18,7 @@ import io.flotilla.client.blocking.Row;
 import io.flotilla.client.blocking.Tx;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,18 +162,22 @@ interface RangesContract {
 
   @Test
   default void aScanInATransactionPagesThroughItsOwnWrites() {
-    fill("{own}", 1, 5);
+    inOneShardAndInAll("own", this::pageThroughOwnWrites);
+  }
+
+  private void pageThroughOwnWrites(String prefix) {
+    fill(prefix, 1, 5);
 
     List<String> seen =
         store()
             .blocking()
             .atomically(tx -> {
-              tx.delete("{own}1");
-              tx.delete("{own}2");
-              tx.increment("{own}3", 10);
-              tx.put("{own}35", "new");
-              tx.put("{own}9", "last");
-              return Stream.of(Range.prefix("{own}"), Range.prefix("{own}").reverse())
+              tx.delete(prefix + "1");
+              tx.delete(prefix + "2");
+              tx.increment(prefix + "3", 10);
+              tx.put(prefix + "35", "new");
+              tx.put(prefix + "9", "last");
+              return Stream.of(Range.prefix(prefix), Range.prefix(prefix).reverse())
                   .flatMap(range -> tx.scan(range.pageSize(2)))
                   .map(row -> row.value())
                   .toList();
@@ -183,9 +188,13 @@ interface RangesContract {
 
   @Test
   default void aFunctionThatRenamesKeysDuringItsScanMeetsEachOnce() {
-    BlockingStore<String, String> db = store().blocking().typed("{name}", Codec.TEXT, Codec.TEXT);
+    inOneShardAndInAll("name", this::renameDuringScans);
+  }
+
+  private void renameDuringScans(String prefix) {
+    BlockingStore<String, String> db = store().blocking().typed(prefix, Codec.TEXT, Codec.TEXT);
     for (int pageSize : List.of(1, 2, 1_000)) {
-      fill("{name}", 1, 3);
+      fill(prefix, 1, 3);
       Range all = Range.all().pageSize(pageSize);
 
       db.runAtomically(tx -> {
@@ -230,24 +239,54 @@ interface RangesContract {
 
   @Test
   default void onlyAChangeInThePageThatWasReadMakesTheFunctionRunAgain() {
-    assertThat(runsBeside(db -> db.put("{page}25", ""))).isEqualTo(2);
-    assertThat(runsBeside(db -> db.put("{page}2", "other"))).isEqualTo(2);
-    assertThat(runsBeside(db -> db.delete("{page}3"))).isEqualTo(2);
-    assertThat(runsBeside(db -> db.put("{page}35", ""))).isEqualTo(1);
-    assertThat(runsBeside(db -> db.put("{page}1", ""))).isEqualTo(1);
+    inOneShardAndInAll("page", this::changeAroundAPage);
+  }
+
+  private void changeAroundAPage(String prefix) {
+    assertThat(runsBeside(prefix, db -> db.put(prefix + "25", ""))).isEqualTo(2);
+    assertThat(runsBeside(prefix, db -> db.put(prefix + "2", "other"))).isEqualTo(2);
+    assertThat(runsBeside(prefix, db -> db.delete(prefix + "3"))).isEqualTo(2);
+    assertThat(runsBeside(prefix, db -> db.put(prefix + "35", ""))).isEqualTo(1);
+    assertThat(runsBeside(prefix, db -> db.put(prefix + "1", ""))).isEqualTo(1);
+  }
+
+  @Test
+  default void takingTheOnlyJobOfAQueueDoesNotConflictWithItsProducer() {
+    inOneShardAndInAll("line", prefix -> takeTheOnlyJob(store(), prefix));
+    inOneShardAndInAll(
+        "wrapped", prefix -> takeTheOnlyJob(new AtomicallyContract.Wrapper(store()), prefix));
+  }
+
+  private static void takeTheOnlyJob(KeyValueStore store, String prefix) {
+    BlockingStore<String, String> queue = store.blocking().typed(prefix, Codec.TEXT, Codec.TEXT);
+    queue.put("1", "");
+    List<String> taken = new ArrayList<>();
+
+    queue.runAtomically(tx -> {
+      taken.add(tx.scan(Range.all().first(1)).findFirst().orElseThrow().key());
+      NestingContract.elsewhere(() -> queue.put("2", ""));
+      tx.delete(taken.getLast());
+    });
+
+    assertThat(taken).containsExactly("1");
+    assertThat(queue.scan(Range.all()).map(Row::key)).containsExactly("2");
   }
 
   @Test
   default void aKeyThatSeveralScansHaveReadCountsOnce() {
-    fill("{jobs}", 1_000, 1_999);
-    Range jobs = Range.prefix("{jobs}");
+    inOneShardAndInAll("jobs", this::takeJobs);
+  }
+
+  private void takeJobs(String prefix) {
+    fill(prefix, 1_000, 1_999);
+    Range jobs = Range.prefix(prefix);
     BlockingStore<String, String> db = store().blocking();
 
     db.runAtomically(tx -> {
       for (int i = 1_000; i < 1_012; i++) {
-        tx.delete(tx.scan(jobs.from("{jobs}" + i)).findFirst().orElseThrow().key());
+        tx.delete(tx.scan(jobs.from(prefix + i)).findFirst().orElseThrow().key());
       }
-      assertThat(tx.scan(Range.prefix("{jobs}15").reverse())).hasSize(100);
+      assertThat(tx.scan(Range.prefix(prefix + "15").reverse())).hasSize(100);
     });
 
     assertThat(db.deleteRange(jobs)).isEqualTo(988);
@@ -255,30 +294,36 @@ interface RangesContract {
 
   @Test
   default void aChangeBetweenOrAfterOverlappingScansMakesTheFunctionRunAgain() {
-    Range all = Range.prefix("{lap}");
-    Range low = all.to("{lap}4");
-    Range high = all.from("{lap}2").reverse();
+    inOneShardAndInAll("lap", this::changeAroundOverlappingScans);
+  }
+
+  private void changeAroundOverlappingScans(String prefix) {
+    Range all = Range.prefix(prefix);
+    Range low = all.to(prefix + "4");
+    Range high = all.from(prefix + "2").reverse();
     Consumer<BlockingStore<String, String>> none = db -> {};
 
-    assertThat(runsOf(high, none, low, none)).isEqualTo(1);
-    assertThat(runsOf(high, db -> db.put("{lap}1", ""), low, none)).isEqualTo(1);
-    assertThat(runsOf(high, db -> db.put("{lap}3", ""), low, none)).isEqualTo(2);
-    assertThat(runsOf(high, db -> db.put("{lap}25", ""), low, none)).isEqualTo(2);
-    assertThat(runsOf(Range.prefix("{lap}3"), db -> db.delete("{lap}3"), all, none)).isEqualTo(2);
-    for (String key : List.of("{lap}1", "{lap}3", "{lap}4", "{lap}9")) {
-      assertThat(runsOf(low, none, high, db -> db.put(key, ""))).as(key).isEqualTo(2);
+    assertThat(runsOf(prefix, high, none, low, none)).isEqualTo(1);
+    assertThat(runsOf(prefix, high, db -> db.put(prefix + "1", ""), low, none)).isEqualTo(1);
+    assertThat(runsOf(prefix, high, db -> db.put(prefix + "3", ""), low, none)).isEqualTo(2);
+    assertThat(runsOf(prefix, high, db -> db.put(prefix + "25", ""), low, none)).isEqualTo(2);
+    assertThat(runsOf(prefix, Range.prefix(prefix + "3"), db -> db.delete(prefix + "3"), all, none))
+        .isEqualTo(2);
+    for (String key : List.of(prefix + "1", prefix + "3", prefix + "4", prefix + "9")) {
+      assertThat(runsOf(prefix, low, none, high, db -> db.put(key, ""))).as(key).isEqualTo(2);
     }
   }
 
   /** How often a function with two scans runs, if another client writes after each of them. */
   private int runsOf(
+      String prefix,
       Range first,
       Consumer<BlockingStore<String, String>> between,
       Range second,
       Consumer<BlockingStore<String, String>> after) {
     BlockingStore<String, String> db = store().blocking();
-    db.deleteRange(Range.prefix("{lap}"));
-    fill("{lap}", 1, 5);
+    db.deleteRange(Range.prefix(prefix));
+    fill(prefix, 1, 5);
     AtomicInteger runs = new AtomicInteger();
     db.runAtomically(tx -> {
       long rows = tx.scan(first).count();
@@ -294,19 +339,23 @@ interface RangesContract {
   }
 
   /** How often a function that reads the keys 2 and 3 runs, if another client writes meanwhile. */
-  private int runsBeside(Consumer<BlockingStore<String, String>> other) {
+  private int runsBeside(String prefix, Consumer<BlockingStore<String, String>> other) {
     BlockingStore<String, String> db = store().blocking();
-    db.deleteRange(Range.prefix("{page}"));
-    fill("{page}", 1, 5);
+    db.deleteRange(Range.prefix(prefix));
+    fill(prefix, 1, 5);
     AtomicInteger runs = new AtomicInteger();
     db.runAtomically(tx -> {
-      List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").first(2)).toList();
+      List<?> rows = tx.scan(Range.prefix(prefix).from(prefix + "2").first(2)).toList();
       if (runs.incrementAndGet() == 1) {
         NestingContract.elsewhere(() -> other.accept(db));
       }
       tx.put("pages", "" + rows.size());
     });
     return runs.get();
+  }
+
+  private static void inOneShardAndInAll(String name, Consumer<String> testOfPrefix) {
+    List.of("{" + name + "}", "spread/" + name + "/").forEach(testOfPrefix);
   }
 
   private void fill(String prefix, int first, int last) {

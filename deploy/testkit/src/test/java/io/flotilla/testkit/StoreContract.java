@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /** What the cluster and the fake both promise. Each test uses its own keys. */
 abstract class StoreContract
     implements RangesContract,
+        PhantomsContract,
         BoundsContract,
         ConsistentReadsContract,
         CoordinationContract,
