@@ -11,8 +11,10 @@ import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,9 @@ public final class Run {
   public final AppliedChanges applied;
   public final MixedLoad load;
   public final Exclusions exclusions;
+
+  /** The cuts that views, backups, feeds and standbys have got. */
+  public final Set<Cut> cuts = new LinkedHashSet<>();
 
   private final Set<Feature> features;
   private final Map<String, Long> reached = new TreeMap<>();

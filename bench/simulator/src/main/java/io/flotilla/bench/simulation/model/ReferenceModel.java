@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.model;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
@@ -120,6 +121,31 @@ public final class ReferenceModel {
               .flatMap(row -> lifetimes.whyOver(key, row, look, now.millis(), now.millis()));
       Check.that(reason.isEmpty(), "%s, and nothing has removed it", reason.orElse(""));
     }
+  }
+
+  /** Throws unless one state has exactly the rows of {@code read}, and none of them is overdue. */
+  public void requireCurrent(RangeRead read) {
+    Exchange call =
+        new Exchange(0, "a function", TransactRequest.getDefaultInstance(), read.begin());
+    call.end = read.end();
+    List<ByteString> keys = copy.keys().stream().filter(read::covers).toList();
+    Optional<String> reason = Optional.of("strict serializability: no single state fits");
+    for (int state : copy.statesDuring(call, keys)) {
+      Map<ByteString, Row> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+      keys.forEach(key -> copy.after(state, key).ifPresent(row -> rows.put(key, row)));
+      if (Maps.transformValues(rows, Row::counter).equals(read.versions())) {
+        reason =
+            rows.entrySet().stream()
+                .map(row ->
+                    lifetimes.whyOver(
+                        row.getKey(), row.getValue(), call, call.begin.millis(), call.end.millis()))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(over -> over + ", but it is there for");
+        break;
+      }
+    }
+    Check.that(reason.isEmpty(), "%s a function that has read %s", reason.orElse(""), read);
   }
 
   private void replay(List<Change> entry, Collection<Change> deferredReceipts) {

@@ -6,6 +6,7 @@
  * (recorded during a run)
  * ├ Ledger, Moment       every change of a key, in the order of its first apply
  * ├ Exchange             one call as its client saw it
+ * ├ RangeRead            the rows that a function has found in a range
  * ├ Receipts             show in the ledger when a transaction commits
  * └ Allowances           locks and outages, which may delay an expiry
  *   └ ClockDoubts        how far wrong or slow clocks may delay it

@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.copies.SimStandby;
 import io.flotilla.bench.simulation.copies.SimStandby.Job;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -123,6 +124,11 @@ public final class SitePair {
     operator.await("the promoted standby answers", put::isDone);
     Check.that(!put.isCompletedExceptionally(), "promotion: the standby refuses a write: %s", put);
     rest();
+  }
+
+  /** The cuts of the primary that the standby has reached. */
+  public List<Cut> mirroredCuts() {
+    return judge.cutsOf(judge.primary());
   }
 
   /** At how many cuts the keys of the two sites were compared. */

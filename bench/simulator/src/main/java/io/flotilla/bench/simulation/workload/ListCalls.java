@@ -17,7 +17,6 @@ import io.flotilla.sim.history.serial.Effect;
 import io.flotilla.sim.history.serial.ListTransaction;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +32,7 @@ final class ListCalls {
   /**
    * A call under way.
    *
-   * @param answer its effects, each atomic; only a scan has several
+   * @param answer its effects, each atomic; only a scan and a function have several
    * @param branches what it may have done if there is no answer
    */
   record Call(CompletableFuture<List<Effect>> answer, List<Effect> branches) {
@@ -61,17 +60,19 @@ final class ListCalls {
     CompletableFuture<TransactionResult> transact(Transaction transaction);
   }
 
+  final ListFunctions functions;
+
   private final ListKeys keys;
   private final RandomGenerator random;
-  private long elements;
 
   ListCalls(ListKeys keys, RandomGenerator random) {
     this.keys = keys;
     this.random = random;
+    this.functions = new ListFunctions(keys, random);
   }
 
   Call any(KeyValueStore store, Sender sender) {
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(18)) {
       case 0 -> get(store::getVersioned, keys.draw(random, 1).get(0));
       case 1 -> snapshot(sender, keys.names());
       case 2 -> append(store);
@@ -79,7 +80,7 @@ final class ListCalls {
       case 4 -> snapshot(sender, keys.draw(random, random.nextInt(2, 5)));
       case 5 -> snapshot(sender, keys.places);
       case 6, 7 -> relocate(sender);
-      case 8, 9 -> atomically(store);
+      case 8, 9, 10, 11 -> functions.any(store);
       default -> transaction(sender, keys.draw(random, random.nextInt(2, 5)));
     };
   }
@@ -100,7 +101,9 @@ final class ListCalls {
   private CompletableFuture<List<Effect>> readAll(View view) {
     Map<ByteString, VersionedValue> found = new TreeMap<>(KeyOrder.UNSIGNED);
     Range range = Range.prefix(keys.prefix).pageSize(random.nextInt(1, 6));
-    CompletableFuture<?> reads = pages(view, random.nextBoolean() ? range : range.reverse(), found);
+    CompletableFuture<?> reads =
+        pages(view, random.nextBoolean() ? range : range.reverse(), found)
+            .thenCompose(done -> pages(view, Range.prefix(keys.roomsPrefix), found));
     for (String place : keys.places) {
       ByteString key = copyFromUtf8(place);
       reads =
@@ -129,8 +132,8 @@ final class ListCalls {
     List<String> compared = some(among, 3);
     List<Effect.Read> expected =
         compared.stream().map(key -> ListKeys.read(key, lastValue(key))).toList();
-    List<Effect.Append> then = appends(among.subList(0, random.nextInt(among.size()) + 1));
-    List<Effect.Append> otherwise = appends(compared.isEmpty() ? List.of() : some(among, 3));
+    List<Effect.Append> then = keys.appends(among.subList(0, random.nextInt(among.size()) + 1));
+    List<Effect.Append> otherwise = keys.appends(compared.isEmpty() ? List.of() : some(among, 3));
     Transaction transaction =
         Transaction.when(compared.stream().map(this::unchanged).toList())
             .then(then.stream().map(each -> write(each, compared.contains(each.key()))).toList())
@@ -151,7 +154,7 @@ final class ListCalls {
     String to =
         places.get((places.indexOf(from) + random.nextInt(1, places.size())) % places.size());
     List<Effect.Read> expected = List.of(ListKeys.read(ListKeys.MOVING, lastValue(from)));
-    List<Effect.Append> then = appends(List.of(ListKeys.MOVING));
+    List<Effect.Append> then = keys.appends(List.of(ListKeys.MOVING));
     Transaction transaction =
         Transaction.when(places.stream().map(this::unchanged).toList())
             .then(
@@ -181,37 +184,13 @@ final class ListCalls {
         List.of(then, otherwise));
   }
 
-  /** Reads two lists and extends one, which invites write skew. Only the last run may commit. */
-  private Call atomically(KeyValueStore store) {
-    List<String> pair = keys.draw(random, 2);
-    ByteString written = copyFromUtf8(pair.get(0));
-    List<Effect> lastRun = new ArrayList<>();
-    return new Call(
-        store.atomically(tx ->
-            tx.get(written)
-                .thenCombine(
-                    tx.get(copyFromUtf8(pair.get(1))),
-                    (first, second) -> {
-                      List<Effect.Append> appends = appends(pair.subList(0, 1));
-                      tx.put(written, ListKeys.extended(first, appends.get(0).element()));
-                      List<Effect.Read> reads =
-                          List.of(
-                              ListKeys.read(pair.get(0), first),
-                              ListKeys.read(pair.get(1), second));
-                      lastRun.clear();
-                      lastRun.add(new Effect(reads, List.of(), appends));
-                      return lastRun;
-                    })),
-        lastRun);
-  }
-
   Call get(Function<ByteString, CompletableFuture<Optional<VersionedValue>>> reader, String key) {
     return new Call(
         reader.apply(copyFromUtf8(key)).thenApply(found -> List.of(read(key, found))), List.of());
   }
 
   private Call append(KeyValueStore store) {
-    Effect.Append append = appends(keys.draw(random, 1)).get(0);
+    Effect.Append append = keys.appends(keys.draw(random, 1)).get(0);
     List<Effect> effect = List.of(new Effect(List.of(), List.of(), List.of(append)));
     return new Call(
         store
@@ -249,11 +228,6 @@ final class ListCalls {
     return isKnown
         ? Transaction.put(key, ListKeys.extended(lastValue(append.key()), append.element()))
         : Transaction.append(key, ListKeys.encode(append.element()));
-  }
-
-  private List<Effect.Append> appends(List<String> lists) {
-    String element = Long.toString(++elements);
-    return lists.stream().map(list -> new Effect.Append(list, element)).toList();
   }
 
   private List<String> some(List<String> among, int oneIn) {

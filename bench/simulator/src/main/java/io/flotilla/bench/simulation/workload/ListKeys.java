@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -17,16 +18,24 @@ import java.util.stream.Stream;
  *
  * <p>One list is stored under a different key after each write. That covers deletes and reads of
  * absent keys: a snapshot of its {@link #places} must find it exactly once.
+ *
+ * <p>The seats of a room are lists that few calls write. They stay absent, or appear while
+ * functions scan their room.
  */
 public final class ListKeys {
   /** The name of the moving list in the history. */
   static final String MOVING = "moving";
 
+  static final int ROOMS = 16;
+
   final String prefix;
+  final String placesPrefix;
+  final String roomsPrefix;
   final List<String> places;
 
   private final List<String> names;
   private final Map<String, VersionedValue> seen = new TreeMap<>();
+  private long elements;
 
   /**
    * Draws 4 to 11 keys that begin with {@code space}, of which at least two share a shard. Fewer
@@ -34,7 +43,9 @@ public final class ListKeys {
    */
   ListKeys(RandomGenerator random, String space) {
     this.prefix = space + "t-";
-    this.places = List.of(space + "m-1", space + "m-2", space + "m-3");
+    this.placesPrefix = space + "m-";
+    this.roomsPrefix = space + "b-";
+    this.places = Stream.of("1", "2", "3").map(placesPrefix::concat).toList();
     this.names =
         Stream.concat(
                 Stream.of("{tag}1", "{tag}2"),
@@ -53,9 +64,27 @@ public final class ListKeys {
     return names;
   }
 
-  /** The same and the places of the moving list. */
+  /** The prefix of a room's seats. */
+  String room(int number) {
+    return roomsPrefix + number + "-";
+  }
+
+  List<String> seats(int room) {
+    return Stream.of("a", "b", "c").map(room(room)::concat).toList();
+  }
+
+  /** The keys of all lists, seats and places. */
   List<String> all() {
-    return Stream.concat(names.stream(), places.stream()).toList();
+    List<String> all = new ArrayList<>(names);
+    IntStream.range(0, ROOMS).mapToObj(this::seats).forEach(all::addAll);
+    all.addAll(places);
+    return all;
+  }
+
+  /** Adds the same new element to each of {@code lists}. */
+  List<Effect.Append> appends(List<String> lists) {
+    String element = Long.toString(++elements);
+    return lists.stream().map(list -> new Effect.Append(list, element)).toList();
   }
 
   /** Draws {@code count} different keys, at most 4. */
@@ -75,10 +104,16 @@ public final class ListKeys {
 
   /** The same for a transaction or a view that read {@code keys}, with all places or none. */
   List<Effect.Read> saw(List<String> keys, Function<ByteString, Optional<VersionedValue>> result) {
+    keys.forEach(key -> saw(key, result.apply(ByteString.copyFromUtf8(key))));
+    return reads(keys, key -> lastSeen(key).map(VersionedValue::value));
+  }
+
+  /** Converts the values of {@code keys}, with all places or none, and remembers nothing. */
+  List<Effect.Read> reads(List<String> keys, Function<String, Optional<ByteString>> values) {
     List<Effect.Read> reads = new ArrayList<>();
     List<String> moving = new ArrayList<>();
     for (String key : keys) {
-      Effect.Read read = saw(key, result.apply(ByteString.copyFromUtf8(key)));
+      Effect.Read read = read(key, values.apply(key));
       if (places.contains(key)) {
         // A list that is in two places shows its elements twice.
         moving.addAll(read.elements());

@@ -93,6 +93,10 @@ public final class Recorder {
     Check.that(verdict.isLinearizable(), "linearizability: %s", verdict.text());
     ExactlyOnce.Counts counts = ExactlyOnce.count(history);
     Check.that(counts.held(), "exactly once: %s", counts);
+    judgeTransactions();
+  }
+
+  void judgeTransactions() {
     Optional<String> anomaly = SerializabilityChecker.anomaly(transactions);
     Check.that(anomaly.isEmpty(), "strict serializability: %s", anomaly.orElse(""));
   }

@@ -10,11 +10,14 @@ import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.sim.Simulation;
+import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.serial.Effect;
+import io.flotilla.sim.history.serial.ListTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -101,6 +104,7 @@ public final class TransactionWorkload {
       next(clients.get(caller % MACHINES), 0);
     }
     nextView();
+    nextRivals();
   }
 
   /**
@@ -168,6 +172,41 @@ public final class TransactionWorkload {
           client.record(calls.view(client.store()), failure -> views += failure.isEmpty() ? 1 : 0);
           nextView();
         });
+  }
+
+  /** Two functions want a seat in one room, between the beats, so that nothing else stops them. */
+  private void nextRivals() {
+    after(
+        BEAT_NANOS + (BEAT_NANOS / 2 - simulation.now() % BEAT_NANOS),
+        "rivals for a room",
+        () -> {
+          for (TransactionClient client : clients.subList(1, 1 + Math.min(2, callers))) {
+            client.record(calls.functions.book(client.store()), failure -> {});
+          }
+          nextRivals();
+        });
+  }
+
+  /**
+   * Judges the history again with the states of cuts, as transactions that read all lists at any
+   * time. So no cut may hold a transaction, and lack another that must precede it.
+   *
+   * @param cuts each gives the values of keys
+   */
+  public void judgeWith(List<Function<String, Optional<ByteString>>> cuts) {
+    List<String> all = keys.all();
+    cuts.stream()
+        .map(values -> new Effect(keys.reads(all, values), List.of(), List.of()))
+        .distinct()
+        .map(
+            state -> new ListTransaction("a cut", 0, simulation.now(), OpStatus.OK, List.of(state)))
+        .forEach(recorder::add);
+    recorder.judgeTransactions();
+  }
+
+  /** How many functions have scanned lists in all shards. */
+  public long functionsWithScans() {
+    return calls.functions.scanned();
   }
 
   /** How many views have read all lists beside the transactions. */

@@ -13,6 +13,7 @@
  * └ Versions                                     versions of keys never go back
  * TransactionWorkload                            transactions on lists
  * ├ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
+ * ├ ListFunctions                                their functions, which scan ranges
  * └ LateSteps                                    their delayed and repeated steps
  * FollowingLoad                                  the same calls, by clients that follow a successor
  * PlainStore                                     all unary calls, behind the library's interface

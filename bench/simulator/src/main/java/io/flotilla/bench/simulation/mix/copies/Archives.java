@@ -155,6 +155,7 @@ public final class Archives implements Activity, ArchiveJob.Listener {
       goodMin = 1;
     }
     series.orElseThrow().killAll();
+    run.cuts.addAll(archived);
     Restores restores = new Restores(run, random, series.orElseThrow());
     restores.verify(goodMin);
     restores.restore(archived);

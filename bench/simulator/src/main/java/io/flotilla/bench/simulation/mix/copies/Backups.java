@@ -97,6 +97,7 @@ public final class Backups implements Activity {
         client.backupView(),
         opened ->
             opened.ifPresent(backup -> {
+              run.cuts.add(backup.view().cut());
               var _ = readView(client, begin, backup);
               run.simulation.at(
                   againNanos,

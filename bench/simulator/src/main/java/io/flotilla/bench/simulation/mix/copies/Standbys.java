@@ -108,6 +108,7 @@ public final class Standbys implements Activity {
   @Override
   public void finish(Run run) {
     sites.orElseThrow().rest();
+    run.cuts.addAll(sites.orElseThrow().mirroredCuts());
   }
 
   @Override

@@ -85,6 +85,7 @@ final class CutTakers implements Activity {
 
   private void judge(Run run, Cut cut, int asked, long askedMillis) {
     taken++;
+    run.cuts.add(cut);
     long sinceMillis = judge.orElseThrow().require(cut, asked);
     long label = cut.time().toEpochMilli();
     Check.that(

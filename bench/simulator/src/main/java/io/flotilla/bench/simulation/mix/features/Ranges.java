@@ -18,13 +18,19 @@ import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
  * Range deletes, and transactions that compare a range or increment keys. The ranges are within one
- * tag and small, so the model takes each delete for atomic.
+ * tag and small, so the model takes each delete for atomic. Beside them, {@link RangeFunctions}
+ * scan across the tags.
  */
-record Ranges(RandomGenerator random) implements Activity {
+record Ranges(RandomGenerator random, RangeFunctions functions) implements Activity {
+  Ranges(RandomGenerator random) {
+    this(random, new RangeFunctions(new SplittableRandom(random.nextLong())));
+  }
+
   @Override
   public void prepare(Run run) {
     MixedKeys keys = run.load.keys;
@@ -85,10 +91,17 @@ record Ranges(RandomGenerator random) implements Activity {
     if (!run.has(Feature.TRANSACTIONS)) {
       Transactions.delayCalls(run, random, nanos);
     }
+    functions.start(run, nanos);
+  }
+
+  @Override
+  public void finish(Run run) {
+    functions.finish(run);
   }
 
   @Override
   public void judge(Run run, ReferenceModel model) {
+    functions.judge(run, model);
     run.reached(
         "range delete of several keys", call -> call.outcome().getDeleteRange().getDeleted() > 1);
     run.reached(

@@ -6,6 +6,7 @@
  * ├ Transactions, Ttls, Leases, Increments  add calls to the mixed load
  * │ └ TimedRequests                         the calls with a lifetime
  * ├ Ranges                                  adds range deletes and ranges in transactions
+ * │ └ RangeFunctions                        functions that scan the shared keys across tags
  * ├ LargeDeletes                            deletes many keys of its own in several steps
  * ├ ListTransactions, TransactIds           transactions on keys of their own
  * ├ Counts                                  counts all keys, while the keys of locks move

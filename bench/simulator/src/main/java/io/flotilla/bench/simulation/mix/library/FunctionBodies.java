@@ -31,6 +31,12 @@ final class FunctionBodies {
   private int last;
 
   /**
+   * Only a function that commits no writes may. A range without a tag takes no lock, so its writer
+   * may precede one whose receipt is earlier. The functions on lists cover those.
+   */
+  private boolean mayScanAllTags;
+
+  /**
    * @param tags each has a shard of its own
    */
   FunctionBodies(RandomGenerator random, List<String> tags) {
@@ -52,15 +58,15 @@ final class FunctionBodies {
   }
 
   Body draw(boolean mayWrite) {
-    return body(mayWrite, 0);
+    boolean isAbandoned = random.nextInt(8) == 0;
+    mayScanAllTags = !mayWrite || isAbandoned;
+    return new Body(steps(mayWrite, 0), isAbandoned);
   }
 
-  private Body body(boolean mayWrite, int depth) {
-    List<FunctionStep> steps =
-        Stream.generate(() -> step(mayWrite, depth))
-            .limit(random.nextInt(1, STEPS_MAX + 1 - depth))
-            .toList();
-    return new Body(steps, random.nextInt(depth == 0 ? 8 : 3) == 0);
+  private List<FunctionStep> steps(boolean mayWrite, int depth) {
+    return Stream.generate(() -> step(mayWrite, depth))
+        .limit(random.nextInt(1, STEPS_MAX + 1 - depth))
+        .toList();
   }
 
   private FunctionStep step(boolean mayWrite, int depth) {
@@ -70,14 +76,21 @@ final class FunctionBodies {
       case 0 -> new FunctionStep.Get(key);
       case 1 -> random.nextBoolean() ? new FunctionStep.Get(key) : new FunctionStep.Deadline(key);
       case 2 -> new FunctionStep.GetAll(List.of(keys.get(random.nextInt(keys.size())), key));
-      case 3, 4 ->
-          new FunctionStep.Scan(DrawnRange.of(random, key.substring(0, key.size() - 1), keys));
+      case 3, 4 -> new FunctionStep.Scan(range(key));
       case 5, 6 ->
           depth < DEPTH_MAX
-              ? new FunctionStep.Nested(body(mayWrite, depth + 1), random.nextInt(4) == 0)
+              ? new FunctionStep.Nested(
+                  new Body(steps(mayWrite, depth + 1), random.nextInt(3) == 0),
+                  random.nextInt(4) == 0)
               : new FunctionStep.Get(key);
       default -> update(key);
     };
+  }
+
+  private DrawnRange range(ByteString key) {
+    ByteString prefix =
+        mayScanAllTags && random.nextInt(3) > 0 ? PREFIX : key.substring(0, key.size() - 1);
+    return DrawnRange.of(random, prefix, keys.stream().sorted(DrawnRange.ORDER).toList());
   }
 
   /** Keys that end with a digit hold numbers and get increments. The others get appends. */

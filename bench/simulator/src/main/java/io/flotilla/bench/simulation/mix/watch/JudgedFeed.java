@@ -116,7 +116,7 @@ final class JudgedFeed {
 
   /** With exactly the ledger's changes between two cuts, a replay has the ledger's rows. */
   private void commit(Cut cut) {
-
+    run.cuts.add(cut);
     for (int shard = 0; shard < cut.shardCount(); shard++) {
       int wanted = shard;
       List<FeedChange> got =
