@@ -31,6 +31,12 @@ final class Prefetch {
   /** Reaps and range deletes do not name their keys, so the size of entries does not bound them. */
   private static final long FOUND_BYTES_MAX = 512 << 10;
 
+  /**
+   * So many ranges of a part are also searched for due keys beyond their count. Only a range that
+   * has changed has any.
+   */
+  private static final int LONG_SEARCHES_MAX = 16;
+
   private final ShardStates states;
   private final SortedRuns runs;
   private final KvStore store;
@@ -195,10 +201,12 @@ final class Prefetch {
 
   private void need(Part part) {
     rows.addAll(rowsOf(part, states));
+    int longSearches = 0;
     for (Part.Span span : part.spans()) {
       int shard = span.prefix().shard();
       boolean hasDeadlines = states.get(shard).tally().time().hasDeadlines();
-      need(shard, span.range(), hasDeadlines ? span.rowsMax() : span.count() + 1);
+      boolean isLong = hasDeadlines && longSearches++ < LONG_SEARCHES_MAX;
+      need(shard, span.range(), isLong ? span.rowsMax() : span.count() + 1);
     }
   }
 

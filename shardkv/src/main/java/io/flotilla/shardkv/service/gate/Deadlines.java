@@ -46,17 +46,34 @@ final class Deadlines {
     }
   }
 
-  /** Adds the lifetimes in the ranges of a part, as far as their shards are served here. */
+  /**
+   * Adds the lifetimes in the ranges of a part, up to the first range whose condition fails by its
+   * number of keys. The later ones decide nothing, and a small request could name millions of keys
+   * in them.
+   */
   void addRanges(Part part) throws StoreDamage {
     for (Part.Span span : part.spans()) {
-      int shard = span.prefix().shard();
-      ShardState state = machine.shard(shard);
-      if (state.phase().serves() && state.tally().time().hasDeadlines()) {
-        for (KeyHead each : machine.reads().first(shard, span.range(), span.rowsMax())) {
-          add(shard, each.key(), each.head().lifetime());
-        }
+      if (addRange(span) > span.count()) {
+        return;
       }
     }
+  }
+
+  /**
+   * Adds the lifetimes in a range, if its shard is served here and has any. Returns the number of
+   * keys that it has looked at.
+   */
+  int addRange(Part.Span span) throws StoreDamage {
+    int shard = span.prefix().shard();
+    ShardState state = machine.shard(shard);
+    if (!state.phase().serves() || !state.tally().time().hasDeadlines()) {
+      return 0;
+    }
+    List<KeyHead> keys = machine.reads().first(shard, span.range(), span.rowsMax());
+    for (KeyHead each : keys) {
+      add(shard, each.key(), each.head().lifetime());
+    }
+    return keys.size();
   }
 
   /** Returns the deadline; 0 if the lifetime has none. */

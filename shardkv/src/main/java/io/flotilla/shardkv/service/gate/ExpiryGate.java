@@ -230,7 +230,13 @@ public final class ExpiryGate {
       deadlines.addKey(shard, claim.key().bytes());
     }
     deadlines.addLeases(prepare.part());
-    deadlines.addRanges(prepare.part());
+    for (Part.Span span : prepare.part().spans()) {
+      Deadlines inRange = new Deadlines(group.machine());
+      inRange.addRange(span);
+      if (inRange.anyHeldBack(now.earliest())) {
+        return true;
+      }
+    }
     return deadlines.anyHeldBack(now.earliest());
   }
 

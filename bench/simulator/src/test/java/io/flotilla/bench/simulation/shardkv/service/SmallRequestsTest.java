@@ -12,16 +12,21 @@ import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.scene.LargeValues;
 import io.flotilla.bench.simulation.workload.SmallRequests;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.shardkv.service.replica.OpenGroup;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -113,6 +118,25 @@ final class SmallRequestsTest {
           .as("allocated between two answers or steps of %s", burst.name())
           .isLessThan(AHEAD_BYTES_MAX);
     }
+  }
+
+  @Test
+  void aLookEndsAtItsFirstRangeThatHasChanged() {
+    LargeValues scene = new LargeValues(1, 1, 1, 64 * MIB, 16 * MIB);
+    List<ByteString> keys = LargeValues.keys("{tag}/", 1_500);
+    PutOptions hour = PutOptions.ttl(Duration.ofHours(1));
+    List<Write> puts = Lists.transform(keys, key -> Transaction.put(key, ByteString.EMPTY, hour));
+    scene.await(scene.client.transact(Transaction.always().then(puts)));
+    List<Compare> empty =
+        Lists.transform(
+            keys.subList(0, 500), key -> Transaction.empty(Range.prefix("{tag}/").from(key)));
+    allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
+
+    CompletableFuture<TransactionResult> look = scene.client.transact(Transaction.when(empty));
+    scene.until(() -> hasMeasured() && look.isDone());
+
+    assertThat(look.join().succeeded()).isFalse();
+    assertThat(allocated).as("allocated by a task").isLessThan(16 * MIB);
   }
 
   private void observe(LargeValues scene, int gid, String prefix) {
