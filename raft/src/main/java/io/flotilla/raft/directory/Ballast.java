@@ -7,9 +7,9 @@ import io.flotilla.raft.wal.WalConfig;
 import java.nio.ByteBuffer;
 
 /**
- * Files that hold space for starts on a full disk. A start overwrites a few blocks, and a
- * copy-on-write file system needs free space even for that. There are several files, so that
- * several starts find one. Blocks; on a disk loop.
+ * Files that hold space for starts and elections on a full disk. Both write a few blocks, and a
+ * copy-on-write file system needs free space even to overwrite one. There are several files, so
+ * that several starts find one. Blocks; on a disk loop.
  */
 public final class Ballast {
   private static final String DIRECTORY = "ballast";
@@ -49,13 +49,20 @@ public final class Ballast {
   }
 
   /**
-   * Deletes one more file for the first elections, because checkpoints may have taken the space
-   * that the start has freed. Only once, so that files remain for later starts.
+   * Deletes a file for an election, and returns whether it did. Half of the files remain for later
+   * starts, except that the first election after a start always gets one.
    */
-  public void releaseForLog() throws DiskException {
-    if (!hasServedLog) {
-      releaseOne();
-      hasServedLog = true;
+  public boolean releaseForLog() throws DiskException {
+    boolean mayRelease = !hasServedLog || disk.exists(path(FILES / 2 + 1));
+    hasServedLog = true;
+    return mayRelease && releaseOne();
+  }
+
+  /** Replaces the files that elections have taken, if the disk has plenty of space. */
+  public void refillAfterElections() throws DiskException {
+    if (hasServedLog) {
+      refill();
+      hasServedLog = !disk.exists(path(FILES));
     }
   }
 

@@ -4,7 +4,7 @@
  *
  * <pre>
  * BootFile        counts starts and stores the lease promise
- * Ballast         reserves space for a start on a full disk
+ * Ballast         reserves space for starts and elections on a full disk
  * DirectoryWatch  detects a removed data directory
  * </pre>
  */

@@ -450,8 +450,13 @@ public final class Node {
     }
 
     @Override
-    public void stalledSinceStart() throws DiskException {
-      ballast.releaseForLog();
+    public boolean makeRoomForElection() throws DiskException {
+      return ballast.releaseForLog();
+    }
+
+    @Override
+    public void settled() throws DiskException {
+      ballast.refillAfterElections();
     }
 
     @Override

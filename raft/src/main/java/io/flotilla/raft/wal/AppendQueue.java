@@ -2,6 +2,7 @@ package io.flotilla.raft.wal;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.Entry;
+import io.flotilla.raft.core.log.HardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,6 +20,7 @@ final class AppendQueue {
   private final Deque<Append> waiting = new ArrayDeque<>();
   private final List<Append> staged = new ArrayList<>();
   private long waitingBytes;
+  private int elections;
 
   /** One append, and how much of it is in a batch already. */
   private static final class Append {
@@ -26,11 +28,13 @@ final class AppendQueue {
     final EventLoop replyTo;
     final Runnable onDurable;
     final long bytes;
+    final boolean isOfElection;
     int record;
     int entry;
 
-    Append(List<WalRecord> records, EventLoop replyTo, Runnable onDurable) {
+    Append(List<WalRecord> records, boolean isOfElection, EventLoop replyTo, Runnable onDurable) {
       this.records = records;
+      this.isOfElection = isOfElection;
       this.replyTo = replyTo;
       this.onDurable = onDurable;
       this.bytes = bytesOf(records);
@@ -41,8 +45,9 @@ final class AppendQueue {
     this.maxRecordBytes = maxRecordBytes;
   }
 
-  void add(List<WalRecord> records, EventLoop replyTo, Runnable onDurable) {
-    Append append = new Append(records, replyTo, onDurable);
+  void add(List<WalRecord> records, LogIndex index, EventLoop replyTo, Runnable onDurable) {
+    Append append = new Append(records, isOfElection(records, index), replyTo, onDurable);
+    elections += append.isOfElection ? 1 : 0;
     waiting.add(append);
     waitingBytes += append.bytes;
   }
@@ -50,6 +55,11 @@ final class AppendQueue {
   /** Whether nothing waits for the next batch. */
   boolean isEmpty() {
     return waiting.isEmpty();
+  }
+
+  /** Whether a new term, a vote or a new leader's first entry is not acknowledged yet. */
+  boolean holdsElection() {
+    return elections > 0;
   }
 
   /** How much waits for the next batch. */
@@ -77,6 +87,7 @@ final class AppendQueue {
   /** The batch is durable: runs the callbacks of all completely staged appends. */
   void acknowledge() {
     for (Append append : staged) {
+      elections -= append.isOfElection ? 1 : 0;
       append.replyTo.execute(append.onDurable);
     }
     staged.clear();
@@ -84,6 +95,7 @@ final class AppendQueue {
 
   /** Drops all appends without callbacks. */
   void clear() {
+    elections = 0;
     waiting.clear();
     staged.clear();
   }
@@ -109,6 +121,24 @@ final class AppendQueue {
       one.record++;
     }
     return true;
+  }
+
+  private static boolean isOfElection(List<WalRecord> records, LogIndex index) {
+    for (WalRecord record : records) {
+      if (record instanceof WalRecord.Hard(var group, var next)) {
+        HardState last = index.find(group).map(GroupIndex::hardState).orElse(HardState.NONE);
+        if (next.term() != last.term() || next.vote() != last.vote()) {
+          return true;
+        }
+      } else if (record instanceof WalRecord.Entries(_, var entries)) {
+        for (Entry entry : entries) {
+          if (entry.kind() == Entry.Kind.NO_OP) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   private static long bytesOf(List<WalRecord> records) {

@@ -102,11 +102,20 @@ final class LogTail {
    * {@link #finish} before retrying.
    */
   void claimSpace(int batchLength) throws DiskException {
+    claimSpace(batchLength, config.spareBytes());
+  }
+
+  /** As {@link #claimSpace}, but leaves no free space to checkpoints. */
+  void claimSpareSpace(int batchLength) throws DiskException {
+    claimSpace(batchLength, 0);
+  }
+
+  private void claimSpace(int batchLength, long spare) throws DiskException {
     int length = batchLength + config.carryBytes();
     if (!fits(length)) {
-      rollOverTo(prepareNext(Math.max(length + EMPTY_BYTES, config.aheadBytes())));
+      rollOverTo(prepareNext(Math.max(length + EMPTY_BYTES, config.aheadBytes()), spare));
     }
-    claim(current(), current().position() + length);
+    claim(current(), current().position() + length, spare);
   }
 
   /** Whether the claimed space holds a batch and a following {@link #confirm}. */
@@ -150,11 +159,6 @@ final class LogTail {
     }
   }
 
-  /** Whether the disk has too little free space for the log to grow. */
-  boolean isShortOfSpace() throws DiskException {
-    return files.isFreeSpaceBelow(config.spareBytes() + config.aheadBytes());
-  }
-
   /** Writes and syncs an empty batch that records the sync watermark. */
   void confirm() throws DiskException {
     if (!isClaimed(EMPTY_BYTES)) {
@@ -179,9 +183,12 @@ final class LogTail {
   void claimAhead() throws DiskException {
     try {
       int ahead = config.aheadBytes();
-      claim(current(), Math.min(config.segmentBytes(), current().position() + ahead));
+      claim(
+          current(),
+          Math.min(config.segmentBytes(), current().position() + ahead),
+          config.spareBytes());
       if (!fits(ahead)) {
-        prepareNext(ahead);
+        prepareNext(ahead, config.spareBytes());
       }
     } catch (DiskException.Full full) {
       // Reported when a batch actually needs the space.
@@ -321,22 +328,20 @@ final class LogTail {
     return current().id();
   }
 
-  private Segment prepareNext(int bytes) throws DiskException {
+  private Segment prepareNext(int bytes, long spare) throws DiskException {
     if (uninitialized.isEmpty()) {
-      uninitialized =
-          Optional.of(files.createUninitialized(current().id() + 1, config.spareBytes()));
+      uninitialized = Optional.of(files.createUninitialized(current().id() + 1, spare));
     }
     Segment next = uninitialized.get();
-    claim(next, bytes);
+    claim(next, bytes, spare);
     return next;
   }
 
-  private void claim(Segment segment, int needed) throws DiskException {
+  private void claim(Segment segment, int needed, long spare) throws DiskException {
     if (segment.claimed() < needed) {
       // No checkpoint can free the only segment, so the log may use the spare space until it has
       // two.
-      long spare = segments.size() > 1 ? config.spareBytes() : 0;
-      files.leave(spare + needed - segment.claimed());
+      files.leave((segments.size() > 1 ? spare : 0) + needed - segment.claimed());
     }
     segment.claim(needed, config.aheadBytes(), config.segmentBytes());
   }

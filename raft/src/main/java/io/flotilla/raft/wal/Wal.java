@@ -34,6 +34,9 @@ public final class Wal {
   /** The log counts as idle after this long without a write. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** The entries that an election may bring into the spare space, as a part of it. */
+  private static final int ELECTION_SPARE_PART = 4;
+
   private final WalConfig config;
   // Not the node's loop: there, reads would wait for every fsync and throughput would fall.
   private final EventLoop logLoop;
@@ -59,9 +62,6 @@ public final class Wal {
   private boolean isSyncWanted;
   private boolean isFull;
   private boolean latched;
-
-  /** Whether the disk has been short of space ever since the log was opened. */
-  private boolean isShortSinceOpen;
 
   private volatile long durableBatch;
 
@@ -111,7 +111,6 @@ public final class Wal {
     EntryReader reader = new EntryReader();
     WalRecovery.Found found = new WalRecovery(location, config).recover(reader);
     Wal wal = new Wal(config, logLoop, meter, listener, found, reader);
-    wal.isShortSinceOpen = found.tail().isShortOfSpace();
     wal.repeatEarlyMarks();
     return new WalRecovery.Result(wal, found.groups(), found.torn(), found.damage());
   }
@@ -278,7 +277,7 @@ public final class Wal {
     if (latched) {
       return;
     }
-    appends.add(records, replyTo, onDurable);
+    appends.add(records, index, replyTo, onDurable);
     if (appends.waitingBytes() > config.maxWaitingBytes()) {
       latch(new DiskException.Full(appends.waitingBytes() + " bytes wait for space in the log"));
     } else {
@@ -336,15 +335,15 @@ public final class Wal {
   }
 
   /**
-   * After a start on a full disk, groups must elect leaders before they serve reads. So batches may
-   * take half of the log's reserve. The disk counts as full meanwhile, which keeps proposals out.
+   * A group must elect a leader before it serves reads, also on full disks. So the batches up to an
+   * election's records may take half of the log's reserve, and then the spare space. The disk
+   * counts as full meanwhile, which keeps proposals out.
    */
   private void claimSpace() throws DiskException {
     try {
       tail.claimSpace(batch.length());
     } catch (DiskException.Full full) {
-      boolean fits = tail.hasReserve(batch.length() + config.carryBytes() / 2);
-      if (isShortSinceOpen && fits && !batch.isEmpty() && !tail.isStalled()) {
+      if (appends.holdsElection() && !batch.isEmpty() && !tail.isStalled() && findsRoom()) {
         write();
       }
       if (batch.isEmpty() && !tail.isStalled()) {
@@ -352,6 +351,26 @@ public final class Wal {
         serveReads();
       }
       throw full;
+    }
+  }
+
+  /** A long queue of entries stays out of the spare space, which checkpoints need to free any. */
+  private boolean findsRoom() throws DiskException {
+    if (tail.hasReserve(batch.length() + config.carryBytes() / 2)) {
+      return true;
+    }
+    if (batch.length() + appends.waitingBytes() > config.spareBytes() / ELECTION_SPARE_PART) {
+      return false;
+    }
+    while (true) {
+      try {
+        tail.claimSpareSpace(batch.length());
+        return true;
+      } catch (DiskException.Full _) {
+        if (tail.isStalled() || !listener.makeRoomForElection()) {
+          return false;
+        }
+      }
     }
   }
 
@@ -370,8 +389,8 @@ public final class Wal {
     try {
       if (!tail.isStalled()) {
         compaction.run(appends.records(), tail, index);
-      } else if (isShortSinceOpen) {
-        listener.stalledSinceStart();
+      } else if (appends.holdsElection() && listener.makeRoomForElection()) {
+        tail.finish(); // At once, before a checkpoint takes the room.
       }
     } catch (DiskException.Full full) {
       // The next flush tries again.
@@ -414,7 +433,6 @@ public final class Wal {
       return;
     }
     try {
-      isShortSinceOpen = isShortSinceOpen && tail.isShortOfSpace();
       tail.claimAhead();
       tail.deleteUnneeded();
       index.forgetCovered(tail.oldest().id(), tail.current().id());
@@ -422,6 +440,7 @@ public final class Wal {
         queueFlush();
       }
       awaitIdle();
+      listener.settled();
       full(false);
       meter.gauge("flotilla_wal_segments", tail.segmentCount());
     } catch (DiskException.Full full) {

@@ -14,8 +14,13 @@ public interface WalListener {
   default void full(boolean isFull) {}
 
   /**
-   * A disk that has been full since the start refuses to overwrite the log's own space, as a
-   * copy-on-write file system does. Called before each retry.
+   * An election waits for the log, which cannot grow or, on a copy-on-write file system, even
+   * overwrite its own space. Returns whether some space was freed.
    */
-  default void stalledSinceStart() throws DiskException {}
+  default boolean makeRoomForElection() throws DiskException {
+    return false;
+  }
+
+  /** A batch was written, and the log has room for the next. */
+  default void settled() throws DiskException {}
 }
