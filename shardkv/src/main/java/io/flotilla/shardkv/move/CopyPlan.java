@@ -142,6 +142,13 @@ final class CopyPlan {
     return !at(piece.from()).after().equals(at(piece.to()).after());
   }
 
+  /** The piece's rows, or the changes that it passes if those are more. */
+  static long work(KvCommand.Piece piece) {
+    PieceCursor from = at(piece.from());
+    return Math.max(
+        piece.rows().size(), from.isStart() ? 0 : at(piece.to()).counter() - from.counter());
+  }
+
   /** Load makes round trips longer. The copy then rests less, and sends more at once. */
   private static Stride share(MoveSizes sizes, long tripNanos) {
     int small = sizes.pieceBytes() / GENTLE_PART;
@@ -157,12 +164,17 @@ final class CopyPlan {
     return (tally.counter() - since) * tally.bytes() / Math.max(1, tally.rows());
   }
 
-  /** Up to which change the source may forget; empty while that is not worth an entry. */
-  static OptionalLong trim(ShardState state, PieceCursor reached, MoveSizes sizes) {
+  /**
+   * Up to which change the source may forget; empty while that is not worth an entry.
+   *
+   * @param isAwaited whether writes wait for room in the change log
+   */
+  static OptionalLong trim(
+      ShardState state, PieceCursor reached, MoveSizes sizes, boolean isAwaited) {
     ShardState.Changes changes = state.transit().changes();
     boolean isWorthIt =
         state.phase() == Phase.EXPORTING
-            && changes.bytes() >= sizes.changeBytes() / TRIM_PART
+            && (isAwaited || changes.bytes() >= sizes.changeBytes() / TRIM_PART)
             && reached.counter() > changes.trimmed();
     return isWorthIt ? OptionalLong.of(reached.counter()) : OptionalLong.empty();
   }

@@ -24,6 +24,7 @@ import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.ShardStatus;
 import io.flotilla.shardkv.rules.state.Stamp;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.replica.CopyShare;
 import io.flotilla.shardkv.service.replica.GroupShard;
 import io.flotilla.shardkv.service.replica.NodeState;
 import io.flotilla.shardkv.service.replica.OpenGroup;
@@ -61,6 +62,8 @@ import java.util.function.Consumer;
  *
  * <p>The source's rows are deleted after the move, so the copy must come from a correct replica.
  * The exporter therefore has its group's replicas compared before the freeze.
+ *
+ * <p>It reports its progress to the shard's {@link CopyShare}, which holds back the writers.
  *
  * <p>Owned by the loop.
  */
@@ -160,6 +163,7 @@ final class Exporter {
     if (export == null) {
       export = new ShardExport(place);
       driven.put(place, export);
+      share(export, nodeState.group(gid).orElseThrow()).advanced(0);
       step(export, Optional.empty());
     } else if (export.timer.isPresent()) {
       export.timer.get().cancel();
@@ -167,6 +171,10 @@ final class Exporter {
       export.waits = 0;
       step(export, Optional.empty());
     }
+  }
+
+  private static CopyShare share(ShardExport export, OpenGroup group) {
+    return group.copies().share(export.place.shard());
   }
 
   private boolean isOurs(int gid, int shard) {
@@ -217,6 +225,7 @@ final class Exporter {
     long restNanos = export.heardAtNanos + stride.restNanos() - loop.nanoTime();
     long waitNanos = Math.max(restNanos, applyLimit(export, group, at));
     if (waitNanos > 0) {
+      share(export, group).advanced(export.tripNanos);
       again(export, waitNanos, Optional.of(heard));
       return;
     }
@@ -238,6 +247,7 @@ final class Exporter {
       case SEND -> sendPaced(export, group, to, heard, piece.get());
       case WAIT -> {
         export.refusals++;
+        share(export, group).advanced(export.tripNanos);
         again(export, RETRY_NANOS, Optional.empty());
       }
     }
@@ -245,12 +255,15 @@ final class Exporter {
 
   /**
    * Decides whether the piece at {@code at} obeys the copy rate, and returns its wait. Changes that
-   * fill whole pieces do not, or a shard with many writes would never arrive.
+   * fill whole pieces do not, or a shard with many writes would never arrive. Nor does a piece for
+   * which writes wait.
    */
   private long applyLimit(ShardExport export, OpenGroup group, PieceCursor at) {
     ShardState state = group.machine().shard(export.place.shard());
     export.isLimited =
-        !export.isOutrun && CopyPlan.mayBeLimited(state, at, group.machine().sizes());
+        !export.isOutrun
+            && !share(export, group).isAwaited()
+            && CopyPlan.mayBeLimited(state, at, group.machine().sizes());
     return export.isLimited ? limit.waitNanos() : 0;
   }
 
@@ -277,11 +290,17 @@ final class Exporter {
   /** Trims the changes that the destination has, on all replicas of the source. */
   private void trim(ShardExport export, OpenGroup group, PieceCursor at) {
     ShardState state = group.machine().shard(export.place.shard());
-    OptionalLong upTo = CopyPlan.trim(state, at, group.machine().sizes());
+    CopyShare share = share(export, group);
+    OptionalLong upTo = CopyPlan.trim(state, at, group.machine().sizes(), share.isAwaited());
     if (upTo.isPresent() && !export.isTrimming) {
       export.isTrimming = true;
       KvCommand trim = new KvCommand.Trim(stamp(export, group, state), upTo.getAsLong());
-      group.propose(trim, result -> export.isTrimming = false);
+      group.propose(
+          trim,
+          _ -> {
+            export.isTrimming = false;
+            share.trimmed();
+          });
     }
   }
 
@@ -333,8 +352,10 @@ final class Exporter {
       return;
     }
     // Counted only when sent: a delayed piece is planned twice but is one refusal.
-    export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
+    boolean isNearEnd = CopyPlan.isNearEnd(state, piece);
+    export.refusals += isNearEnd ? 1 : 0;
     export.isOutrun = !CopyPlan.hasNewRows(piece);
+    share(export, group).sent(CopyPlan.work(piece), export.isOutrun && !isNearEnd);
     PieceRequest request = MoveMessages.toProto(withOutages(piece, group, state));
     pace.take(loop.nanoTime(), request.getSerializedSize(), COPY_BYTES_PER_SECOND);
     meter.count("flotilla_move_pieces_total", 1);
@@ -462,6 +483,9 @@ final class Exporter {
       underWayBytes -= sent.getSerializedSize();
       boolean wasFast = isTaken && export.tripNanos < FREE_ROUND_TRIPS * nodeState.distanceNanos();
       window.ended(sent.getSerializedSize(), wasFast);
+      if (isTaken) {
+        exporting(export, move).ifPresent(group -> share(export, group).advanced(export.tripNanos));
+      }
     }
     if (!isTaken || export.underWay == 0) {
       export.ahead = Optional.empty();

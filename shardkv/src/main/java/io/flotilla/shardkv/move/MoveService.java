@@ -253,6 +253,10 @@ public final class MoveService {
     }
 
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
+    if (mustWaitForLocks(id, command)) {
+      retryWhenFree(leftNanos, reply, left -> command(request, command, left, reply));
+      return;
+    }
     propose(
         id,
         KvCommandCodec.encode(command),
@@ -263,6 +267,15 @@ public final class MoveService {
             GroupCommandResponse.newBuilder()
                 .setNotLeader(NotLeader.newBuilder().setLeader(leader))
                 .build());
+  }
+
+  private boolean mustWaitForLocks(GroupId id, KvCommand command) {
+    return command instanceof KvCommand.BeginExport begin
+        && nodeState
+            .group(id)
+            .filter(OpenGroup::takesCalls)
+            .filter(group -> !group.copies().expectExport(begin.stamp().shard()))
+            .isPresent();
   }
 
   private void piece(PieceRequest received, Reply<PieceResponse> reply)

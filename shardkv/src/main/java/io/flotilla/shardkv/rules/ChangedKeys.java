@@ -79,7 +79,7 @@ final class ChangedKeys {
     return freed;
   }
 
-  private static long cost(ByteString key) {
+  static long cost(ByteString key) {
     return (long) CHANGE_BYTES + key.size();
   }
 

@@ -26,7 +26,7 @@ final class ReservationRules {
   private static final KvResult BUSY = new KvResult.Refused(KvResult.Reason.BUSY);
 
   /** One step ends so many leases, and writes so many of their keys, or fewer large ones. */
-  private static final int LEASE_ROWS_MAX = 256;
+  static final int LEASE_ROWS_MAX = 256;
 
   private final ShardStates states;
   private final LeaseRows leases;

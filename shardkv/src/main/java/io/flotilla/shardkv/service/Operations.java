@@ -300,8 +300,8 @@ public final class Operations {
     if (mayDelay && !group.log().pass(operation, admission)) {
       return; // The group's log is filling up, so writes take turns.
     }
-    if (mayDelay && !throttle.pass(group, operation)) {
-      return; // Writes outpace the shard's copy, or the node's checkpoints.
+    if (mayDelay && !throttle.pass(operation)) {
+      return; // Writes outpace the node's checkpoints.
     }
     if (!space.pass(group, operation)) {
       return; // A disk is short of space.
@@ -319,6 +319,9 @@ public final class Operations {
     }
     if (!locks.pass(group, operation, command.bare())) {
       return; // A transaction has a lock or priority on one of the keys.
+    }
+    if (!group.copies().pass(operation, command.bare(), admission)) {
+      return; // Writes outpace the copy of a shard that moves.
     }
     writes.propose(group, operation, command);
   }

@@ -161,7 +161,7 @@ final class Writes {
       ProposeResult<KvResult> result) {
     if (result instanceof ProposeResult.Applied<KvResult> applied
         && applied.result() instanceof KvResult.Stepped stepped) {
-      group.log().ended(operation);
+      group.ended(operation);
       locks.stepped(group, step, stepped.answer());
       Outcome outcome =
           RangeSteps.outcome(
@@ -196,7 +196,7 @@ final class Writes {
   private void proposed(
       OpenGroup group, PendingOperation operation, ProposeResult<KvResult> result) {
     space.ended(operation.request());
-    group.log().ended(operation);
+    group.ended(operation);
     if (result instanceof ProposeResult.Applied<KvResult> applied) {
       applied(group, operation, applied.result());
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {

@@ -79,11 +79,12 @@ class CopyPlanTest {
   void changeLogIsTrimmedOnlyWhenLargeEnough() throws Exception {
     write(1, "v");
     PieceCursor heard = new PieceCursor(Stage.CHANGES, ByteString.EMPTY, 2);
-    assertThat(CopyPlan.trim(state(), heard, SIZES)).isEmpty();
+    assertThat(CopyPlan.trim(state(), heard, SIZES, false)).isEmpty();
+    assertThat(CopyPlan.trim(state(), heard, SIZES, true)).as("writes wait for it").isPresent();
     write(1, "v");
-    assertThat(CopyPlan.trim(state(), heard, SIZES)).hasValue(2);
+    assertThat(CopyPlan.trim(state(), heard, SIZES, false)).hasValue(2);
     PieceCursor older = new PieceCursor(Stage.CHANGES, ByteString.EMPTY, 1);
-    assertThat(CopyPlan.trim(state(), older, SIZES)).isEmpty();
+    assertThat(CopyPlan.trim(state(), older, SIZES, false)).isEmpty();
   }
 
   @Test

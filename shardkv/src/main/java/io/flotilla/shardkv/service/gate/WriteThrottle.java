@@ -1,15 +1,8 @@
 package io.flotilla.shardkv.service.gate;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.KeySlot;
-import io.flotilla.client.TransactionLimits;
-import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.state.Phase;
-import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Sender;
@@ -18,18 +11,13 @@ import io.flotilla.shardkv.service.queue.WaitQueue;
 import io.flotilla.shardkv.service.queue.WaitingCall;
 import io.flotilla.shardkv.service.queue.WaitingRoom;
 import io.flotilla.shardkv.service.queue.WaitingRoom.Reason;
-import io.flotilla.shardkv.service.replica.OpenGroup;
-import io.flotilla.v1.Operation;
 import java.util.function.DoubleSupplier;
 
 /**
- * Delays writes that outpace the copy of their shard, which would otherwise never finish, or the
- * node's checkpoints and merges, which would otherwise stall all writers at once. Paced writes take
- * turns, and the delay is bounded. Owned by the loop.
+ * Delays writes that outpace the node's checkpoints and merges, which would otherwise stall all
+ * writers at once. Paced writes take turns, and the delay is bounded. Owned by the loop.
  */
 public final class WriteThrottle {
-  private static final long DELAY_NANOS_MAX = 100_000_000;
-
   /** Under the least pressure, a node takes 250 MB a second. */
   private static final double NANOS_A_BYTE_MIN = 4;
 
@@ -49,7 +37,6 @@ public final class WriteThrottle {
   private static final long BURST_NANOS = 5_000_000;
 
   private final EventLoop loop;
-  private final WaitQueue copied;
   private final WaitQueue paced;
   private final Alarm release;
   private final DoubleSupplier pressure;
@@ -60,7 +47,6 @@ public final class WriteThrottle {
   public WriteThrottle(
       EventLoop loop, WaitingRoom room, DoubleSupplier pressure, Meter meter, Admission admission) {
     this.loop = loop;
-    this.copied = room.queue(Reason.MOVE);
     this.paced = room.queue(Reason.BRAKE);
     this.release = new Alarm(loop, this::release);
     this.pressure = pressure;
@@ -68,48 +54,11 @@ public final class WriteThrottle {
     this.admission = admission;
   }
 
-  /** Returns true if the write may go on. Otherwise it was refused, or is admitted again later. */
-  public boolean pass(OpenGroup group, PendingOperation operation) {
-    long delay = delayNanos(group, operation.request());
-    if (delay == 0) {
-      return passPace(operation);
-    }
-    copied
-        .hold(
-            operation,
-            () -> {
-              if (passPace(operation)) {
-                admission.admit(operation, false);
-              }
-            })
-        .ifPresent(wait -> loop.schedule(delay, wait::wake));
-    return false;
-  }
-
-  private static long delayNanos(OpenGroup group, Operation request) {
-    KvMachine machine = group.machine();
-    long delay = delayNanos(machine.shard(request.getShard()), machine.sizes());
-    if (request.hasDecide()) {
-      for (ByteString key : TransactionLimits.keys(request.getDecide().getPart())) {
-        ShardState other = machine.shard(KeySlot.shard(key, request.getShardCount()));
-        delay = Math.max(delay, delayNanos(other, machine.sizes()));
-      }
-    }
-    return delay;
-  }
-
-  /** The delay for a write: zero until the change log is half full, then growing linearly. */
-  static long delayNanos(ShardState state, MoveSizes sizes) {
-    long bytes = state.transit().changes().bytes();
-    long over = 2 * bytes - sizes.changeBytes();
-    if (state.phase() != Phase.EXPORTING || state.transit().isStuck() || over <= 0) {
-      return 0;
-    }
-    return Math.min(DELAY_NANOS_MAX, DELAY_NANOS_MAX * over / sizes.changeBytes());
-  }
-
-  /** A decision with participants is not paced, because others wait for its locks. */
-  private boolean passPace(PendingOperation operation) {
+  /**
+   * Returns true if the write may go on. Otherwise it was refused, or is admitted again later. A
+   * decision with participants is not paced, because others wait for its locks.
+   */
+  public boolean pass(PendingOperation operation) {
     if (pressure.getAsDouble() == 0
         || operation.request().getDecide().getParticipantsCount() > 0
         || (paced.calls() == 0 && take(operation.sender(), operation.sizeBytes()) == 0)) {

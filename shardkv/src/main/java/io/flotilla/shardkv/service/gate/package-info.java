@@ -5,7 +5,7 @@
  * <pre>
  * ShardGate             checks ownership, and holds calls during a move
  * AppendGate            refuses transactions whose appends would store too much
- * WriteThrottle         slows writes that outpace a copy or the files
+ * WriteThrottle         slows writes that outpace the files
  * SpaceGate, Shortages  refuse new data above a quota
  * └ LockMemory          bounds the locks of large transactions by the heap
  * ExpiryGate            removes due keys first, and holds calls meanwhile

@@ -27,8 +27,9 @@ import java.util.Optional;
  * @param raft its consensus
  * @param machine its state
  * @param log shares out the room in its log
+ * @param copies keeps writes from outrunning the copies of its shards
  */
-public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
+public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log, CopyGate copies) {
   /** Wraps a replica, so that a cut can pause its proposals. */
   public OpenGroup(
       RaftGroup<KvResult> raft,
@@ -36,7 +37,11 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
       EraOpener opener,
       WaitingRoom room,
       long logBytesMax) {
-    this(new PausableGroup(raft, opener, room), machine, new LogGate(room, logBytesMax));
+    this(
+        new PausableGroup(raft, opener, room),
+        machine,
+        new LogGate(room, logBytesMax),
+        new CopyGate(room, machine, raft::isLeader));
   }
 
   public int gid() {
@@ -138,6 +143,12 @@ public record OpenGroup(PausableGroup raft, KvMachine machine, LogGate log) {
     return step.hasRemember()
         && !step.getRemember().getReached()
         && firstReservation().filter(first -> !first.isBetweenMoments()).isPresent();
+  }
+
+  /** The proposal of a client's write has a result, so the gates stop counting it. */
+  public void ended(PendingOperation operation) {
+    log.ended(operation);
+    copies.ended(operation);
   }
 
   /** Proposes a command of the node itself. */

@@ -7,7 +7,9 @@
  * ├ PausableGroup  holds proposals while a cut is taken
  * │ ├ GatheredPrepares  gives prepares that arrive together one entry
  * │ └ EraOpener    logs a new era before a leader's first proposal
- * └ LogGate        makes writes take turns at a full log
+ * ├ LogGate        makes writes take turns at a full log
+ * └ CopyGate       holds writes that would keep a move from ending
+ *   └ CopyShare    how much the writers of one moving shard may change
  * GroupShard       names a shard in one group
  * </pre>
  */

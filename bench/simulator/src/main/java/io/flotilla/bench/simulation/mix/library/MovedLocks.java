@@ -86,8 +86,6 @@ public final class MovedLocks implements Activity {
     int last = rounds + CALM_ROUNDS;
     play(run, "last " + NAME, () -> rounds < last);
     run.await("the last moved locks end", () -> !process.orElseThrow().isRunning());
-    // A round's own writes may have aborted its move, whose retry comes after a growing delay.
-    run.liveness.await(Run.WAIT_NANOS_MAX);
     run.liveness.awaitNoTransactions();
   }
 

@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.mix.library;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.copies.AwaitingStore;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.mix.Activity;
@@ -13,7 +12,6 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.blocking.BlockingStore;
-import io.flotilla.shardkv.rules.MoveSizes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,11 +43,6 @@ public final class Tables implements Activity {
   /** About the calls of a build, so that it is killed at any of them, or not at all. */
   private static final int KILL_STEPS_MAX = 120;
 
-  /**
-   * The keys that a writer's transaction changes in one shard, as a move's change log counts them.
-   */
-  private static final long TRANSACTION_BYTES = 960;
-
   private final RandomGenerator random;
   private final List<SimProcess> processes = new ArrayList<>();
   private final Set<String> residents = new TreeSet<>();
@@ -79,17 +72,6 @@ public final class Tables implements Activity {
   public Tables(RandomGenerator random) {
     this.random = random;
     this.hasNames = random.nextInt(3) == 0;
-  }
-
-  /**
-   * A real change log holds any one transaction. These writers go on until all moves have ended, so
-   * with a smaller log, each of their writes could abort the last move.
-   */
-  @Override
-  public ClusterConfig configure(ClusterConfig config) {
-    MoveSizes drawn = config.moves();
-    return config.with(
-        new MoveSizes(drawn.pieceBytes(), Math.max(drawn.changeBytes(), TRANSACTION_BYTES)));
   }
 
   @Override

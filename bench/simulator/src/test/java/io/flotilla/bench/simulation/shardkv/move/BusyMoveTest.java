@@ -1,0 +1,155 @@
+package io.flotilla.bench.simulation.shardkv.move;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.ClusterConfig;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.state.Phase;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A shard moves beside writers that never pause. The change log holds about 120 of their keys. */
+@Tag("slow")
+final class BusyMoveTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final MoveSizes SIZES = new MoveSizes(512, 8 << 10);
+  private static final int SHARD = 0;
+  private static final int SOURCE = 1;
+  private static final int DESTINATION = 4;
+
+  /** The shard's rows that nobody changes. They come after those of the writers. */
+  private static final int COLD_ROWS = 200;
+
+  private final Simulation simulation = new Simulation(1);
+  private final Scene scene =
+      new Scene(simulation, ClusterConfig.smallest().with(6, 4).with(SIZES));
+  private final List<Throwable> failures = new ArrayList<>();
+  private FlotillaClient client;
+  private boolean isLoaded = true;
+  private int writers;
+  private int commits;
+  private long longestNanos;
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "transactions that overflow the log together, 6, 30,   1, false",
+    "the same keys behind locks,                  6, 30,   1, true",
+    "transactions that each fill the log,         3, 110,  1, false",
+    "large values that fill every piece,          32, 1, 600, false"
+  })
+  void theMoveEndsAndTheWritersGoOn(
+      String name, int count, int keys, int valueBytes, boolean isLocked) {
+    begin(count, keys, valueBytes, isLocked);
+
+    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
+    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) != Phase.SERVING);
+    int before = commits;
+    scene.within(5 * SECOND, "the copy ends", () -> scene.phase(SOURCE, SHARD) != Phase.EXPORTING);
+
+    assertThat(aborts()).isZero();
+    assertThat(commits - before).as("commits beside the copy").isGreaterThan(2 * count);
+    scene.until("the shard arrives", () -> scene.phase(DESTINATION, SHARD) == Phase.SERVING);
+    end();
+    assertThat(longestNanos).isLessThan(SECOND);
+  }
+
+  @ParameterizedTest(name = "behind locks: {0}")
+  @CsvSource({"false", "true"})
+  void aTransactionThatNoLogHoldsWaitsForTheEnd(boolean isLocked) {
+    begin(2, 150, 1, isLocked);
+
+    scene.moveTo(SHARD, DESTINATION);
+
+    assertThat(aborts()).isZero();
+    end();
+  }
+
+  @Test
+  void aDeadDestinationCostsTheMoveAndNotTheWriters() {
+    begin(2, 30, 1, false);
+    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
+    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) == Phase.EXPORTING);
+
+    scene.nodes(4, 6).forEach(node -> node.crash(false));
+
+    scene.within(3 * SECOND, "the move is given up", () -> aborts() == 1);
+    isLoaded = false;
+    IntStream.rangeClosed(4, 6).forEach(scene::restart);
+    end();
+    assertThat(longestNanos).isLessThan(3 * SECOND);
+  }
+
+  /** With {@code isLocked}, each transaction has its home in another group. */
+  private void begin(int count, int keys, int valueBytes, boolean isLocked) {
+    int home = scene.shards() - 1;
+    scene.begin();
+    scene.moveTo(SHARD, SOURCE);
+    scene.moveTo(home, 2);
+    client = scene.client("writers", Duration.ofSeconds(10));
+    scene.await(client.transact(Transaction.always().then(puts(SHARD, "z", COLD_ROWS, 100))));
+    for (; writers < count; writers++) {
+      List<Write> writes = new ArrayList<>(puts(SHARD, "a" + writers, keys, valueBytes));
+      writes.addAll(puts(home, "a" + writers, isLocked ? 1 : 0, 1));
+      keepWriting(Transaction.always().then(writes));
+    }
+    scene.until("the writers run", () -> commits >= count);
+  }
+
+  private void end() {
+    isLoaded = false;
+    scene.until("the writers end", () -> writers == 0);
+    assertThat(failures).isEmpty();
+    scene.end();
+  }
+
+  private void keepWriting(Transaction transaction) {
+    long sentNanos = simulation.now();
+    var _ =
+        client
+            .transact(transaction)
+            .whenComplete((_, failure) -> {
+              longestNanos = Math.max(longestNanos, simulation.now() - sentNanos);
+              if (failure == null) {
+                commits++;
+              } else {
+                failures.add(failure);
+              }
+              if (isLoaded) {
+                keepWriting(transaction);
+              } else {
+                writers--;
+              }
+            });
+  }
+
+  private List<Write> puts(int shard, String name, int keys, int valueBytes) {
+    String tag =
+        IntStream.iterate(0, number -> number + 1)
+            .mapToObj(number -> "{" + number + "}")
+            .filter(each -> KeySlot.shard(ByteString.copyFromUtf8(each), scene.shards()) == shard)
+            .findFirst()
+            .orElseThrow();
+    ByteString value = ByteString.copyFrom(new byte[valueBytes]);
+    return IntStream.range(0, keys)
+        .mapToObj(key -> ByteString.copyFromUtf8(tag + name + "/a-long-key/" + key))
+        .map(key -> Transaction.put(key, value))
+        .toList();
+  }
+
+  private long aborts() {
+    return simulation.meter().counted("flotilla_move_given_up_total");
+  }
+}

@@ -1,0 +1,80 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.rules.command.Change;
+import io.flotilla.shardkv.rules.command.KvCommand;
+import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.command.ReservedStep;
+import io.flotilla.shardkv.rules.state.ShardState;
+import java.util.List;
+
+/**
+ * What a client's command may add to the change log of one shard, as a leader can tell before it
+ * proposes the command. No rule depends on it. Pure.
+ *
+ * <p>It is an estimate. It leaves out the due keys that the command removes on its way, and it
+ * guesses the length of keys that the command does not name.
+ *
+ * @param keys how many changes
+ * @param bytes their size in the log
+ */
+public record ExpectedChanges(long keys, long bytes) {
+  public static final ExpectedChanges NONE = new ExpectedChanges(0, 0);
+
+  /** A prepare counts for the writes of its lock, and an outline for those of all its portions. */
+  public static ExpectedChanges of(KvCommand command, int shard, ShardState state) {
+    long rows = state.tally().rows();
+    return switch (command) {
+      case KvCommand.Mutate write when write.shard() == shard -> of(write, rows);
+      case KvCommand.Decide decide -> of(decide.part(), shard);
+      case KvCommand.Prepare prepare when !prepare.followsOutline() -> of(prepare.part(), shard);
+      case KvCommand.DeleteRange step when step.shard() == shard ->
+          like(step.range().from(), Math.min(rows, step.rowsMax()));
+      case KvCommand.Reserved step when step.shard() == shard -> of(step.step(), rows);
+      default -> NONE;
+    };
+  }
+
+  private static ExpectedChanges of(KvCommand.Mutate write, long rows) {
+    return switch (write.change()) {
+      case Change.Revoke _ -> like(write.key(), Math.min(rows, ExpiryLimits.LEASE_KEYS_MAX));
+      case Change.OfLease _ -> NONE;
+      default -> like(write.key(), 1);
+    };
+  }
+
+  private static ExpectedChanges of(ReservedStep step, long rows) {
+    return switch (step) {
+      case ReservedStep.Write(var entries) ->
+          new ExpectedChanges(
+              entries.size(),
+              entries.stream().mapToLong(entry -> ChangedKeys.cost(entry.key())).sum());
+      case ReservedStep.EndLeases _ ->
+          like(ByteString.EMPTY, Math.min(rows, ReservationRules.LEASE_ROWS_MAX));
+      default -> NONE;
+    };
+  }
+
+  private static ExpectedChanges of(Part part, int shard) {
+    ExpectedChanges then = of(part.then(), shard);
+    ExpectedChanges otherwise = of(part.otherwise(), shard);
+    return then.bytes >= otherwise.bytes ? then : otherwise;
+  }
+
+  private static ExpectedChanges of(List<Part.Write> writes, int shard) {
+    long keys = 0;
+    long bytes = 0;
+    for (Part.Write write : writes) {
+      if (write.key().shard() == shard) {
+        keys++;
+        bytes += ChangedKeys.cost(write.key().bytes());
+      }
+    }
+    return new ExpectedChanges(keys, bytes);
+  }
+
+  private static ExpectedChanges like(ByteString key, long keys) {
+    return new ExpectedChanges(keys, keys * ChangedKeys.cost(key));
+  }
+}
