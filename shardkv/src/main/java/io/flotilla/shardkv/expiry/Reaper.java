@@ -8,11 +8,13 @@ import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.ExpectedChanges;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.KvResult;
 import io.flotilla.shardkv.rules.command.Limits;
 import io.flotilla.shardkv.rules.command.Part;
+import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.ShardTime;
 import io.flotilla.shardkv.rules.state.TimeBounds;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Proposes the removal of a group's due keys while this replica leads. A pass covers all shards
@@ -130,10 +133,11 @@ public final class Reaper {
    * @return whether those proposals have ended; never, if the copy of a shard holds one back
    */
   public BooleanSupplier hurry(List<Part.Key> due, TimeBounds now, Runnable onRemoved) {
-    List<Part.Key> keys = due.stream().limit(HURRIED_MAX).toList();
-    if (keys.stream().anyMatch(key -> wouldOutrunCopy(key.shard()))) {
+    int most = removalsMax(due.stream().limit(HURRIED_MAX).map(Part.Key::shard), HURRIED_MAX);
+    if (most == 0) {
       return () -> false;
     }
+    List<Part.Key> keys = due.stream().limit(most).toList();
     for (Part.Key key : keys) {
       if (hurried.add(key)) {
         KvCommand reap = new KvCommand.ReapKey(now.earliest(), key.shard(), key.bytes());
@@ -222,7 +226,7 @@ public final class Reaper {
   }
 
   private void propose(TimeBounds now) {
-    pass.removeIf(this::wouldOutrunCopy);
+    pass.removeIf(shard -> removalsMax(shard) == 0);
     if (pass.isEmpty()) {
       stepIn(REST_MILLIS);
       return;
@@ -233,7 +237,9 @@ public final class Reaper {
     boolean rewrites = shards.stream().anyMatch(shard -> isAhead(shard, now));
     int rows =
         Math.min(ROWS_PER_ENTRY + credit, rewrites ? REWRITE_ROWS_MAX : Limits.REAP_ROWS_MAX);
-    KvCommand reap = new KvCommand.Reap(passTime, rows, shards, /* marksRewrites= */ true);
+    KvCommand reap =
+        new KvCommand.Reap(
+            passTime, removalsMax(shards.stream(), rows), shards, /* marksRewrites= */ true);
     credit = 0;
     raft.propose(KvCommandCodec.encode(clock.dated(now, reap)), this::proposed);
   }
@@ -259,10 +265,23 @@ public final class Reaper {
     return pass.isEmpty() ? REST_MILLIS : Math.max(PAUSE_MILLIS, turns.take());
   }
 
-  /** Removals fill the change log of an export. They stop before clients' writes are slowed. */
-  private boolean wouldOutrunCopy(int shard) {
-    ShardState.Transit transit = machine.shard(shard).transit();
-    return !transit.isStuck() && transit.changes().bytes() > machine.sizes().changeBytes() / 4;
+  private int removalsMax(Stream<Integer> shards, int wanted) {
+    return shards.mapToInt(this::removalsMax).reduce(wanted, Math::min);
+  }
+
+  /**
+   * Removals fill the change log of an export. They stop before clients' writes must wait, and take
+   * only the half that those leave, however long the keys are.
+   */
+  private int removalsMax(int shard) {
+    ShardState state = machine.shard(shard);
+    long capacity = machine.sizes().changeBytes();
+    if (state.phase() != Phase.EXPORTING || state.transit().isStuck()) {
+      return Integer.MAX_VALUE;
+    }
+    return state.transit().changes().bytes() > capacity / 4
+        ? 0
+        : (int) (capacity / 2 / ExpectedChanges.KEY_BYTES_MAX);
   }
 
   private long nextDue() {

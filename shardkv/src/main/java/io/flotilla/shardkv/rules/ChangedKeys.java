@@ -21,7 +21,7 @@ import java.util.List;
  */
 final class ChangedKeys {
   /** The overhead of a change, in addition to its key. */
-  private static final int CHANGE_BYTES = 48;
+  static final int CHANGE_BYTES = 48;
 
   private final ShardRows rows;
   private final long bytesMax;

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.command.Change;
 import io.flotilla.shardkv.rules.command.KvCommand;
 import io.flotilla.shardkv.rules.command.Part;
@@ -10,8 +11,8 @@ import io.flotilla.shardkv.rules.state.ShardState;
 import java.util.List;
 
 /**
- * What a client's command may add to the change log of one shard, as a leader can tell before it
- * proposes the command. No rule depends on it. Pure.
+ * What a command may add to the change log of one shard, as a leader can tell before it proposes
+ * the command. No rule depends on it. Pure.
  *
  * <p>It is an estimate. It leaves out the due keys that the command removes on its way, and it
  * guesses the length of keys that the command does not name.
@@ -22,11 +23,15 @@ import java.util.List;
 public record ExpectedChanges(long keys, long bytes) {
   public static final ExpectedChanges NONE = new ExpectedChanges(0, 0);
 
+  /** The size in the log of a change to the longest key. */
+  public static final int KEY_BYTES_MAX = ChangedKeys.CHANGE_BYTES + KeyLimits.STORED_KEY_BYTES_MAX;
+
   /** A prepare counts for the writes of its lock, and an outline for those of all its portions. */
   public static ExpectedChanges of(KvCommand command, int shard, ShardState state) {
     long rows = state.tally().rows();
     return switch (command) {
       case KvCommand.Mutate write when write.shard() == shard -> of(write, rows);
+      case KvCommand.ReapKey reap when reap.shard() == shard -> like(reap.key(), 1);
       case KvCommand.Decide decide -> of(decide.part(), shard);
       case KvCommand.Prepare prepare when !prepare.followsOutline() -> of(prepare.part(), shard);
       case KvCommand.DeleteRange step when step.shard() == shard ->

@@ -317,9 +317,12 @@ public final class ExpiryGate {
     }
     // SAFETY gets-see-no-due-key: the reaper may be behind
     if (!deadlines.due(atArrival(operation, now.get())).isEmpty()) {
-      KvCommand reap =
-          dated(group, now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
-      group.propose(reap, result -> reaped(group, operation, result));
+      KvCommand.ReapKey reap = new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key);
+      if (group.copies().wouldOverflow(reap)) {
+        await(group, operation, () -> !group.copies().wouldOverflow(reap));
+      } else {
+        group.propose(dated(group, now.get(), reap), result -> reaped(group, operation, result));
+      }
     } else {
       // A deadline beyond a step that is in doubt most likely stems from the time after it.
       Optional<Long> shown = clock(group).leap().map(Leap::latest).filter(at -> at < deadline);

@@ -94,6 +94,12 @@ public final class CopyGate {
     return true;
   }
 
+  /** Whether a read must wait before it has a due key removed. It needs no turn, only room. */
+  public boolean wouldOverflow(KvCommand.ReapKey reap) {
+    CopyShare share = shares.get(reap.shard());
+    return share != null && share.isBinding() && !share.fits(share.expected(reap));
+  }
+
   /** The proposal of a write has a result. The replica may be in the middle of a change. */
   public void ended(PendingOperation operation) {
     if (operation.request().hasPrepare()) {

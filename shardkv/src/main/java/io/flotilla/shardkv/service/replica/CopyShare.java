@@ -132,9 +132,20 @@ public final class CopyShare {
 
   /** Half of the log is left for what the estimates miss, unless a write has the log to itself. */
   boolean hasRoom(ExpectedChanges changes) {
-    long ahead = state().transit().changes().bytes() + proposedBytes;
-    long room = ahead == 0 ? capacity() : capacity() / 2;
-    return ahead + lockedBytes() + changes.bytes() <= room && (lag <= FREE_LAG || credit > 0);
+    long room = aheadBytes() == 0 ? capacity() : capacity() / 2;
+    return bytesAfter(changes) <= room && (lag <= FREE_LAG || credit > 0);
+  }
+
+  boolean fits(ExpectedChanges changes) {
+    return bytesAfter(changes) <= capacity();
+  }
+
+  private long bytesAfter(ExpectedChanges changes) {
+    return aheadBytes() + lockedBytes() + changes.bytes();
+  }
+
+  private long aheadBytes() {
+    return state().transit().changes().bytes() + proposedBytes;
   }
 
   /** A write that no log could hold gets no turn, and waits for the end of the move. */

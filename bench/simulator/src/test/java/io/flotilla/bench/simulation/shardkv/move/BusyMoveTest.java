@@ -7,12 +7,14 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.state.Phase;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Write;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,7 +33,7 @@ final class BusyMoveTest {
   private static final int DESTINATION = 4;
 
   /** The shard's rows that nobody changes. They come after those of the writers. */
-  private static final int COLD_ROWS = 200;
+  private static final int COLD_ROWS = 100;
 
   private final Simulation simulation = new Simulation(1);
   private final Scene scene =
@@ -58,6 +60,7 @@ final class BusyMoveTest {
     scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) != Phase.SERVING);
     int before = commits;
     scene.within(5 * SECOND, "the copy ends", () -> scene.phase(SOURCE, SHARD) != Phase.EXPORTING);
+    isLoaded = false;
 
     assertThat(aborts()).isZero();
     assertThat(commits - before).as("commits beside the copy").isGreaterThan(2 * count);
@@ -74,6 +77,28 @@ final class BusyMoveTest {
     scene.moveTo(SHARD, DESTINATION);
 
     assertThat(aborts()).isZero();
+    end();
+  }
+
+  @Test
+  void longKeysThatExpireTogetherDoNotOverflowTheLog() {
+    begin(0, 0, 0, false);
+    Instant end = Instant.ofEpochMilli(scene.cluster().trueMillis()).plusSeconds(2);
+    ByteString tag = tagOf(SHARD);
+    List<ByteString> keys =
+        IntStream.range(0, 12)
+            .mapToObj(key -> tag.concat(ByteString.copyFromUtf8("e".repeat(1_000) + key)))
+            .toList();
+    keys.forEach(key -> scene.await(client.put(key, tag, PutOptions.expiresAt(end))));
+    scene.pass((end.toEpochMilli() - scene.cluster().trueMillis() - 200) * (SECOND / 1_000));
+    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
+    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) == Phase.EXPORTING);
+
+    scene.nodes(4, 6).forEach(node -> node.pause(SECOND));
+    scene.until("the shard arrives", () -> scene.phase(DESTINATION, SHARD) == Phase.SERVING);
+
+    assertThat(aborts()).isZero();
+    assertThat(scene.await(client.get(keys.getFirst()))).isEmpty();
     end();
   }
 
@@ -136,17 +161,20 @@ final class BusyMoveTest {
   }
 
   private List<Write> puts(int shard, String name, int keys, int valueBytes) {
-    String tag =
-        IntStream.iterate(0, number -> number + 1)
-            .mapToObj(number -> "{" + number + "}")
-            .filter(each -> KeySlot.shard(ByteString.copyFromUtf8(each), scene.shards()) == shard)
-            .findFirst()
-            .orElseThrow();
+    ByteString tag = tagOf(shard);
     ByteString value = ByteString.copyFrom(new byte[valueBytes]);
     return IntStream.range(0, keys)
-        .mapToObj(key -> ByteString.copyFromUtf8(tag + name + "/a-long-key/" + key))
+        .mapToObj(key -> tag.concat(ByteString.copyFromUtf8(name + "/a-long-key/" + key)))
         .map(key -> Transaction.put(key, value))
         .toList();
+  }
+
+  private ByteString tagOf(int shard) {
+    return IntStream.iterate(0, number -> number + 1)
+        .mapToObj(number -> ByteString.copyFromUtf8("{" + number + "}"))
+        .filter(tag -> KeySlot.shard(tag, scene.shards()) == shard)
+        .findFirst()
+        .orElseThrow();
   }
 
   private long aborts() {
