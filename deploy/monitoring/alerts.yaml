@@ -323,6 +323,13 @@ groups:
         annotations:
           summary: "The cluster is demoted, and is not a standby of any primary"
           description: Run flotilla ctl status, which shows its successor.
+      - alert: FlotillaRestoring
+        expr: max by (job, namespace) (flotilla_cluster_restoring > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A restore keeps the clients out of the cluster"
+          description: If flotilla ctl restore was interrupted, run it again.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

@@ -749,6 +749,20 @@ tests:
             exp_annotations:
               summary: The cluster is demoted, and is not a standby of any primary
               description: Run flotilla ctl status, which shows its successor.
+  - name: FlotillaRestoring, but not for a brief restore
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_restoring{job="flotilla",instance="a"}'
+        values: 0 1 0x8 1x10
+    alert_rule_test:
+      - {alertname: FlotillaRestoring, eval_time: 4m, exp_alerts: []}
+      - alertname: FlotillaRestoring
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: A restore keeps the clients out of the cluster
+              description: If flotilla ctl restore was interrupted, run it again.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:

@@ -62,7 +62,7 @@ public final class TimeCheck {
   }
 
   /** The role of a cluster is in the reservation of its shard 0, whose leader alone reports it. */
-  private Reservation ledReservation() {
+  public Reservation ledReservation() {
     return nodeState.groups().stream()
         .filter(OpenGroup::isLedHere)
         .map(OpenGroup::firstReservation)

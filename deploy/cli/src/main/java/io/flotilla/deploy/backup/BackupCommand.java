@@ -11,8 +11,10 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.Successor;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
@@ -30,7 +32,9 @@ import picocli.CommandLine.Parameters;
       "",
       "The exit code is 1 if no consistent cut could be taken; the backup is then marked as"
           + " incomplete. It is also 1 if a Redis collection is broken, but such a backup can be"
-          + " restored."
+          + " restored.",
+      "",
+      "It refuses a former primary that another cluster has replaced, until that is a standby."
     })
 public final class BackupCommand extends ClientCommand {
   @Parameters(paramLabel = "DIR", arity = "0..1")
@@ -65,6 +69,11 @@ public final class BackupCommand extends ClientCommand {
               + " DURATION, such as 7d.")
   private Optional<Duration> keepFor = Optional.empty();
 
+  @Option(
+      names = "--accept-replaced",
+      description = "With DIR: back up a replaced primary too, dated at the time of the takeover.")
+  private boolean acceptsReplaced;
+
   @Mixin private EncodingOptions encoding = new EncodingOptions();
 
   public BackupCommand(Shell shell) {
@@ -76,7 +85,7 @@ public final class BackupCommand extends ClientCommand {
     checkOptions();
     // The wait for the cluster and the look at earlier backups are part of the duration.
     ShellSeams seams = new ShellSeams(shell(), OptionalLong.of(System.nanoTime()));
-    SavedBackup saved = save(new BackupJob(client, seams, timeout()));
+    SavedBackup saved = save(new BackupJob(client, seams, timeout()), fork(client));
     if (saved.flaw().isPresent()) {
       throw CommandFailure.of(
           Exit.NO,
@@ -110,18 +119,45 @@ public final class BackupCommand extends ClientCommand {
     if (keep.isPresent() && (into.isEmpty() || keep.get() < 1)) {
       throw CommandFailure.usage("--keep needs --into, and a number of at least 1");
     }
+    if (acceptsReplaced && into.isPresent()) {
+      throw CommandFailure.usage("--accept-replaced needs DIR; such a backup belongs in no series");
+    }
     if (keepFor.isPresent() && keep.isEmpty()) {
       throw CommandFailure.usage("--keep-for needs --keep; without that, all backups stay");
     }
   }
 
-  private SavedBackup save(BackupJob job) {
+  /** A backup of a replaced cluster would pass for a current one, and push good ones out. */
+  private Optional<Instant> fork(FlotillaClient client) {
+    Optional<Successor> successor = Successor.of(client, tls(), timeout());
+    if (successor.isEmpty()) {
+      return Optional.empty();
+    }
+    String replaced = successor.get().line();
+    if (!acceptsReplaced) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "%s, so no backup was taken; back up that cluster, or give DIR with --accept-replaced;"
+              + " 'ctl health' shows the next step",
+          replaced);
+    }
+    Optional<Instant> fork = successor.get().fork(tls());
+    shell()
+        .warn(
+            replaced
+                + (fork.isPresent()
+                    ? "; the backup is dated at the takeover"
+                    : "; neither says since when, so the backup is dated now"));
+    return fork;
+  }
+
+  private SavedBackup save(BackupJob job, Optional<Instant> fork) {
     Optional<Retention> retention =
         keep.map(count -> new Retention(count, keepFor.orElse(Duration.ZERO)));
     try {
       return into.isPresent()
           ? job.addTo(place(into.get()), retention)
-          : job.save(place(target.orElseThrow()), since.map(this::place));
+          : job.save(place(target.orElseThrow()), since.map(this::place), fork);
     } catch (IOException failure) {
       throw Failures.ofWriter(failure);
     }

@@ -20,6 +20,11 @@ public abstract class DataCommand extends ClientCommand {
     super(shell);
   }
 
+  /** Whether the user wants this very cluster, even if another has taken over. */
+  protected final boolean stays() {
+    return stays;
+  }
+
   @Override
   protected final FlotillaClient connect() {
     FlotillaClient client =

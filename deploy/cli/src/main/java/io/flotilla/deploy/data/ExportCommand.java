@@ -23,6 +23,7 @@ import io.flotilla.deploy.command.FileFailures;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Receipts;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.Successor;
 import io.flotilla.deploy.command.TypedPath;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
@@ -89,10 +90,21 @@ public final class ExportCommand extends DataCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     if (!isAtStandby(client)) {
+      Successor.of(client, tls(), timeout()).ifPresent(this::requireConsent);
       return export(client);
     }
     try (FlotillaClient staying = FlotillaClient.connect(config())) {
       return export(staying);
+    }
+  }
+
+  /** A client that follows leaves a demoted cluster by itself. */
+  private void requireConsent(Successor successor) {
+    if (stays()) {
+      shell().warn(successor.line());
+    } else if (!successor.isFenced()) {
+      throw CommandFailure.of(
+          Exit.NO, "%s; export that cluster, or give --no-follow for this one", successor.line());
     }
   }
 

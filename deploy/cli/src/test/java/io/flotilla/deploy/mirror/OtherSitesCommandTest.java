@@ -6,6 +6,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
@@ -96,6 +97,26 @@ final class OtherSitesCommandTest {
   }
 
   @Test
+  void aClusterThatARestoreHasClosedIsUnavailableUntilItOpens() throws Exception {
+    try (RealCluster east = start("east", 1);
+        FlotillaClient client = connect(east)) {
+      Reservations shards = client.reservations();
+      ReservedWriter restore = shards.nextClosing(shards.look().get()).get();
+      restore.reserve(Purpose.RESTORE, 0).get();
+
+      CommandResult closed = run(east, "ctl health");
+      assertThat(closed.exit()).isEqualTo(3);
+      assertThat(closed.out()).contains("critical: this cluster is being restored");
+      until(() -> get(east, "/api/health").matches("(?s)503 .*rejects reads and writes.*"));
+      until(() -> get(east, "/metrics").contains("flotilla_cluster_restoring 1"));
+      assertThat(get(east, "/readyz")).startsWith("200");
+
+      restore.release(0).get();
+      until(() -> get(east, "/api/health").startsWith("200"));
+    }
+  }
+
+  @Test
   void bothSitesNameAKilledSwitchAndThePrimaryRouteFollowsItsEnd() throws Exception {
     try (RealCluster east = start("east", 1);
         RealCluster west = start("west", 1)) {
@@ -118,6 +139,7 @@ final class OtherSitesCommandTest {
       CommandResult.run(switchOver.split(" ")).succeeded();
       until(() -> get(west, "/primary").startsWith("200"));
       until(() -> run(east, "ctl health").exit() == 0);
+      run(east, "ctl backup " + temp.resolve("of-standby")).succeeded();
       assertThat(run(east, "ctl status").out())
           .contains("its primary is")
           .doesNotContain("successor");
@@ -143,6 +165,7 @@ final class OtherSitesCommandTest {
       run(east, "ctl health").succeeded();
       east.kill(1);
       run(west, "ctl promote").succeeded();
+      Instant promoted = Instant.now();
       east.restart(1);
       run(east, "put lost a").succeeded();
       until(() ->
@@ -152,6 +175,8 @@ final class OtherSitesCommandTest {
       CommandResult split = run(east, "ctl health");
       assertThat(split.exit()).isOne();
       assertThat(split.out()).contains("critical: the standby", "both sites take writes", demote);
+      assertCopiesNeedConsent(east, "split", promoted);
+      assertThat(run(east, "export").err()).contains("has been replaced", "--no-follow");
 
       // Nobody tells the old primary, so it asks by itself once the last report is old.
       note(east, standby(west).setMomentMs(Instant.now().minusSeconds(40).toEpochMilli()));
@@ -159,8 +184,11 @@ final class OtherSitesCommandTest {
       assertThat(get(east, "/metrics")).contains("flotilla_cluster_standbys 0");
       assertThat(run(east, "ctl status").out()).contains("PROMOTED, so both sites take writes");
       assertThat(get(east, "/api/status")).contains("\"promoted\"");
+      until(() -> get(east, "/api/health").contains("has taken over"));
 
       CommandResult.run(demote.split(" ")).succeeded();
+      assertCopiesNeedConsent(east, "demoted", promoted);
+      assertThat(run(east, "export").succeeded().out()).doesNotContain("lost");
       CommandResult alone = run(west, "ctl health");
       assertThat(alone.exit()).isOne();
       assertThat(alone.out())
@@ -247,6 +275,18 @@ final class OtherSitesCommandTest {
   }
 
   /** Leaves the two as a switch-over does that is killed after its first change. */
+  private void assertCopiesNeedConsent(RealCluster old, String name, Instant promoted) {
+    CommandResult refused = run(old, "ctl backup --into " + temp.resolve("series"));
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.err()).contains("has been replaced by", "--accept-replaced");
+    assertThat(temp.resolve("series")).doesNotExist();
+
+    String said = run(old, "ctl backup --accept-replaced " + temp.resolve(name)).succeeded().err();
+    assertThat(Instant.parse(said.replaceFirst("(?s).*holds the cluster at (\\S+).*", "$1")))
+        .isBefore(promoted);
+    assertThat(run(old, "export --no-follow").succeeded().out()).contains("lost");
+  }
+
   private void demoteInFavourOf(RealCluster successor, RealCluster old) throws Exception {
     Lineage lineage =
         Lineage.newBuilder()

@@ -3,6 +3,7 @@ package io.flotilla.deploy.health;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Plural;
+import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.deploy.health.Problem.Urgency;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.PlacementText;
@@ -76,7 +77,6 @@ public final class Checkup implements JsonText {
       boolean hasTls,
       Instant now) {
     this.reports = reports;
-    this.health = new ClusterHealth(reports);
     this.reserved = role.flatMap(first -> ReservedStatus.of(first, now));
     List<SiteRecord> notes = new ArrayList<>();
     for (SiteRecord note : notes(reports, controller)) {
@@ -86,10 +86,17 @@ public final class Checkup implements JsonText {
               ? note
               : SiteStatus.corrected(note, its, reports.cluster(), role.get()));
     }
+    ClusterStanding standing =
+        role.map(first -> ClusterStanding.of(first, notes)).orElseGet(reports::standing);
+    this.health = new ClusterHealth(reports, "", standing);
     this.sites = SiteStatus.of(notes, reserved, now);
     this.leaderZones =
         controller.flatMap(known -> PlacementText.leaderZones(known.status().getLeaderZonesList()));
     this.now = now;
+    // With the role, the check of the sites has the better advice on a demotion or a successor.
+    if (standing.isInRestore() || role.isEmpty()) {
+      Problem.of(standing).ifPresent(problems::add);
+    }
     problems.addAll(health.remedies());
     SiteCheck siteCheck = new SiteCheck(reports, reserved, ofOthers, nodesOfPrimary, hasTls);
     siteCheck.ofRole().ifPresent(problems::add);

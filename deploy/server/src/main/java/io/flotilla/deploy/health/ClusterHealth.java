@@ -1,6 +1,7 @@
 package io.flotilla.deploy.health;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.fitness.Fitness;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The verdict on a cluster and its reasons: the body of {@code /api/health}. Pure. */
 public final class ClusterHealth implements JsonText {
@@ -27,6 +29,7 @@ public final class ClusterHealth implements JsonText {
   private final int shardsWithoutOwner;
   private final List<Integer> unstable;
   private final Diagnosis diagnosis;
+  private final ClusterStanding standing;
 
   /** The groups in which each lagging node lags. */
   private final SortedMap<Integer, List<GroupHealth>> lagging = new TreeMap<>();
@@ -36,7 +39,9 @@ public final class ClusterHealth implements JsonText {
     OK,
     /** Everything is served, but something needs attention. */
     DEGRADED,
-    /** A group or the controller cannot serve, or a shard has no group. */
+    /**
+     * A group or the controller cannot serve, a shard has no group, or a restore has closed all.
+     */
     UNAVAILABLE;
 
     /** The name in JSON and events. */
@@ -54,6 +59,14 @@ public final class ClusterHealth implements JsonText {
    *     report, not even its own, so nothing else would name the cause.
    */
   public ClusterHealth(NodeReports reports, String notReady) {
+    this(reports, notReady, reports.standing());
+  }
+
+  /**
+   * @param standing from a caller that has asked shard 0 and the other sites itself
+   */
+  ClusterHealth(NodeReports reports, String notReady, ClusterStanding standing) {
+    this.standing = standing;
     nodes = reports.byNode();
     shardsWithoutOwner = reports.topology().getShardsWithoutOwner();
     down.putAll(reports.addresses());
@@ -69,15 +82,23 @@ public final class ClusterHealth implements JsonText {
   }
 
   public Status status() {
-    if (groups.stream().anyMatch(GroupHealth::causesOutage) || shardsWithoutOwner > 0) {
+    if (groups.stream().anyMatch(GroupHealth::causesOutage)
+        || shardsWithoutOwner > 0
+        || standing == ClusterStanding.CLOSED) {
       return Status.UNAVAILABLE;
     }
     return problems().isEmpty() ? Status.OK : Status.DEGRADED;
   }
 
-  /** One line for each problem: nodes and links first, then their effects on groups. */
+  /** One line for each problem: the standing, nodes and links, and their effects on groups. */
   public List<String> problems() {
-    return diagnosis.problems();
+    return Stream.concat(
+            Problem.of(standing).stream().map(Problem::text), diagnosis.problems().stream())
+        .toList();
+  }
+
+  public ClusterStanding standing() {
+    return standing;
   }
 
   /** The first problems in one line. */
@@ -89,7 +110,10 @@ public final class ClusterHealth implements JsonText {
         : String.join("; ", problems);
   }
 
-  /** The problems and warnings with their remedies. Groups with the same fault share a line. */
+  /**
+   * The problems and warnings of nodes and groups, with their remedies. Groups with the same fault
+   * share a line.
+   */
   List<Problem> remedies() {
     return diagnosis.remedies();
   }
@@ -171,7 +195,10 @@ public final class ClusterHealth implements JsonText {
     json.writeStringField("status", status().label());
     JsonText.array(json, "problems", problems());
     JsonText.array(json, "warnings", diagnosis.warnings());
-    Problem.table(remedies().stream().sorted(Comparator.comparing(Problem::urgency)).toList())
+    Problem.table(
+            Stream.concat(Problem.of(standing).stream(), remedies().stream())
+                .sorted(Comparator.comparing(Problem::urgency))
+                .toList())
         .writeField(json, "remedies");
     JsonText.array(json, "nodes_down", down.keySet());
     JsonText.array(json, "nodes_lagging", nodesLagging());

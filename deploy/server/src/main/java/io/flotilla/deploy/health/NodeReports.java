@@ -1,10 +1,14 @@
 package io.flotilla.deploy.health;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.fitness.HealthRound;
 import io.flotilla.shardctrler.state.OtherSites;
+import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.SiteRecord;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +45,24 @@ public record NodeReports(
         .filter(Topology::hasSites)
         .max(AGE)
         .map(newest -> OtherSites.decode(newest.getSites()));
+  }
+
+  /** The standing that shard 0's leader and the controller's replicas report. */
+  ClusterStanding standing() {
+    ReservationResponse first =
+        byAddress.values().stream()
+            .map(NodeReports::reservationIn)
+            .max(Comparator.comparingLong(ReservationResponse::getWriter))
+            .orElse(ReservationResponse.getDefaultInstance());
+    return ClusterStanding.of(first, sites().orElse(List.of()));
+  }
+
+  private static ReservationResponse reservationIn(NodeHealth report) {
+    try {
+      return ReservationResponse.parseFrom(report.getReservation());
+    } catch (InvalidProtocolBufferException damaged) {
+      return ReservationResponse.getDefaultInstance();
+    }
   }
 
   /** The id of the cluster; empty if no node has joined one. */

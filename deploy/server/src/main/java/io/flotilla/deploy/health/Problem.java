@@ -1,5 +1,6 @@
 package io.flotilla.deploy.health;
 
+import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.fitness.Condition;
@@ -7,6 +8,7 @@ import io.flotilla.raft.fitness.HealthLine;
 import io.flotilla.raft.fitness.HealthLine.Gravity;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
@@ -48,6 +50,28 @@ public record Problem(Urgency urgency, String text, String remedy) {
                 condition.fill(line.remedy(), node)
                     + (line.mayDrain() ? drain.apply(node.getNode()) : "")))
         .toList();
+  }
+
+  /** The line about a cluster that is not in service. */
+  static Optional<Problem> of(ClusterStanding standing) {
+    String restore = "if it was interrupted, run again: flotilla ctl restore";
+    String details = "for the next step: flotilla ctl health";
+    return Optional.ofNullable(
+        switch (standing) {
+          case IN_SERVICE -> null;
+          case RESTORING ->
+              new Problem(
+                  Urgency.WARNING, "this cluster is being restored, and rejects writes", restore);
+          case CLOSED ->
+              new Problem(
+                  Urgency.CRITICAL,
+                  "this cluster is being restored, and rejects reads and writes",
+                  restore);
+          case DEMOTED ->
+              new Problem(Urgency.WARNING, "this cluster is demoted, and takes no writes", details);
+          case REPLACED ->
+              new Problem(Urgency.WARNING, "another cluster has taken over from this one", details);
+        });
   }
 
   static Table table(List<Problem> problems) {

@@ -40,18 +40,19 @@ record SiteCheck(
 
   private static final String MEND_MIRROR = "read the output of flotilla mirror, or start it";
 
-  /** The problem with this cluster's own role. */
+  /** The problem with this cluster's role as a site. */
   Optional<Problem> ofRole() {
     return reserved.flatMap(role ->
         switch (ClusterRole.of(role.first())) {
           case DEMOTED -> Optional.of(ofDemoted(role));
           case STANDBY -> ofStandby(role);
+          case RESTORING -> Optional.empty();
           default ->
               Optional.of(
                   new Problem(
                       Urgency.WARNING,
-                      role.line(),
-                      "if it was interrupted, run again: flotilla ctl restore"));
+                      "a newer release has reserved this cluster",
+                      "run flotilla ctl health of that release"));
         });
   }
 

@@ -79,5 +79,8 @@ final class ClusterWatch {
     meter.gauge("flotilla_cluster_groups_degraded", value(health, ClusterHealth::groupsDegraded));
     meter.gauge(
         "flotilla_cluster_shards_unavailable", value(health, ClusterHealth::shardsUnavailable));
+    meter.gauge(
+        "flotilla_cluster_restoring",
+        value(health, found -> found.standing().isInRestore() ? 1 : 0));
   }
 }

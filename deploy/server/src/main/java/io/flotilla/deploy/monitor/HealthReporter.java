@@ -12,7 +12,10 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.rules.state.Reservation;
+import io.flotilla.v1.ReservationResponse;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +42,23 @@ record HealthReporter(
     data.map(running -> running.recorder().copies())
         .ifPresent(copies ->
             report.setBackupMs(copies.backupMillis()).setArchiveMs(copies.archiveMillis()));
+    data.map(running -> running.time().ledReservation())
+        .filter(first -> first.use() != Reservation.Use.FREE)
+        .ifPresent(first -> report.setReservation(withoutMemo(first).toByteString()));
     for (ReplicaStatus.Builder replica : report.getReplicasBuilderList()) {
       GroupId group = new GroupId(replica.getGid(), replica.getIncarnation());
       data.ifPresent(running -> replica.addAllDiverged(running.diverged(group)));
     }
     return report;
+  }
+
+  /** A standby's memo has password hashes. */
+  private static ReservationResponse withoutMemo(Reservation first) {
+    return ReservationResponse.newBuilder()
+        .setPurposeValue(first.use().code())
+        .setWriter(first.writer())
+        .setLineage(ReservedCodec.message(first.lineage()))
+        .build();
   }
 
   private Topology topology(long knownMapVersion) {

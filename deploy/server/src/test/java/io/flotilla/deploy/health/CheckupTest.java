@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node holds the controller and one group. Each test spoils one fact of a sound cluster. */
 final class CheckupTest {
@@ -325,6 +327,25 @@ final class CheckupTest {
     node.getTopologyBuilder().addGroupsBuilder().setGid(2).addReplicas(2);
     assertThat(problems().get(0).remedy()).endsWith("ctl recover");
     assertThat(problems()).noneMatch(each -> each.remedy().matches(".*(drain|forget).*"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "STANDBY, 0, '', OK",
+    "RESTORE, 1, '', DEGRADED",
+    "RESTORE, 0x80000001, '', UNAVAILABLE",
+    "DEMOTED, 1, '', DEGRADED",
+    "DEMOTED, 1, west, DEGRADED"
+  })
+  void theNodesReportsAndShardZeroGiveOneVerdict(
+      Purpose purpose, long writer, String successor, Status expected) {
+    role.setPurpose(purpose).setWriter(writer).setMomentMs(NOW.toEpochMilli());
+    role.getLineageBuilder().setSuccessor(successor);
+    assertThat(checkup().status()).as("with nodes that do not report it").isEqualTo(expected);
+
+    node.setReservation(role.build().toByteString());
+    assertThat(new ClusterHealth(reports()).status()).isEqualTo(expected);
+    assertThat(problems()).hasSize(expected == Status.OK ? 0 : 1);
   }
 
   @Test

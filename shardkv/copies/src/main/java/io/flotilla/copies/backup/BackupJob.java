@@ -18,6 +18,7 @@ import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -42,6 +43,16 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
 
   /** Takes a backup into {@code target}, which must be empty or absent. */
   public SavedBackup save(Place target, Optional<Place> since) throws IOException {
+    return save(target, since, Optional.empty());
+  }
+
+  /**
+   * Takes a backup of a cluster that may have been replaced.
+   *
+   * @param fork when its successor took over; the backup gets this date, and not that of its cut
+   */
+  public SavedBackup save(Place target, Optional<Place> since, Optional<Instant> fork)
+      throws IOException {
     String cluster = LevelFloor.require(client, seams).getCluster();
     if (since.isPresent() && !Checksums.isIn(since.get())) {
       throw Checksums.absent(since.get());
@@ -56,6 +67,7 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
         cluster,
         new BackupWriter(target, BackupWriter.PREFIX, base, seams),
         /* pieces= */ 0,
+        fork,
         isGood -> target);
     return reported(SavedBackup.open(target));
   }
@@ -69,7 +81,8 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
       long pieces = Replay.lastPiece(parent);
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
-      SavedBackup saved = reported(series.finish(take(cluster, writer, pieces, series::home)));
+      SavedBackup saved =
+          reported(series.finish(take(cluster, writer, pieces, Optional.empty(), series::home)));
       if (keep.isPresent()) {
         BestEffortDelete.ifAllowed(seams, () -> series.prune(keep.get()));
       }
@@ -85,7 +98,8 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
   }
 
   /** Returns whether the backup is good. A failure leaves none of its files. */
-  private boolean take(String cluster, BackupWriter writer, long pieces, Home home)
+  private boolean take(
+      String cluster, BackupWriter writer, long pieces, Optional<Instant> fork, Home home)
       throws IOException {
     try (writer) {
       ProgressCounter progress =
@@ -97,7 +111,13 @@ public record BackupJob(FlotillaClient client, CopySeams seams, Duration timeout
       ShardMap map = seams.await(client.admin().query(-1));
       writer.mergeRuns();
       boolean isGood = coverage.cut().isPresent();
-      writer.seal(home.of(isGood), cluster, map, coverage, users, pieces);
+      writer.seal(
+          home.of(isGood),
+          cluster,
+          map,
+          fork.map(coverage::datedAt).orElse(coverage),
+          users,
+          pieces);
       progress.end("saved", writer.keys());
       return isGood;
     }

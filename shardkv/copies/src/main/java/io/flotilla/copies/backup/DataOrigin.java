@@ -4,12 +4,14 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.reserve.ClusterRole;
+import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.mirror.SharedUsers;
 import io.flotilla.v1.ReservationResponse;
 import io.flotilla.v1.UserList;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -45,8 +47,7 @@ record DataOrigin(ReservationResponse first) {
 
   /** A warning if a copy that is taken {@code now} may lack many writes of the primary. */
   Optional<String> staleness(Instant now) {
-    if (ClusterRole.of(first) == ClusterRole.DEMOTED
-        && !first.getLineage().getSuccessor().isEmpty()) {
+    if (ClusterStanding.of(first, List.of()) == ClusterStanding.REPLACED) {
       return Optional.of("the cluster is demoted, so this copy lacks the writes of its successor");
     }
     Instant moment = Instant.ofEpochMilli(first.getMomentMs());

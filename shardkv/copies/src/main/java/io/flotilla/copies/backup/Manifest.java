@@ -45,6 +45,12 @@ public final class Manifest {
     static Coverage at(Cut cut) {
       return new Coverage(Optional.of(cut), Optional.empty(), List.of(), List.of());
     }
+
+    Coverage datedAt(Instant time) {
+      Optional<Cut> dated =
+          cut.map(own -> Cut.of(own.cluster(), time, own.positions()).withEras(own.eras()));
+      return new Coverage(dated, noCut, without, unresolved);
+    }
   }
 
   static Manifest parse(byte[] bytes) throws IOException {

@@ -2,12 +2,12 @@ package io.flotilla.deploy.ctl.inspect;
 
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.text.Printable;
-import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.reserve.ClusterRole;
+import io.flotilla.client.reserve.Reservations;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.ListingCommand;
+import io.flotilla.deploy.command.OtherRoles;
 import io.flotilla.deploy.command.SettledReports;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.health.Checkup;
@@ -24,7 +24,6 @@ import io.flotilla.v1.SiteRecord;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +90,8 @@ public final class HealthCommand extends ListingCommand {
     CompletableFuture<NodeReports> ofPrimary =
         otherSite.reports(
             isStandby ? partners.values().stream().flatMap(List::stream).toList() : List.of());
-    Map<String, ReservationResponse> ofOthers = askRoles(partners);
+    Map<String, ReservationResponse> ofOthers =
+        new OtherRoles(tls()).ask(partners, Reservations::role);
     if (ofOthers.values().stream().anyMatch(HealthCommand::isOpen)
         && own.filter(HealthCommand::isOpen).isPresent()) {
       // A switch-over between the two answers must not look like two primaries.
@@ -121,36 +121,6 @@ public final class HealthCommand extends ListingCommand {
           .ifPresent(state -> partners.put(state.getPrimary(), state.getPrimaryEndpointsList()));
     }
     return partners;
-  }
-
-  /** Asks all at once, and leaves out those that are silent or do not accept this login. */
-  private Map<String, ReservationResponse> askRoles(Map<String, List<String>> partners) {
-    List<FlotillaClient> clients = new ArrayList<>();
-    try {
-      Map<String, CompletableFuture<ReservationResponse>> calls = new TreeMap<>();
-      partners.forEach((id, endpoints) -> calls.put(id, askRole(endpoints, clients)));
-      Map<String, ReservationResponse> roles = new TreeMap<>();
-      calls.forEach((id, call) -> answerOf(call).ifPresent(role -> roles.put(id, role)));
-      return roles;
-    } finally {
-      clients.forEach(FlotillaClient::close);
-    }
-  }
-
-  private CompletableFuture<ReservationResponse> askRole(
-      List<String> endpoints, List<FlotillaClient> toClose) {
-    try {
-      FlotillaClient client =
-          FlotillaClient.connect(
-              ClientConfig.of(endpoints)
-                  .withTls(tls())
-                  .withDeadline(MonitorClient.TIMEOUT)
-                  .withoutFollowing());
-      toClose.add(client);
-      return client.reservations().role();
-    } catch (FlotillaException noUsableEndpoints) {
-      return CompletableFuture.failedFuture(noUsableEndpoints);
-    }
   }
 
   private Optional<Checkup.Controller> askController(FlotillaClient client) {
