@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Where standard output goes. */
 public enum Destination {
@@ -19,9 +20,27 @@ public enum Destination {
   /** Any other file. */
   OTHER;
 
+  private static final Path OUT = Path.of("/dev/stdout");
   private static final int TYPE_MASK = 0xf000;
   private static final int TYPE_PIPE = 0x1000;
   private static final int TYPE_SOCKET = 0xc000;
+
+  /**
+   * Leaves a public file readable only by its owner. Returns false if every user can still read it,
+   * as when it belongs to another.
+   */
+  public boolean closeToOthers() {
+    if (this != PUBLIC_FILE) {
+      return true;
+    }
+    try {
+      Files.setPosixFilePermissions(OUT, PosixFilePermissions.fromString("rw-------"));
+    } catch (IOException refused) {
+      return false;
+    }
+    // Some file systems accept the change, and ignore it.
+    return real() != PUBLIC_FILE;
+  }
 
   /** That of this process. The start script sets a property if it is a terminal. */
   static Destination real() {
@@ -29,12 +48,11 @@ public enum Destination {
       return SCREEN;
     }
     try {
-      Path out = Path.of("/dev/stdout");
-      int type = (int) Files.getAttribute(out, "unix:mode") & TYPE_MASK;
+      int type = (int) Files.getAttribute(OUT, "unix:mode") & TYPE_MASK;
       if (type == TYPE_PIPE || type == TYPE_SOCKET) {
         return PIPE;
       }
-      PosixFileAttributes file = Files.readAttributes(out, PosixFileAttributes.class);
+      PosixFileAttributes file = Files.readAttributes(OUT, PosixFileAttributes.class);
       return file.isRegularFile() && file.permissions().contains(PosixFilePermission.OTHERS_READ)
           ? PUBLIC_FILE
           : OTHER;

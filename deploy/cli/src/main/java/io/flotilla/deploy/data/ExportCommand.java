@@ -16,7 +16,6 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.DataCommand;
-import io.flotilla.deploy.command.Destination;
 import io.flotilla.deploy.command.DraftFile;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FileFailures;
@@ -125,6 +124,9 @@ public final class ExportCommand extends DataCommand {
     Progress progress = new Progress(shell(), "records");
     long records;
     if (file.equals("-")) {
+      if (!shell().destination().closeToOthers()) {
+        shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");
+      }
       records = write(client, shell().out(), progress);
     } else {
       records = save(client, TypedPath.of(file), progress);
@@ -140,9 +142,6 @@ public final class ExportCommand extends DataCommand {
                   + IdempotencyKey.PREFIX_DEFAULT
                   + ", so a retry after an import does its work again; "
                   + Receipts.ADVICE);
-    }
-    if (file.equals("-") && shell().destination() == Destination.PUBLIC_FILE) {
-      shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");
     }
     BrokenCollections.name(broken, "the cluster", shell()::warn);
     if (!broken.isEmpty()) {

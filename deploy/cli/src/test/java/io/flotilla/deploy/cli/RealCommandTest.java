@@ -2,6 +2,7 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.playground.SingleNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,27 @@ final class RealCommandTest {
             assertThat(line)
                 .startsWith("flotilla: cannot write standard output")
                 .endsWith("No space left on device"));
+  }
+
+  @Test
+  void exportClosesThePublicFileThatItIsRedirectedTo() throws Exception {
+    try (SingleNode node = new SingleNode(temp.resolve("node"), false)) {
+      CommandResult.run("put", "card", "4111", "--endpoints", node.endpoint()).succeeded();
+
+      Said said =
+          run(
+              "umask 022; "
+                  + FLOTILLA
+                  + "export --timeout 60s --endpoints "
+                  + node.endpoint()
+                  + " >all");
+
+      assertThat(said.exit()).as(said.text()).isZero();
+      assertThat(said.text()).doesNotContain("every user");
+      assertThat(temp.resolve("all")).content().contains("4111");
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(temp.resolve("all"))))
+          .isEqualTo("rw-------");
+    }
   }
 
   @Test
