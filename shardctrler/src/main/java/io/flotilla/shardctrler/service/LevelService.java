@@ -178,10 +178,16 @@ final class LevelService {
     SortedMap<Integer, ProfileResponse> profiles = round.profiles();
     round.then(() -> {
       int level = state.get().featureLevel();
+      // A drained node may be off. If it has an older level, its next registration is refused.
+      List<Integer> retired =
+          state.get().replacements().drained().stream()
+              .filter(node -> !profiles.containsKey(node))
+              .filter(node -> !LevelRules.holders(state.get()).contains(node))
+              .toList();
       profiles.values().removeIf(profile -> profile.getClusterLevel() < level);
       List<Integer> behind =
           state.get().nodes().keySet().stream()
-              .filter(node -> !profiles.containsKey(node))
+              .filter(node -> !profiles.containsKey(node) && !retired.contains(node))
               .toList();
       if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
         loop.schedule(RECHECK_NANOS, () -> awaitNodes(untilNanos, reply));

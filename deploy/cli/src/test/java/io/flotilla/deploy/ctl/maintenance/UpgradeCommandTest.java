@@ -15,8 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 final class UpgradeCommandTest {
   @Test
-  void anUpgradeIsNotCompleteBesideADeadNode(@TempDir Path temp) throws IOException {
-    try (RealCluster cluster = new RealCluster(3, 1, 3, 4, temp).start()) {
+  void anUpgradeIsNotCompleteBesideADeadNodeUnlessThatIsDrained(@TempDir Path temp)
+      throws IOException {
+    try (RealCluster cluster = new RealCluster(4, 1, 3, 4, temp).start()) {
+      CommandResult.run(
+              "ctl",
+              "drain",
+              "4",
+              "--wait",
+              "--timeout=60s",
+              "--endpoints",
+              cluster.endpoints().getFirst())
+          .succeeded();
+      cluster.kill(4);
       finish(cluster, "--strict").succeeded();
       cluster.kill(3);
 
