@@ -1,6 +1,7 @@
 package io.flotilla.deploy.shell;
 
 import io.flotilla.base.text.Reasons;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -28,21 +28,22 @@ final class Interpreter implements AutoCloseable {
   private final Commands commands;
   private final CommandSpec own;
   private final FlotillaClient client;
-  private final Supplier<FlotillaClient> openStaying;
+  private final ClientConfig stayingConfig;
 
   /** The client of the commands that address one site, such as those of ctl. */
   private Optional<FlotillaClient> staying = Optional.empty();
 
   /**
    * @param own the parsed command line of the shell itself
+   * @param stayingConfig for the commands that address one site
    */
   Interpreter(
       Shell shell,
       Function<Shell, Commands> commands,
       CommandSpec own,
       FlotillaClient client,
-      Supplier<FlotillaClient> openStaying) {
-    this.openStaying = openStaying;
+      ClientConfig stayingConfig) {
+    this.stayingConfig = stayingConfig;
     this.shell = shell;
     this.output = new LineOutput(shell.out());
     this.own = own;
@@ -81,6 +82,11 @@ final class Interpreter implements AutoCloseable {
     }
     int exit = commands.run(this::prepare, words.toArray(String[]::new));
     output.endLine();
+    // A client checks the cluster's id as it connects, and an admin request names no cluster. By
+    // the next line, the address may lead to another one, as a port forward can.
+    if (!stayingConfig.cluster().isEmpty()) {
+      close();
+    }
     return OptionalInt.of(exit);
   }
 
@@ -111,13 +117,14 @@ final class Interpreter implements AutoCloseable {
   }
 
   private FlotillaClient staying() {
-    staying = staying.or(() -> Optional.of(openStaying.get()));
+    staying = staying.or(() -> Optional.of(FlotillaClient.connect(stayingConfig)));
     return staying.orElseThrow();
   }
 
   @Override
   public void close() {
     staying.ifPresent(FlotillaClient::close);
+    staying = Optional.empty();
   }
 
   /** A command that read standard input would consume the following lines. */

@@ -45,8 +45,7 @@ public final class ShellCommand extends DataCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    try (Interpreter interpreter =
-        new Interpreter(shell(), commands, spec, client, () -> FlotillaClient.connect(config()))) {
+    try (Interpreter interpreter = new Interpreter(shell(), commands, spec, client, config())) {
       return run(interpreter);
     }
   }
