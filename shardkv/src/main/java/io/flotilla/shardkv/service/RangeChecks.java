@@ -96,7 +96,8 @@ final class RangeChecks {
 
     private static long servedEpoch(ShardState state) {
       // SAFETY checks-cover-served-shards: the next owner of a frozen shard may have changed it
-      return state.phase().serves() ? state.epoch() : 0;
+      boolean isServed = state.phase().serves();
+      return isServed ? state.epoch() : 0;
     }
 
     void awaitLocks() {

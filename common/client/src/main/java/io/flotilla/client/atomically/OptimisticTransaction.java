@@ -453,7 +453,8 @@ public final class OptimisticTransaction<T> {
       if (priorities.needsExtensions() && TransactionLimits.isSmall(transaction.request())) {
         extensions.endAt(startNanos + lastFunctionNanos);
       }
-      CompletableFuture<TransactionResult> commit = send(withRanges(priorities.pass(transaction)));
+      CompletableFuture<TransactionResult> commit =
+          send(rangePriority.pass(withRanges(priorities.pass(transaction))));
       Futures.onCancel(result, () -> commit.cancel(false));
       Futures.whenDone(
           setting.loop(),
@@ -482,12 +483,12 @@ public final class OptimisticTransaction<T> {
     }
 
     private Transaction withRanges(Transaction commit) {
-      // SAFETY commits-check-their-ranges: a key may have appeared since the function's last check
       List<Compare> ranges = reads.ranges.compares();
-      return rangePriority.pass(
-          ranges.isEmpty()
-              ? commit
-              : new Transaction(commit.request().toBuilder().addAllCompares(ranges).build()));
+      // SAFETY commits-check-their-ranges: a key may have appeared since the function's last check
+      if (!ranges.isEmpty()) {
+        return new Transaction(commit.request().toBuilder().addAllCompares(ranges).build());
+      }
+      return commit;
     }
 
     private void endPriorities() {

@@ -151,7 +151,7 @@ final class RunRanges {
       List<RangesRequest> reads,
       Supplier<CompletableFuture<Optional<Conflict>>> others,
       int renewals) {
-    // SAFETY compares-precede-the-question: one of an absent key proves only its own instant
+    // The compares go first, because that of an absent key proves only its own instant.
     return unlessConflict(others.get(), () -> ask(pages, reads, others, renewals));
   }
 

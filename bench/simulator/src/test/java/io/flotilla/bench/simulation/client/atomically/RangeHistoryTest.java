@@ -183,10 +183,11 @@ final class RangeHistoryTest {
 
   /** A lock in the shard that arrives would be one that the check has not waited for. */
   @Test
-  void aShardThatArrivesWhileACheckWaitsIsNotAnsweredFor() {
+  void aShardThatArrivesOrLeavesWhileACheckWaitsIsNotAnsweredFor() {
     RangeScene ranges = new RangeScene();
     Scene scene = ranges.scene;
     scene.moveTo(4, 2);
+    scene.moveTo(8, LEFT);
     ranges.writer();
     RangesRequest.Builder allShards = RangesRequest.newBuilder();
     List<Operation> checks = ranges.sent.stream().filter(RangeScene::isCheck).toList();
@@ -202,9 +203,10 @@ final class RangeHistoryTest {
         () -> leader.operations().orElseThrow().execute(question, deadline, answer::complete));
 
     scene.moveTo(4, LEFT);
+    scene.moveTo(8, 2);
 
     assertThat(answer).isNotDone();
-    assertThat(scene.await(answer).getRanges().getCoveredList()).contains(0).doesNotContain(4);
+    assertThat(scene.await(answer).getRanges().getCoveredList()).contains(0).doesNotContain(4, 8);
   }
 
   /** After the disks have gone back, the same counters stand for other changes. */
