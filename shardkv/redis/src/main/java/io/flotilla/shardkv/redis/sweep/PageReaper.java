@@ -61,6 +61,9 @@ final class PageReaper implements KeyListener {
   private final Map<ByteString, Cursor> waiting = new LinkedHashMap<>();
   private boolean isRunning;
 
+  /** Whether the last round had no room for all keys that waited. */
+  private boolean hasLeftKeys;
+
   /**
    * Each new page and each end adds to the next round, so that removal keeps up with the writers.
    */
@@ -147,6 +150,7 @@ final class PageReaper implements KeyListener {
       taken.add(cursor.withRows(Math.min(left, cursor.rows())));
       left -= cursor.rows();
     }
+    hasLeftKeys = oldest.hasNext();
     credit = 0;
     Futures.continueOn(
         scope,
@@ -179,7 +183,7 @@ final class PageReaper implements KeyListener {
           Set<PageKey> gone = new LinkedHashSet<>(removed);
           List<Found> unfinished = found.stream().filter(Found::hasMore).toList();
           unfinished.forEach(each -> goOn(each, gone));
-          endRound(taken, !unfinished.isEmpty());
+          endRound(taken, hasLeftKeys || !unfinished.isEmpty());
         },
         failure -> endRound(taken, false));
   }
