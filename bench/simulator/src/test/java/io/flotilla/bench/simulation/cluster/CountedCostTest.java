@@ -54,6 +54,7 @@ final class CountedCostTest {
     }
   }
 
+  /** Up to 64 outstanding gets have witnesses, which cost bytes. More cost frames instead. */
   @ParameterizedTest
   @CsvSource(
       useHeadersInDisplayName = true,
@@ -61,9 +62,10 @@ final class CountedCostTest {
           """
           groups, leading nodes, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
                1,             3,       1,          64,       PUT,            60,             83,        13500
-               1,             3,       1,          64,       GET,             0,              5,         7400
+               1,             3,       1,          64,       GET,             0,              5,         6800
                8,             2,       1,          64,       PUT,           160,            215,        18000
-               8,             2,       1,          64,       GET,             0,              8,         7800
+               8,             2,       1,          64,       GET,             0,              8,         7300
+               8,             2,       1,          65,       GET,             0,            205,         6400
               64,             3,       1,         256,       PUT,            62,             90,        18500
               64,             3,       1,         256,       GET,             0,             98,         6700
              256,             3,       1,         256,       PUT,            60,             95,        26000

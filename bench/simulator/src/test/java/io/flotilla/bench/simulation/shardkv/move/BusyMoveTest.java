@@ -29,6 +29,7 @@ final class BusyMoveTest {
   private static final long SECOND = 1_000_000_000L;
   private static final MoveSizes SIZES = new MoveSizes(512, 8 << 10);
   private static final int SHARD = 0;
+  private static final int HOME = 15;
   private static final int SOURCE = 1;
   private static final int DESTINATION = 4;
 
@@ -54,10 +55,9 @@ final class BusyMoveTest {
   })
   void theMoveEndsAndTheWritersGoOn(
       String name, int count, int keys, int valueBytes, boolean isLocked) {
-    begin(count, keys, valueBytes, isLocked);
+    begin();
 
-    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
-    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) != Phase.SERVING);
+    moveBeside(count, keys, valueBytes, isLocked);
     int before = commits;
     scene.within(5 * SECOND, "the copy ends", () -> scene.phase(SOURCE, SHARD) != Phase.EXPORTING);
     isLoaded = false;
@@ -72,9 +72,10 @@ final class BusyMoveTest {
   @ParameterizedTest(name = "behind locks: {0}")
   @CsvSource({"false", "true"})
   void aTransactionThatNoLogHoldsWaitsForTheEnd(boolean isLocked) {
-    begin(2, 150, 1, isLocked);
+    begin();
 
-    scene.moveTo(SHARD, DESTINATION);
+    moveBeside(2, 150, 1, isLocked);
+    scene.until("the shard arrives", () -> scene.phase(DESTINATION, SHARD) == Phase.SERVING);
 
     assertThat(aborts()).isZero();
     end();
@@ -82,7 +83,7 @@ final class BusyMoveTest {
 
   @Test
   void longKeysThatExpireTogetherDoNotOverflowTheLog() {
-    begin(0, 0, 0, false);
+    begin();
     Instant end = Instant.ofEpochMilli(scene.cluster().trueMillis()).plusSeconds(2);
     ByteString tag = tagOf(SHARD);
     List<ByteString> keys =
@@ -91,8 +92,7 @@ final class BusyMoveTest {
             .toList();
     keys.forEach(key -> scene.await(client.put(key, tag, PutOptions.expiresAt(end))));
     scene.pass((end.toEpochMilli() - scene.cluster().trueMillis() - 200) * (SECOND / 1_000));
-    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
-    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) == Phase.EXPORTING);
+    moveBeside(0, 0, 0, false);
 
     scene.nodes(4, 6).forEach(node -> node.pause(SECOND));
     scene.until("the shard arrives", () -> scene.phase(DESTINATION, SHARD) == Phase.SERVING);
@@ -104,9 +104,8 @@ final class BusyMoveTest {
 
   @Test
   void aDeadDestinationCostsTheMoveAndNotTheWriters() {
-    begin(2, 30, 1, false);
-    scene.await(scene.operator().admin().move(SHARD, DESTINATION));
-    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) == Phase.EXPORTING);
+    begin();
+    moveBeside(2, 30, 1, false);
 
     scene.nodes(4, 6).forEach(node -> node.crash(false));
 
@@ -117,20 +116,23 @@ final class BusyMoveTest {
     assertThat(longestNanos).isLessThan(3 * SECOND);
   }
 
-  /** With {@code isLocked}, each transaction has its home in another group. */
-  private void begin(int count, int keys, int valueBytes, boolean isLocked) {
-    int home = scene.shards() - 1;
+  private void begin() {
     scene.begin();
     scene.moveTo(SHARD, SOURCE);
-    scene.moveTo(home, 2);
+    scene.moveTo(HOME, 2);
     client = scene.client("writers", Duration.ofSeconds(10));
     scene.await(client.transact(Transaction.always().then(puts(SHARD, "z", COLD_ROWS, 100))));
+  }
+
+  /** Returns when the copy has begun. With {@code isLocked}, the transactions span two groups. */
+  private void moveBeside(int count, int keys, int valueBytes, boolean isLocked) {
     for (; writers < count; writers++) {
       List<Write> writes = new ArrayList<>(puts(SHARD, "a" + writers, keys, valueBytes));
-      writes.addAll(puts(home, "a" + writers, isLocked ? 1 : 0, 1));
+      writes.addAll(puts(HOME, "a" + writers, isLocked ? 1 : 0, 1));
       keepWriting(Transaction.always().then(writes));
     }
-    scene.until("the writers run", () -> commits >= count);
+    var _ = scene.operator().admin().move(SHARD, DESTINATION);
+    scene.until("the copy begins", () -> scene.phase(SOURCE, SHARD) == Phase.EXPORTING);
   }
 
   private void end() {

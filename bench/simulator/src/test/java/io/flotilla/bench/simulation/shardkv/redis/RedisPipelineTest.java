@@ -172,7 +172,7 @@ class RedisPipelineTest {
 
     assertThat(replies.join()).containsOnly("0");
     // The value of one commit counts twice.
-    assertThat(most[0]).isBetween(2_000_000L, 3_000_000L);
+    assertThat(most[0]).isBetween(2_000_000L, 2_100_000L);
   }
 
   /** How often a reader has found the second key of a pipeline newer than the first. */
