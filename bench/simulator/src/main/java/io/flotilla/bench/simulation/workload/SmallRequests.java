@@ -43,6 +43,7 @@ public final class SmallRequests {
           "prepare",
           "decide",
           "look",
+          "ranges",
           "reserved_step",
           "reservation",
           "role");
@@ -65,6 +66,14 @@ public final class SmallRequests {
     Operation.getDescriptor().getOneofs().get(0).getFields().forEach(all::addOperation);
     all.addTransactions();
     all.addEach("scan", (client, key) -> client.scan(Range.prefix(prefix)));
+    Range range = Range.prefix(prefix).keysOnly();
+    all.addEach(
+        "check of a range",
+        (client, _) ->
+            client
+                .scan(range)
+                .thenCompose(
+                    page -> client.transact(Transaction.when(Transaction.unchanged(range, page)))));
     all.addEach("count", (client, key) -> client.count(Range.prefix(prefix)));
     all.bursts.add(
         new Burst("delete_range", client -> List.of(client.deleteRange(Range.prefix(prefix)))));
