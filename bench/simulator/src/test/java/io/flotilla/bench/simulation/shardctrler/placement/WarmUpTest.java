@@ -40,15 +40,20 @@ final class WarmUpTest {
     assertThat(waiting).anyMatch(line -> line.endsWith("one by one, so that it warms up"));
   }
 
-  /** The groups have unequally many of these keys, so a fair share need not be three of them. */
+  /**
+   * The groups have unequally many of these keys, so a fair share need not be three of them. The
+   * planner evens out only a load that has lasted.
+   */
   @Test
-  void underUnevenLoadNoNodeIsLeftWithTooMuch() {
-    List<Integer> seconds =
-        secondsOfGains(2, () -> IntStream.range(0, 300).mapToObj(get -> key(get % 130)).toList());
+  void underUnevenLoadEachNodeEndsWithAFairShare() {
+    List<ByteString> gets = IntStream.range(0, 300).mapToObj(get -> key(get % 130)).toList();
+
+    List<Integer> seconds = secondsOfGains(2, () -> gets);
+    IntStream.range(0, 120).forEach(_ -> passSecond(gets));
 
     assertThat(seconds.get(1) - seconds.get(0)).isBetween(13, 15);
     assertThat(cluster.placement().getNodesList())
-        .allSatisfy(each -> assertThat(each.getLoadShare()).isLessThan(1.25 / 3));
+        .allSatisfy(each -> assertThat(each.getLoadShare()).isBetween(0.75 / 3, 1.25 / 3));
   }
 
   @Test
