@@ -109,6 +109,18 @@ final class TableWritesTest extends TableScene {
   }
 
   @Test
+  void noTupleOfARowIsTrustedIfAnyFunctionThrowsOnIt() {
+    Index<Tuple> renamed = Index.unique("name", item -> Tuple.of(item.parts().getLast()));
+    Table<String, Tuple> later = open(List.of(renamed, NEXT_PRICE));
+    later.put("1", Tuple.of("misread", "1", "ada"));
+
+    failure(Code.UNREADABLE, () -> items.put("2", Tuple.of("ada", 2)));
+    items.delete("1");
+
+    assertThat(versions("item/index/")).isEmpty();
+  }
+
+  @Test
   void anUnreadableRowStopsOnlyTheQueriesThatReachItAndCanBeDeletedOrReplaced() {
     items.put("good", Tuple.of("a", 1));
     next.put("deleted", Tuple.of("b", "2"));

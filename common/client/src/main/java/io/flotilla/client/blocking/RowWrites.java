@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.text.KeyText;
@@ -14,9 +15,11 @@ import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Adds puts and deletes of rows to a step, with what they do to the indexes. */
 final class RowWrites<V> {
@@ -94,8 +97,17 @@ final class RowWrites<V> {
 
   private Map<Write, List<Move<V>>> moves(List<Write> writes) {
     List<Map<ByteString, List<ByteString>>> old = new ArrayList<>();
+    Set<ByteString> unreadable = new LinkedHashSet<>();
     for (Index<V> index : layout.indexes) {
-      old.add(definition.find(index).isPresent() ? oldEntries(index, writes) : Map.of());
+      old.add(
+          definition.find(index).isPresent() ? oldEntries(index, writes, unreadable) : Map.of());
+    }
+    // A row on which one function throws has another shape, which the others may have misread.
+    for (int i = 0; i < old.size() && !unreadable.isEmpty(); i++) {
+      Index<V> index = layout.indexes.get(i);
+      if (definition.find(index).isPresent()) {
+        old.get(i).putAll(search(index, unreadable));
+      }
     }
     Map<Write, List<Move<V>>> moves = new LinkedHashMap<>();
     for (Write write : writes) {
@@ -114,10 +126,10 @@ final class RowWrites<V> {
     return moves;
   }
 
-  /** The entries that the rows of {@code writes} may have, by row. */
-  private Map<ByteString, List<ByteString>> oldEntries(Index<V> index, List<Write> writes) {
+  /** The entries that the rows of {@code writes} have, by row. Adds to {@code unreadable}. */
+  private Map<ByteString, List<ByteString>> oldEntries(
+      Index<V> index, List<Write> writes, Set<ByteString> unreadable) {
     Map<ByteString, List<ByteString>> old = new LinkedHashMap<>();
-    Map<ByteString, List<ByteString>> unreadable = new LinkedHashMap<>();
     for (Write write : writes) {
       ByteString row = write.getKey();
       Optional<VersionedValue> before = step.before(row);
@@ -132,12 +144,8 @@ final class RowWrites<V> {
         if (step instanceof TableStep.Alone || value.version() == 0 || staysUnreadable) {
           throw failure;
         }
-        unreadable.put(row, new ArrayList<>());
+        unreadable.add(row);
       }
-    }
-    if (!unreadable.isEmpty()) {
-      search(index, unreadable);
-      old.putAll(unreadable);
     }
     return old;
   }
@@ -147,7 +155,8 @@ final class RowWrites<V> {
    * writer changes those entries only with their row, and a build that adds one rewrites the
    * definition before it looks for stale entries.
    */
-  private void search(Index<V> index, Map<ByteString, List<ByteString>> entriesOfRow) {
+  private Map<ByteString, List<ByteString>> search(Index<V> index, Set<ByteString> rows) {
+    Map<ByteString, List<ByteString>> entriesOfRow = Maps.toMap(rows, _ -> new ArrayList<>());
     Range all = Range.prefix(layout.entries(index.name()));
     for (Optional<Range> rest = Optional.of(all); rest.isPresent(); ) {
       ScanPage page = table.source.peek(rest.get());
@@ -159,6 +168,7 @@ final class RowWrites<V> {
       }
       rest = page.next().map(all::after);
     }
+    return entriesOfRow;
   }
 
   /** An entry carries the lifetime of its row, and a build may not have reached the row yet. */

@@ -113,10 +113,16 @@ abstract sealed class TableStep<V> {
    */
   final void requireFree(Index<V> index, ByteString entry, ByteString row) {
     ByteString other = get(entry).map(layout::rowOf).orElse(row);
+    if (other.equals(row)) {
+      return;
+    }
     // SAFETY unique-entries-have-one-row: the other row would lose its entry
-    if (!other.equals(row) && layout.fits(index, entry, other, get(other))) {
+    if (layout.fits(index, entry, other, get(other))) {
       throw index.duplicate(row, other);
     }
+    // A row on which any function throws has another shape, which this one may have misread.
+    get(other)
+        .ifPresent(value -> layout.indexes.forEach(any -> layout.storedEntry(any, other, value)));
   }
 
   /** A step that is a transaction by itself. It is the cheapest, but is not repeated. */
