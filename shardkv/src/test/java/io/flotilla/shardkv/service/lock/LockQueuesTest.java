@@ -103,7 +103,9 @@ class LockQueuesTest {
     commit();
     commit();
     assertThat(outcomes).extracting(Outcome::getCall).containsExactly(1L, 2L, 4L);
-    assertThat(outcomes.get(2).getPrepare()).isEqualTo(outcomes.get(1).getPrepare());
+    // The guard is the position of the answer, and no part of the vote.
+    assertThat(outcomes.get(2).getPrepare().toBuilder().clearGuard().build())
+        .isEqualTo(outcomes.get(1).getPrepare().toBuilder().clearGuard().build());
   }
 
   @Test
