@@ -58,6 +58,10 @@ public final class KeyPriorities {
 
   /** The keys that a run has used, and the prefixes that it has scanned. */
   record Used(List<ByteString> keys, List<ByteString> prefixes) {
+    Used and(List<ByteString> others) {
+      return new Used(Stream.concat(others.stream(), keys.stream()).toList(), prefixes);
+    }
+
     /** Leaves out what a shorter prefix covers, and the keys that no transaction has room for. */
     private List<PriorityKey> inOrder() {
       return Stream.concat(prefixes.stream(), keys.stream())

@@ -525,7 +525,8 @@ public final class OptimisticTransaction<T> {
             conflicts >= CONFLICTS_BEFORE_PRIORITIES && !contendedRanges.isEmpty();
         contendedRanges = hadPriority ? reads.ranges.asked() : reads.ranges.fetched();
       }
-      next(conflicts + 1, reads.usedWith(lastWrites, lost));
+      List<ByteString> queues = RangePriority.queues(contendedRanges, lastWrites);
+      next(conflicts + 1, reads.usedWith(lastWrites, lost).and(queues));
     }
   }
 

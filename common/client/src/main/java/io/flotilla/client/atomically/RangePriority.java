@@ -1,6 +1,9 @@
 package io.flotilla.client.atomically;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.request.ReadRanges;
@@ -8,6 +11,7 @@ import io.flotilla.v1.KeyBounds;
 import io.flotilla.v1.RangesRequest;
 import io.flotilla.v1.RangesRequest.Priority.Step;
 import io.flotilla.v1.RangesResponse;
+import io.flotilla.v1.Write;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +40,25 @@ final class RangePriority {
     this.store = store;
     this.loop = loop;
     this.id = id;
+  }
+
+  /**
+   * A key for each range that the run also writes. Such runs cannot share a turn, because only one
+   * of them can win. Nobody may wait for a range, so they wait for priority on this key instead.
+   */
+  static List<ByteString> queues(List<KeyBounds> ranges, List<Write> writes) {
+    return ranges.stream()
+        .limit(ReadRanges.CALL_RANGES_MAX)
+        .filter(range -> writes.stream().anyMatch(write -> contains(range, write.getKey())))
+        .map(range -> range.getPrefix().isEmpty() ? range.getFrom() : range.getPrefix())
+        .filter(KeyLimits::isKey)
+        .toList();
+  }
+
+  private static boolean contains(KeyBounds range, ByteString key) {
+    return key.startsWith(range.getPrefix())
+        && KeyOrder.UNSIGNED.compare(key, range.getFrom()) >= 0
+        && (range.getTo().isEmpty() || KeyOrder.UNSIGNED.compare(key, range.getTo()) < 0);
   }
 
   /** Gives 0 if the run may begin. Otherwise it is the writers' turn for so many nanoseconds. */

@@ -154,6 +154,29 @@ final class RangeProgressTest {
   }
 
   @Test
+  void aCrowdThatWritesOneRangeTakesTurns() {
+    int callers = 40;
+    int[] runs = {0};
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (int caller = 0; caller < callers; caller++) {
+      ByteString seat = row(caller + "/", caller % 8);
+      calls.add(
+          ranges
+              .client
+              .withDeadline(Duration.ofSeconds(10))
+              .atomically(tx -> {
+                runs[0]++;
+                return keysOf(tx, ROWS).thenRun(() -> tx.put(seat, A));
+              }));
+    }
+
+    calls.forEach(call -> scene.await(10 * SECOND, call));
+
+    assertThat(scene.await(world.client.scan(ROWS)).rows()).hasSize(callers);
+    assertThat(runs[0]).isLessThanOrEqualTo(4 * callers);
+  }
+
+  @Test
   void priorityOnTheFirstKeyOfAllStopsNoWriterBehindIt() {
     ByteString first = bytes("a first key");
     scene.await(world.client.put(first, A));
