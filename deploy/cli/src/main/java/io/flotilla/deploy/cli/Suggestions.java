@@ -30,7 +30,7 @@ final class Suggestions {
           new Synonyms("txn", "multi begin"),
           new Synonyms("watch", "subscribe"),
           new Synonyms("export", "dump"),
-          new Synonyms("ctl status", "info ping"));
+          new Synonyms("ctl status", "status info ping"));
 
   private Suggestions() {}
 
