@@ -189,7 +189,9 @@ public final class Retry {
 
     private void failed(RpcFailure failure) {
       isAsking = false;
-      if (address.equals(nodes.current())) {
+      // The last attempt may have had next to no time, and then says nothing about the node.
+      boolean isCutShort = leftNanos() == 0 && attempts > 0 && !failure.isRefusal();
+      if (!isCutShort && address.equals(nodes.current())) {
         nodes.failed(failure);
       }
       if (rule.isOver()) {
@@ -198,8 +200,7 @@ public final class Retry {
       if (failure.isRefusal()) {
         refusal = Optional.of(failure);
       }
-      // The last attempt may have had next to no time, and then says nothing about the node.
-      if (failure.isDefinite() || leftNanos() > 0 || attempts == 0) {
+      if (!isCutShort) {
         last = failure;
       }
       Next next = rule.after(address, failure, Next.after(failure, method.isRepeatable()));

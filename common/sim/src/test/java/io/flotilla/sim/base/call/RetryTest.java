@@ -78,6 +78,14 @@ final class RetryTest {
   }
 
   @Test
+  void attemptThatTheDeadlineCutsShortDoesNotHideTheCause() {
+    Endpoints nodes = new Endpoints(List.of("hangs up"));
+
+    assertThat(await(ask(READ, nodes)).failure()).map(RpcFailure::message).contains("hung up");
+    assertThat(nodes.cause()).isEqualTo("hung up");
+  }
+
+  @Test
   void cancelledCallIsNotSentAgain() {
     ask(READ, new Endpoints(List.of("BUSY"))).cancel(false);
     simulation.runFor(SECOND);
@@ -106,6 +114,10 @@ final class RetryTest {
         case "garbled" -> reply.answer(ByteString.fromHex("ff"));
         case "slow" -> answerAfter(3 * SECOND, timeoutNanos, reply);
         case "silent" -> answerAfter(Long.MAX_VALUE, timeoutNanos, reply);
+        case "hangs up" -> {
+          String reason = timeoutNanos < SECOND ? "still connecting" : "hung up";
+          loop.schedule(timeoutNanos, () -> reply.fail(new RpcFailure(Code.UNSENT, reason)));
+        }
         default -> reply.fail(new RpcFailure(Code.valueOf(address), address));
       }
     }
