@@ -288,6 +288,7 @@
     <disallow pkg="software.amazon"/>
     <disallow pkg="com.google.crypto"/>
     <allow pkg="io\.flotilla\.(copies|client\.reserve)" regex="true"/>
+    <allow class="io\.flotilla\.client\.blocking\.Table(Definition|Keys)" regex="true"/>
     <!-- No cycles: backup uses archive, and both use storage. -->
     <subpackage name="archive">
       <disallow pkg="io.flotilla.copies.backup"/>

@@ -25,7 +25,7 @@ record BuildProgress(boolean isSweeping, ByteString after, long rows, boolean ha
     ByteString head = head(table.layout, index);
     return table
         .source
-        .get(table.layout.progress(index.name()))
+        .get(table.layout.keys.progress(index.name()))
         .flatMap(stored -> parse(head, stored.storedBytes()));
   }
 
@@ -49,7 +49,7 @@ record BuildProgress(boolean isSweeping, ByteString after, long rows, boolean ha
 
   void write(TableTx<?, ?> tx, Stored index) {
     ByteString parts = Tuple.of(isSweeping, after, rows, hasFailed).bytes();
-    tx.scope.put(tx.layout.progress(index.name()), head(tx.layout, index).concat(parts));
+    tx.scope.put(tx.layout.keys.progress(index.name()), head(tx.layout, index).concat(parts));
   }
 
   BuildProgress past(ByteString key, int moreRows) {

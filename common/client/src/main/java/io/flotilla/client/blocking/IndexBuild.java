@@ -100,7 +100,7 @@ final class IndexBuild<K, V> {
         }
       }
       if (progress.isSweeping()) {
-        forEachPage(layout.entries(index.name()), this::sweep);
+        forEachPage(layout.keys.entries(index.name()), this::sweep);
         problems.confirmDoubts(table, index);
       }
       isReady = inStep(this::end);
@@ -221,7 +221,7 @@ final class IndexBuild<K, V> {
   private boolean end(TableTx<K, V> tx) {
     if (problems.isEmpty() || (!begun.isReady() && definition.ready(index).isPresent())) {
       tx.define(definition.withReady(begun));
-      tx.scope.delete(layout.progress(index.name()));
+      tx.scope.delete(layout.keys.progress(index.name()));
       return true;
     } else if (begun.isReady()) {
       tx.define(definition.withUnready(index));

@@ -42,7 +42,7 @@ final class IndexCheck<K, V> {
     for (Index<V> index : layout.indexes) {
       if (stored.ready(index).isPresent()) {
         forEachPage(layout.rows.prefix(), rows -> checkRows(index, rows, this::differs));
-        forEachPage(layout.entries(index.name()), entries -> checkEntries(index, entries));
+        forEachPage(layout.keys.entries(index.name()), entries -> checkEntries(index, entries));
       } else {
         differs(index + " is not built");
         if (index.isUnique && stored.find(index).isPresent()) {

@@ -53,7 +53,7 @@ record IndexDrop<K, V>(Table<K, V> table, String name) {
         Optional<ByteString> rest = withoutIndex(tx).map(TableDefinition::bytes);
         if (rest.isPresent()) {
           tx.source
-              .getAll(tx.layout.copies())
+              .getAll(tx.layout.keys.copies())
               .keySet()
               .forEach(copy -> tx.scope.put(copy, rest.get()));
         }
@@ -64,12 +64,12 @@ record IndexDrop<K, V>(Table<K, V> table, String name) {
 
   /** Deletes the index's progress, and returns the next definition if the table has the index. */
   private Optional<TableDefinition> withoutIndex(TableTx<K, V> tx) {
-    tx.scope.delete(tx.layout.progress(name));
+    tx.scope.delete(tx.layout.keys.progress(name));
     return tx.definition().filter(all -> all.find(name).isPresent()).map(all -> all.without(name));
   }
 
   private void deleteEntries() {
-    Range all = Range.prefix(table.layout.entries(name)).keysOnly().pageSize(STEP_ENTRIES);
+    Range all = Range.prefix(table.layout.keys.entries(name)).keysOnly().pageSize(STEP_ENTRIES);
     for (Optional<Range> rest = Optional.of(all); rest.isPresent(); ) {
       ScanPage page = table.source.scan(rest.get());
       boolean goesOn = !page.rows().isEmpty() && table.inRun(tx -> deleteIfDropped(tx, page));

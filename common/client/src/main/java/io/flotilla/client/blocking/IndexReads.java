@@ -77,7 +77,7 @@ final class IndexReads<V> {
   /** Begins to scan a range of entries. Throws if it is written so that it cannot match. */
   EntryScan scanOf(Range entries) {
     ScanRequest range = entries.request();
-    int start = layout.entries(index.name()).size();
+    int start = layout.keys.entries(index.name()).size();
     List<ByteString> bounds =
         Stream.of(range.getPrefix(), range.getFrom(), range.getTo())
             .filter(bound -> bound.size() > start)
@@ -119,7 +119,8 @@ final class IndexReads<V> {
       return source.getAll(keys);
     }
     // The copy beside a row usually exists, and its group is asked anyway.
-    ByteString copy = keys.isEmpty() ? layout.firstCopy() : layout.copyFor(keys.getFirst());
+    ByteString copy =
+        keys.isEmpty() ? layout.keys.firstCopy() : layout.keys.copyFor(keys.getFirst());
     List<ByteString> all = new ArrayList<>(keys);
     all.add(copy);
     Map<ByteString, VersionedValue> found = source.getAll(all);
@@ -130,12 +131,12 @@ final class IndexReads<V> {
 
   /** A function is known only by its entries, so the first query with a bound looks at one. */
   private void requireTagging(ByteString bound) {
-    if (bound.size() == layout.entries(index.name()).size()) {
+    if (bound.size() == layout.keys.entries(index.name()).size()) {
       return;
     }
     Tagging wanted = layout.taggingOf(index, bound);
     if (table.memory.taggings(index).isEmpty()) {
-      source.peekFirstKey(Range.prefix(layout.entries(index.name()))).ifPresent(this::saw);
+      source.peekFirstKey(Range.prefix(layout.keys.entries(index.name()))).ifPresent(this::saw);
     }
     List<Tagging> seen = table.memory.taggings(index);
     if (!seen.isEmpty() && !seen.contains(wanted)) {

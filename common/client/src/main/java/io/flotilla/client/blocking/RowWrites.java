@@ -157,7 +157,7 @@ final class RowWrites<V> {
    */
   private Map<ByteString, List<ByteString>> search(Index<V> index, Set<ByteString> rows) {
     Map<ByteString, List<ByteString>> entriesOfRow = Maps.toMap(rows, _ -> new ArrayList<>());
-    Range all = Range.prefix(layout.entries(index.name()));
+    Range all = Range.prefix(layout.keys.entries(index.name()));
     for (Optional<Range> rest = Optional.of(all); rest.isPresent(); ) {
       ScanPage page = table.source.peek(rest.get());
       for (ScanPage.Row entry : page.rows()) {

@@ -271,7 +271,9 @@ public final class Table<K, V> extends TableReader<K, V> {
   private TableDefinition create(List<Write> writes) {
     writes.forEach(write -> RowWrites.entriesAfter(layout, write));
     TableDefinition first = firstDefinition();
-    store.waits().write(() -> store.store().putIfVersion(layout.firstCopy(), first.bytes(), 0));
+    store
+        .waits()
+        .write(() -> store.store().putIfVersion(layout.keys.firstCopy(), first.bytes(), 0));
     return first;
   }
 

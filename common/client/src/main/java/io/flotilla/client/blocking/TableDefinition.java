@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.text.KeyText;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,8 @@ import java.util.Optional;
  *
  * @param generation the highest that an index has had
  */
-record TableDefinition(ByteString prefix, long generation, List<Stored> indexes) {
+@Internal
+public record TableDefinition(ByteString prefix, long generation, List<Stored> indexes) {
   private static final long FORMAT = 1;
   private static final int HEAD_PARTS = 3;
   private static final int INDEX_PARTS = 4;
@@ -24,7 +26,7 @@ record TableDefinition(ByteString prefix, long generation, List<Stored> indexes)
    * @param generation is new whenever the index becomes unready. So if it is ready at two moments
    *     with one generation, it was complete in between.
    */
-  record Stored(String name, boolean isUnique, boolean isReady, long generation) {}
+  public record Stored(String name, boolean isUnique, boolean isReady, long generation) {}
 
   /** The definition of a table that had none. */
   static TableDefinition first(
@@ -36,7 +38,7 @@ record TableDefinition(ByteString prefix, long generation, List<Stored> indexes)
   }
 
   /** Decodes the definition that was found under {@code prefix}. */
-  static TableDefinition read(ByteString prefix, ByteString bytes) {
+  public static TableDefinition read(ByteString prefix, ByteString bytes) {
     try {
       Tuple parts = TupleEncoding.read(bytes);
       if (parts.number(0) != FORMAT) {
@@ -59,7 +61,8 @@ record TableDefinition(ByteString prefix, long generation, List<Stored> indexes)
     }
   }
 
-  ByteString bytes() {
+  /** What each copy holds. */
+  public ByteString bytes() {
     List<Object> parts = new ArrayList<>(List.of(FORMAT, prefix, generation));
     for (Stored each : indexes) {
       parts.addAll(
@@ -68,7 +71,8 @@ record TableDefinition(ByteString prefix, long generation, List<Stored> indexes)
     return TupleEncoding.write(parts);
   }
 
-  Optional<Stored> find(String name) {
+  /** What is stored of the index with this name. */
+  public Optional<Stored> find(String name) {
     return indexes.stream().filter(each -> each.name.equals(name)).findFirst();
   }
 
@@ -85,7 +89,17 @@ record TableDefinition(ByteString prefix, long generation, List<Stored> indexes)
     return with(new Stored(index.name(), index.isUnique, false, generation + 1));
   }
 
-  TableDefinition withReady(Stored index) {
+  /** The same indexes, all unready, with a generation that is also above {@code other}. */
+  public TableDefinition allUnready(long other) {
+    long next = Math.max(generation, other) + 1;
+    return new TableDefinition(
+        prefix,
+        next,
+        indexes.stream().map(each -> new Stored(each.name, each.isUnique, false, next)).toList());
+  }
+
+  /** The same, with {@code index} ready. */
+  public TableDefinition withReady(Stored index) {
     return with(new Stored(index.name, index.isUnique, true, index.generation));
   }
 

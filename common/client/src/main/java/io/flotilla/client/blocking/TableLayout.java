@@ -21,14 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The keys of a table, and the entries of its rows; see docs/formats/tables.md. Pure. */
 final class TableLayout<K, V> {
-  /** With one copy in each of the default shards, no key is hot and a write stays in its shard. */
-  private static final int COPIES = 256;
-
   /**
    * An entry outlives its row by this time. Equal deadlines are not enough, because keys are
    * removed one by one, and each group goes by its own clocks.
@@ -38,22 +34,19 @@ final class TableLayout<K, V> {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
   private static final ByteString ONE = ByteString.copyFrom(new byte[] {1});
   private static final ByteString OPEN = ByteString.copyFromUtf8("{");
-  private static final ByteString CLOSE = ByteString.copyFromUtf8("}");
   private static final ByteString PLAIN_OPEN = ByteString.copyFromUtf8("\5{");
 
   final ByteString prefix;
+  final TableKeys keys;
   final KeyspaceLayout<K, V> rows;
   final List<Index<V>> indexes;
-  private final boolean isTagged;
-  private final ByteString definitions;
 
   TableLayout(ByteString prefix, Codec<K> keys, Codec<V> values, List<Index<V>> indexes) {
     this.prefix = prefix;
-    this.rows = new KeyspaceLayout<>(below("row/"), keys, values);
+    this.keys = new TableKeys(prefix);
+    this.rows = new KeyspaceLayout<>(this.keys.rows(), keys, values);
     this.indexes = List.copyOf(indexes);
-    this.isTagged = KeySlot.hasTag(prefix);
-    this.definitions = below("definition/");
-    if (!isTagged && prefix.toStringUtf8().contains("{")) {
+    if (this.keys.hasOpenTag()) {
       throw Requests.invalid("the prefix of " + this + " has a '{' that begins no whole {tag}");
     }
     if (indexes.stream().map(Index::name).distinct().count() < indexes.size()) {
@@ -72,36 +65,11 @@ final class TableLayout<K, V> {
         .anyMatch(each -> each.name().equals(stored.name()) && each.isUnique == stored.isUnique());
   }
 
-  /** The copy of the definition that is nearest to {@code key}. */
-  ByteString copyFor(ByteString key) {
-    return copy(isTagged ? 0 : KeySlot.shard(key, COPIES));
-  }
-
-  /** The copy that whoever changes the definition reads. */
-  ByteString firstCopy() {
-    return copy(0);
-  }
-
-  List<ByteString> copies() {
-    return IntStream.range(0, isTagged ? 1 : COPIES).mapToObj(this::copy).toList();
-  }
-
-  private ByteString copy(int number) {
-    return definitions.concat(tagOfSlot(number * (KeySlot.SLOTS / COPIES)));
-  }
-
   /** Holds the key of a lease, which a write needs and a read of the row does not tell. */
   ByteString leaseNote(ByteString row, long lease) {
-    return below("lease/" + lease + "/").concat(KeySlot.tag(row).orElse(ByteString.EMPTY));
-  }
-
-  /** Holds the {@link BuildProgress} of an index. */
-  ByteString progress(String index) {
-    return below("build/" + index);
-  }
-
-  ByteString entries(String index) {
-    return below("index/" + index + "/");
+    return prefix
+        .concat(ByteString.copyFromUtf8("lease/" + lease + "/"))
+        .concat(KeySlot.tag(row).orElse(ByteString.EMPTY));
   }
 
   /** The entries of a range of tuples. */
@@ -121,7 +89,7 @@ final class TableLayout<K, V> {
             .setFrom(escaped(given.getFrom()))
             .setTo(escaped(given.getTo()))
             .setAfter(escaped(given.getAfter()));
-    return new KeyspaceLayout<>(entries(index.name()), Codec.TEXT, Codec.TEXT)
+    return new KeyspaceLayout<>(keys.entries(index.name()), Codec.TEXT, Codec.TEXT)
         .range(new Range(escaped.build()));
   }
 
@@ -178,17 +146,17 @@ final class TableLayout<K, V> {
 
   /** The entry that a unique index has for a whole tuple. */
   ByteString uniqueEntry(Index<V> index, ByteString tuple) {
-    return entries(index.name()).concat(escaped(tuple));
+    return keys.entries(index.name()).concat(escaped(tuple));
   }
 
   /** How the tuple of an entry begins, or that of a bound of entries. */
   Tagging taggingOf(Index<?> index, ByteString entry) {
-    return Tagging.of(entry.substring(entries(index.name()).size()));
+    return Tagging.of(entry.substring(keys.entries(index.name()).size()));
   }
 
   /** The entries whose tuples begin in this way. */
   Range entries(Index<?> index, Tagging tagging) {
-    return new KeyspaceLayout<>(entries(index.name()), Codec.TEXT, Codec.TEXT)
+    return new KeyspaceLayout<>(keys.entries(index.name()), Codec.TEXT, Codec.TEXT)
         .range(tagging.tuples());
   }
 
@@ -202,10 +170,10 @@ final class TableLayout<K, V> {
     }
     // No part begins with a zero, so a tuple sorts before the longer ones that begin with it.
     ByteString key = TupleEncoding.write(List.of(row.substring(rows.prefix().size())));
-    ByteString entry = entries(index.name()).concat(escaped(tuple.concat(ZERO).concat(key)));
+    ByteString entry = keys.entries(index.name()).concat(escaped(tuple.concat(ZERO).concat(key)));
     return KeySlot.hasTag(entry)
         ? entry
-        : entry.concat(KeySlot.tag(row).orElseGet(() -> tagOfSlot(KeySlot.slot(row))));
+        : entry.concat(KeySlot.tag(row).orElseGet(() -> TableKeys.tagOfSlot(KeySlot.slot(row))));
   }
 
   /** Sets the entry of a row that has {@code lifetime}. Throws if it cannot share the lease. */
@@ -251,15 +219,7 @@ final class TableLayout<K, V> {
 
   @Override
   public String toString() {
-    return "the table " + KeyText.quoted(prefix);
-  }
-
-  private ByteString below(String text) {
-    return prefix.concat(ByteString.copyFromUtf8(text));
-  }
-
-  private static ByteString tagOfSlot(int slot) {
-    return OPEN.concat(KeySlot.completed(ByteString.EMPTY, slot)).concat(CLOSE);
+    return keys.toString();
   }
 
   /**

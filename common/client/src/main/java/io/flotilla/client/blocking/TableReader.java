@@ -134,7 +134,7 @@ public sealed class TableReader<K, V> permits Table, TableTx, TableReader.InView
 
   /** Reads the first copy of the definition, which also stands for each copy that is absent. */
   Optional<TableDefinition> definition() {
-    return source.get(layout.firstCopy()).map(this::remember);
+    return source.get(layout.keys.firstCopy()).map(this::remember);
   }
 
   TableDefinition storedOrFirst() {

@@ -175,7 +175,7 @@ abstract sealed class TableStep<V> {
       stored.forEach((key, value) ->
           compares.add(Transaction.version(key, value.map(VersionedValue::version).orElse(0L))));
       // SAFETY definitions-fence-writers: a build may have added an index that this write skips
-      compares.add(Transaction.value(layout.copyFor(row), guess.bytes()));
+      compares.add(Transaction.value(layout.keys.copyFor(row), guess.bytes()));
       return Transaction.when(compares).then(writes.values());
     }
   }

@@ -63,7 +63,7 @@ public final class TableTx<K, V> extends TableReader<K, V> {
   /** The result has the row's version before the write. */
   PutResult write(ByteString row, Decision decision) {
     return inStep(step -> {
-      step.prefetch(List.of(row, layout.copyFor(row)));
+      step.prefetch(List.of(row, layout.keys.copyFor(row)));
       Optional<VersionedValue> before = step.before(row);
       Optional<Write> write = decision.apply(before);
       write.ifPresent(one -> addAll(step, List.of(one)));
@@ -74,7 +74,7 @@ public final class TableTx<K, V> extends TableReader<K, V> {
   boolean writeAll(List<Write> writes) {
     return inStep(step -> {
       List<ByteString> keys = new ArrayList<>(writes.stream().map(Write::getKey).toList());
-      keys.add(layout.copyFor(keys.getFirst()));
+      keys.add(layout.keys.copyFor(keys.getFirst()));
       step.prefetch(keys);
       addAll(step, writes);
       return true;
@@ -101,11 +101,12 @@ public final class TableTx<K, V> extends TableReader<K, V> {
 
   /** A put creates the copy of the definition beside its row. A delete must work on a full disk. */
   private void addAll(TableStep<V> step, List<Write> writes) {
-    ByteString copy = layout.copyFor(writes.getFirst().getKey());
-    Optional<VersionedValue> stored = step.before(copy).or(() -> step.before(layout.firstCopy()));
+    ByteString copy = layout.keys.copyFor(writes.getFirst().getKey());
+    Optional<VersionedValue> stored =
+        step.before(copy).or(() -> step.before(layout.keys.firstCopy()));
     TableDefinition definition = stored.map(this::remember).orElseGet(this::firstDefinition);
     if (stored.isEmpty()) {
-      step.write(Transaction.put(layout.firstCopy(), definition.bytes()));
+      step.write(Transaction.put(layout.keys.firstCopy(), definition.bytes()));
     }
     if (step.before(copy).isEmpty() && writes.getFirst().hasPut()) {
       step.write(Transaction.put(copy, definition.bytes()));
@@ -116,6 +117,6 @@ public final class TableTx<K, V> extends TableReader<K, V> {
   /** Stores a definition. It sets all copies in any case, because an import may have mixed them. */
   void define(TableDefinition next) {
     ByteString bytes = next.bytes();
-    layout.copies().forEach(copy -> scope.put(copy, bytes));
+    layout.keys.copies().forEach(copy -> scope.put(copy, bytes));
   }
 }

@@ -60,8 +60,8 @@ public final class RestoreCommand extends ClientCommand {
   @Option(
       names = "--dry-run",
       description =
-          "Change nothing; print one line per affected key: the action (add, change or"
-              + " delete), a tab and the key.")
+          "Change nothing; print the plan, and one line per affected key: the action (add, change"
+              + " or delete), a tab and the key.")
   private boolean isDryRun;
 
   @Mixin private RestoreOptions selection = new RestoreOptions();

@@ -74,6 +74,12 @@ final class RestoreOptions {
               + " of them.")
   private boolean acceptsEmpty;
 
+  @Option(
+      names = "--accept-unready-indexes",
+      description =
+          "Allow a mix of saved and live keys in a table; its indexes must then be built again.")
+  private boolean acceptsUnreadyIndexes;
+
   @Option(names = "--no-users", description = "Do not restore users.")
   private boolean isWithoutUsers;
 
@@ -157,6 +163,9 @@ final class RestoreOptions {
     }
     if (acceptsEmpty) {
       risks.add(RestoreRisk.EMPTY_BACKUP);
+    }
+    if (acceptsUnreadyIndexes) {
+      risks.add(RestoreRisk.UNREADY_INDEXES);
     }
     if (replacesAll) {
       risks.add(RestoreRisk.OUTAGE);

@@ -63,7 +63,7 @@ final class AddingDestination implements Destination {
   }
 
   @Override
-  public void end() {
+  public void complete() {
     added.addAndGet(seams.await(writer.finish(this::compare)));
     if (isOnlyMissing) {
       seams.say("added %s missing", Plural.of(added.get(), "key that was", "keys that were"));

@@ -3,7 +3,6 @@ package io.flotilla.copies.restore;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.copies.CopySeams;
@@ -35,9 +34,6 @@ final class ClosedDestination implements Destination {
   private Optional<ReservedWriter> writer = Optional.empty();
   private List<Long> positions = List.of();
 
-  /** Whether this run or an earlier one may have changed a key. */
-  private volatile boolean isMixed;
-
   ClosedDestination(
       FlotillaClient client,
       CopySeams seams,
@@ -52,16 +48,15 @@ final class ClosedDestination implements Destination {
   }
 
   @Override
-  public void begin() {
+  public void begin(RestorePlan plan) {
     ReservationSnapshot seen = seams.await(client.reservations().look());
     Restore.refuseSecondary(seen.role());
-    isMixed = seen.role() == ClusterRole.RESTORING;
     writer = Optional.of(new Reserving(client, seams).reserve(seen, 0, /* closes= */ true));
     // The way back from a promotion needs that memo, to find lost writes and removed users.
     if (!seen.hasStandbyMemo()) {
       seams.await(writer.get().remember(NAME, 0, /* isReached= */ false));
     }
-    if (!continuesVersions(seen)) {
+    if (plan.versions() == RestorePlan.Versions.RAISED) {
       // The leases end first, because a repetition may find no need for a floor any more.
       // SAFETY a-floor-ends-the-locks: their waiters would get tokens from below the old cluster's
       seams.await(writer.get().endLeases());
@@ -80,21 +75,19 @@ final class ClosedDestination implements Destination {
   }
 
   @Override
-  public boolean keepsLeases() {
-    return false;
-  }
-
-  @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
-    isMixed = true;
     return writer
         .orElseThrow()
         .write(changes.stream().map(each -> each.salted(salt).toRow()).toList());
   }
 
   @Override
-  public void end() {
+  public void complete() {
     surplus.delete(key -> positions.get(KeySlot.shard(key, positions.size())), this::delete);
+  }
+
+  @Override
+  public void open() {
     seams.await(writer.orElseThrow().release(0));
   }
 
@@ -104,21 +97,8 @@ final class ClosedDestination implements Destination {
   }
 
   @Override
-  public CompletableFuture<?> abandon() {
-    return writer
-        .filter(any -> !isMixed)
-        .map(unused -> unused.release(0))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
-  }
-
-  @Override
   public String unfinished() {
     return "the cluster may be restored in part and then rejects its clients, so run the command again";
-  }
-
-  private boolean continuesVersions(ReservationSnapshot seen) {
-    return versions.areContinuedBy(
-        seams.await(client.admin().clusterId()), seen, seams.await(client.admin().sites()));
   }
 
   private long delete(List<KeyValue> rows) {

@@ -1,7 +1,6 @@
 package io.flotilla.copies.restore;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.reserve.ClusterRole;
 import io.flotilla.client.reserve.ReservationSnapshot;
@@ -11,9 +10,7 @@ import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.backup.SavedBackup;
-import io.flotilla.copies.backup.SavedUsers;
 import io.flotilla.copies.line.JsonLine;
-import io.flotilla.v1.UserList;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,11 +38,10 @@ final class ClusterDestination implements Destination {
   private final ByteString name;
 
   private final boolean isAdmin;
-  private final UserList users;
+  private final Reserving reserving;
   private Optional<ReservedWriter> writer = Optional.empty();
   private Optional<RestoredParts> parts = Optional.empty();
   private boolean mayBeReserved;
-  private UserList usersAtTheEnd = UserList.getDefaultInstance();
 
   ClusterDestination(
       FlotillaClient client,
@@ -62,26 +58,18 @@ final class ClusterDestination implements Destination {
     this.replay = replay;
     this.name =
         ByteString.copyFromUtf8(backup.id() + replay.map(ClusterDestination::nameOf).orElse(""));
-    this.isAdmin = new Reserving(client, seams).isAllowed();
+    this.reserving = new Reserving(client, seams);
+    this.isAdmin = reserving.isAllowed();
     look();
-    this.users = usersToRestore();
   }
 
   @Override
-  public void begin() {
+  public void begin(RestorePlan plan) {
     // The check of a large backup takes minutes, in which the cluster may have changed.
     Optional<ReservationSnapshot> standing = look();
-    if (standing.isEmpty()) {
-      seams.warn(
-          Reserving.NO_ADMIN
-              + ", so other writers are not kept out, versions and fencing tokens of the old"
-              + " cluster may be issued again, and no users are restored");
-      return;
+    if (plan.reserves()) {
+      reserve(standing.orElseThrow());
     }
-    if (!isServingSource(standing.get())) {
-      reserve(standing.get());
-    }
-    beginUsers();
   }
 
   @Override
@@ -93,11 +81,6 @@ final class ClusterDestination implements Destination {
   public boolean replacesLiveKeys() {
     // Without a salt the cluster was empty at first, so its keys are from an earlier run.
     return options.accepts(RestoreRisk.OVERWRITE) && parts.map(own -> own.salt() != 0).orElse(true);
-  }
-
-  @Override
-  public boolean keepsLeases() {
-    return !isReserved() && look().map(this::isServingSource).orElse(true);
   }
 
   @Override
@@ -114,13 +97,16 @@ final class ClusterDestination implements Destination {
   }
 
   @Override
-  public void end() {
+  public void complete() {
     seams.await(unreserved.finish());
+  }
+
+  @Override
+  public void open() {
     if (writer.isPresent()) {
       seams.await(writer.get().release(0));
       mayBeReserved = false;
     }
-    SavedUsers.restore(client, usersAtTheEnd, seams);
   }
 
   @Override
@@ -152,7 +138,7 @@ final class ClusterDestination implements Destination {
       throw CopyFailure.refused(
           "the cluster is %s; restore into a new one", standing.role().words());
     }
-    if (options.accepts(RestoreRisk.OVERWRITE) || !hasData(standing)) {
+    if (options.accepts(RestoreRisk.OVERWRITE) || !reserving.hasData(standing)) {
       return;
     }
     if (standing.role() == ClusterRole.PRIMARY && RestoredParts.isNamed(standing, name)) {
@@ -172,17 +158,6 @@ final class ClusterDestination implements Destination {
   }
 
   /**
-   * Locks are no data: an application takes its own as soon as it finds the new cluster. A scan
-   * leaves them out. The rows of a restore count, even the pages whose heads it has yet to write.
-   */
-  private boolean hasData(ReservationSnapshot standing) {
-    if (standing.rows() == 0 || !standing.memo().isEmpty()) {
-      return standing.rows() > 0;
-    }
-    return Destination.hasKey(client, seams);
-  }
-
-  /**
    * The cut that the unfinished restore went to, which {@code --to latest} may have left behind.
    */
   private Optional<String> timeOfEarlier(ReservationSnapshot standing) {
@@ -193,23 +168,16 @@ final class ClusterDestination implements Destination {
     return earlier.lookingAt() ? Optional.of(earlier.group(1)) : Optional.empty();
   }
 
-  /** The backup's own cluster continues its versions, and must not lose its writers. */
-  private boolean isServingSource(ReservationSnapshot standing) {
-    return standing.role() == ClusterRole.PRIMARY
-        && hasData(standing)
-        && seams.await(client.admin().status()).getCluster().equals(backup.cluster());
-  }
-
   private void reserve(ReservationSnapshot seen) {
     SavedVersions versions = SavedVersions.of(backup, replay);
     long floor = versions.floor(seams.now());
-    boolean isEmpty = !options.accepts(RestoreRisk.OVERWRITE) && !hasData(seen);
+    boolean isEmpty = !options.accepts(RestoreRisk.OVERWRITE) && !reserving.hasData(seen);
     mayBeReserved = true;
     // A key that is not restored yet would read as absent. Only live keys are worth serving.
     boolean closes = seen.rows() == 0 || seen.isClosed() || !options.accepts(RestoreRisk.OVERWRITE);
     ReservedWriter reserved = new Reserving(client, seams).reserve(seen, floor, closes);
     ReservationSnapshot held = seams.await(client.reservations().look());
-    if (isEmpty && hasData(held)) {
+    if (isEmpty && reserving.hasData(held)) {
       seams.await(reserved.release(0));
       throw holdsData();
     }
@@ -233,33 +201,6 @@ final class ClusterDestination implements Destination {
     }
     stored.begin(seen);
     parts = Optional.of(stored);
-  }
-
-  /** Refuses a cluster in which the keys would lose the protection of their users. */
-  private UserList usersToRestore() {
-    UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
-    if (!isAdmin || !options.withUsers() || saved.getUsersCount() == 0) {
-      return UserList.getDefaultInstance();
-    }
-    if (SavedUsers.export(client, seams).isEmpty()) {
-      throw CopyFailure.refused(
-          "the backup has %s, and users need TLS, so nothing was restored; connect to a cluster"
-              + " with TLS, or give --no-users to restore the keys without their protection",
-          Plural.of(saved.getUsersCount(), "user"));
-    }
-    return saved;
-  }
-
-  /** The first user turns the checks on and may lock this command out, so it must come last. */
-  private void beginUsers() {
-    if (users.getUsersCount() == 0) {
-      return;
-    }
-    if (seams.await(client.admin().exportUsers()).getUsersCount() == 0) {
-      usersAtTheEnd = users;
-    } else {
-      SavedUsers.restore(client, users, seams);
-    }
   }
 
   /** Tells two restores of one backup apart. */

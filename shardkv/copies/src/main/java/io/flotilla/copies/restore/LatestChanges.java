@@ -6,12 +6,12 @@ import io.flotilla.copies.line.JsonLine;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
  * Reduces the changes after a backup to the last one of each key, so that a restore sees every key
- * once. It holds their keys in memory, and reads the changes twice.
+ * once. It holds their keys in memory, and reads the changes once more than its caller does.
  */
 final class LatestChanges implements Restore.Sequel {
   static final long BYTES_MAX = 128 << 20;
@@ -26,9 +26,10 @@ final class LatestChanges implements Restore.Sequel {
   private final boolean isOptional;
   private final Map<ByteString, Held> held = new LinkedHashMap<>();
   private long bytes;
+  private long count;
 
-  /** How many changes of a key are still to come, and whether the last one stores it. */
-  private record Held(int left, boolean storesKey) {}
+  /** The number of a key's last change among all, and whether that stores it. */
+  private record Held(long last, boolean storesKey) {}
 
   LatestChanges(Restore.Sequel changes, Predicate<ByteString> isChosen) throws IOException {
     this(changes, isChosen, false);
@@ -39,6 +40,7 @@ final class LatestChanges implements Restore.Sequel {
     this.changes = changes;
     this.isOptional = isOptional;
     changes.write(change -> {
+      count++;
       if (isChosen.test(change.key()) && (!isFull() || replaces(change.key()))) {
         hold(change);
       }
@@ -71,26 +73,22 @@ final class LatestChanges implements Restore.Sequel {
     return held.containsKey(key);
   }
 
-  /** Call it only once. */
   @Override
   public void write(JsonLine.Sink sink) throws IOException {
+    AtomicLong number = new AtomicLong();
     changes.write(change -> {
-      held.computeIfPresent(change.key(), (key, was) -> new Held(was.left() - 1, was.storesKey()));
+      Held known = held.get(change.key());
+      long own = number.incrementAndGet();
       // SAFETY only-the-last-change-counts: an earlier one would bring back an outdated value
-      if (left(change.key()) <= 0) {
+      if (known == null || known.last == own) {
         sink.write(change);
       }
     });
   }
 
-  private int left(ByteString key) {
-    return Optional.ofNullable(held.get(key)).map(Held::left).orElse(0);
-  }
-
   private void hold(JsonLine.Change change) {
-    int earlier = left(change.key());
-    held.put(change.key(), new Held(earlier + 1, RemainingKeySearch.storesKey(change)));
-    bytes += earlier == 0 ? change.key().size() + ENTRY_BYTES : 0;
+    Held earlier = held.put(change.key(), new Held(count, RemainingKeySearch.storesKey(change)));
+    bytes += earlier == null ? change.key().size() + ENTRY_BYTES : 0;
     if (bytes > BYTES_MAX) {
       throw CopyFailure.badInput(
           "over %d keys have changed between the backup and that time, which is too many for"

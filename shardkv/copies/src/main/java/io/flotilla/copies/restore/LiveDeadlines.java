@@ -8,6 +8,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.request.Requests;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.KeyScan;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
@@ -44,12 +45,13 @@ final class LiveDeadlines {
    * @param keepsLeases if not, a key that stayed for its lease would soon be gone with it
    */
   void read(Range keys, boolean keepsLeases) {
-    Destination.scanKeys(
-        client,
-        seams,
-        keys,
-        rows ->
-            rows.stream().filter(row -> keepsLeases || row.getLease() == 0).forEach(this::hold));
+    new KeyScan(client, seams)
+        .forEachPage(
+            keys,
+            rows ->
+                rows.stream()
+                    .filter(row -> keepsLeases || row.getLease() == 0)
+                    .forEach(this::hold));
     if (!leased.isEmpty()) {
       seams.say(
           "%s alive",

@@ -42,7 +42,7 @@ final class PrefixDestination implements Destination {
   }
 
   @Override
-  public void end() {
+  public void complete() {
     seams.await(writer.finish());
     surplus.delete(key -> before.position(map.shardOf(key)), this::delete);
   }

@@ -1,9 +1,6 @@
 package io.flotilla.copies.restore;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.AdaptiveBatchSize;
-import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
@@ -17,16 +14,18 @@ import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.LevelFloor;
 import io.flotilla.copies.LiveWriter;
-import io.flotilla.copies.ProgressCounter;
-import io.flotilla.copies.Workers;
+import io.flotilla.copies.Records;
 import io.flotilla.copies.archive.Replay;
 import io.flotilla.copies.archive.RestorePoint;
 import io.flotilla.copies.backup.BackupIndex;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.backup.SavedBackup;
-import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.backup.SavedUsers;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.tables.TableChanges;
+import io.flotilla.copies.tables.TableFacts;
+import io.flotilla.copies.tables.TableSearch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,20 +34,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
-/** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
+/** Checks a backup, makes a {@link RestorePlan}, and carries it out. One thread. */
 public final class Restore {
-  /** Each has one log entry under way, so most of the default groups are busy. */
-  private static final int RESERVED_THREADS = 8;
-
-  /** Each holds two batches and the buffers of its files. */
-  private static final int RESERVED_THREADS_MAX = 32;
-
   /** A failed restore tries so long to end its claims, which otherwise expire. */
   private static final Duration ABANDON_TIME = Duration.ofSeconds(5);
 
@@ -61,13 +52,6 @@ public final class Restore {
   private final LiveWriter writer;
   private final ClusterClock clock;
   private final BrokenCollectionFilter collections;
-  private final AtomicLong expired = new AtomicLong();
-  private final AtomicLong shortened = new AtomicLong();
-
-  /** Whether a key with the prefix lives at the restored moment, even if it was left out. */
-  private volatile boolean hasKey;
-
-  private final LiveDeadlines live;
   private Optional<BiConsumer<RestorePreview.Effect, ByteString>> preview = Optional.empty();
   private Consumer<OptionalLong> recorder = keys -> {};
   private Optional<Cut> reached = Optional.empty();
@@ -135,6 +119,21 @@ public final class Restore {
       return mode == Mode.REPLACE && accepts(RestoreRisk.OUTAGE) && prefix.isEmpty();
     }
 
+    /** Whether it is the restore of a whole cluster, which an admin makes. */
+    boolean isOfAllKeys() {
+      return mode == Mode.CLUSTER || replacesAll();
+    }
+
+    /** Whether the records come back under their own keys. */
+    boolean keepsNames() {
+      return into.equals(prefix);
+    }
+
+    /** Whether it selects all keys that would begin with {@code start} in the cluster. */
+    boolean covers(ByteString start) {
+      return !isExact && start.startsWith(into);
+    }
+
     /** Whether the records replace live keys, and all other keys stay. */
     boolean overwrites() {
       return mode != Mode.REPLACE && accepts(RestoreRisk.OVERWRITE);
@@ -146,11 +145,9 @@ public final class Restore {
   }
 
   /** Changes that follow the records of a backup. Their files are already checked. */
-  public interface Sequel {
+  public interface Sequel extends Records {
     /** No changes. */
     Sequel NONE = sink -> {};
-
-    void write(JsonLine.Sink sink) throws IOException;
 
     /** Whether the backup's record of {@code key} can be left out, because a change follows. */
     default boolean replaces(ByteString key) {
@@ -169,7 +166,6 @@ public final class Restore {
     this.options = options;
     this.collections = new BrokenCollectionFilter(seams, options);
     this.clock = new ClusterClock(client, ByteString.EMPTY, seams);
-    this.live = new LiveDeadlines(client, seams, LatestChanges.BYTES_MAX);
     this.writer = LiveWriter.of(client, seams, options.mode() == Mode.ONLY_MISSING);
   }
 
@@ -218,65 +214,101 @@ public final class Restore {
     if (options.mode() != Mode.CLUSTER) {
       requirePrimary();
     }
-    Destination real = destination(backup, replay);
     // A dry run makes the real destination too, so that it is refused where the restore would be.
-    Destination destination =
-        preview.isPresent()
-            ? new RestorePreview(
-                client, seams, clock, writer, options, backup, collections, preview.get())
-            : real;
+    Destination real = destination(backup, replay);
     check(backup);
-
     collections.check(backup, sequel);
-    Sequel changes = reduced(backup, sequel, real);
+    SelectedRecords records =
+        new SelectedRecords(
+            options,
+            backup,
+            reduced(backup, sequel),
+            collections,
+            () -> writer.renewal().ifPresent(seams::await));
+    RestorePlan plan =
+        RestorePlan.of(
+            RestoreFacts.gather(client, seams, options, backup, replay, survey(records)));
+    if (plan.refusal().isPresent()) {
+      throw CopyFailure.refused("%s", plan.refusal().get());
+    }
+    announce(backup, plan, replay.isPresent());
+    RestoredReceipts receipts =
+        new RestoredReceipts(client, seams, clock, writer, options, preview);
+    receipts.begin(plan.receipts(), backup, sequel);
+    change(plan, records, real, receipts);
+  }
+
+  private void announce(SavedBackup backup, RestorePlan plan, boolean isToMoment) {
     seams.say(
         "%s %s%s",
         preview.isPresent() ? "comparing with" : "restoring",
         backup,
         backup.cut().map(cut -> " of " + cut.time()).orElse(""));
-    flaw.ifPresent(what -> seams.warn(backup + ": " + what));
-    new LowVersionsCheck(client, seams, options).check(SavedVersions.of(backup, replay));
-    if (options.overwrites() && replay.isPresent() && preview.isEmpty()) {
+    backup.flaw().ifPresent(what -> seams.warn(backup + ": " + what));
+    plan.warnings().forEach(seams::warn);
+    if (preview.isPresent()) {
+      plan.lines().forEach(line -> seams.say("plan: %s", line));
+    } else if (options.overwrites() && isToMoment) {
       seams.warn(
           "with --to, --overwrite also deletes a key whose last change in the archive is a delete"
               + " or has expired; --dry-run lists such keys");
     }
-    RestoredReceipts receipts =
-        new RestoredReceipts(client, seams, clock, writer, options, preview);
-    receipts.begin(backup, sequel);
-    change(backup, changes, destination, real, receipts);
   }
 
-  /**
-   * Carries out a restore that has passed its checks. In a dry run, {@code real} is not written.
-   */
+  /** Finds the tables among the records, and refuses a prefix that has no record. */
+  private List<TableFacts> survey(SelectedRecords records) throws IOException {
+    SavedBackup backup = records.backup();
+    // An empty cluster gets each table as it was, and is closed until it has all of it.
+    if (options.mode() == Mode.CLUSTER && !options.overwrites() && backup.flaw().isEmpty()) {
+      return List.of();
+    }
+    TableSearch tables = new TableSearch(client, seams, clock);
+    AtomicBoolean hasKey = new AtomicBoolean();
+    records.write(saved -> {
+      hasKey.compareAndSet(false, RemainingKeySearch.storesKey(saved));
+      tables.note(saved);
+    });
+    if (needsKey() && !hasKey.get()) {
+      throw hasNoKey(backup);
+    }
+    if (options.mode() == Mode.REPLACE) {
+      tables.noteDeleted(options.into());
+    }
+    return tables.facts(records, RestoreFacts.modeOf(options, backup), options::covers);
+  }
+
+  /** Carries out a plan. In a dry run, {@code real} is not written. */
   private void change(
-      SavedBackup backup,
-      Sequel changes,
-      Destination destination,
-      Destination real,
-      RestoredReceipts receipts)
+      RestorePlan plan, SelectedRecords records, Destination real, RestoredReceipts receipts)
       throws IOException {
+    TableChanges tables =
+        new TableChanges(
+            client,
+            seams,
+            clock,
+            plan.reserves()
+                ? (_, changes) -> real.write(changes).thenApply(_ -> true)
+                : TableChanges.Writer.of(client),
+            plan.tables());
+    Destination destination =
+        preview.isPresent()
+            ? new RestorePreview(client, seams, clock, writer, records, tables, preview.get())
+            : real;
+    RecordLoader loader =
+        new RecordLoader(client, seams, clock, plan, destination, tables, receipts::isWithheld);
     recorder.accept(OptionalLong.empty());
     try {
-      destination.begin();
+      destination.begin(plan);
       if (real.replacesLiveKeys()) {
-        // SAFETY renewed-keys-survive-a-restore: their saved deadlines have passed long ago
-        live.read(options.target(), real.keepsLeases());
+        loader.readLiveKeys(options.target());
       }
-      long records = load(backup, changes, destination);
-      // The users of a whole cluster come last, and may lock this command out.
-      if (options.mode() == Mode.CLUSTER) {
-        recorder.accept(OptionalLong.of(records + writer.deleted()));
-        destination.end();
-      } else {
-        destination.end();
+      if (preview.isPresent()) {
+        loader.load(records, "compared");
+        destination.complete();
         receipts.end();
-        recorder.accept(OptionalLong.of(destination.touched(records) + writer.deleted()));
+      } else {
+        write(plan.users(), records, loader, real, tables, receipts);
       }
-    } catch (CopyFailure refusal) {
-      seams.awaitAtMost(destination.abandon().thenApply(any -> true), ABANDON_TIME);
-      throw refusal;
     } catch (FlotillaException | IOException failure) {
       if (preview.isPresent()) {
         seams.warn(destination.unfinished());
@@ -292,27 +324,54 @@ public final class Restore {
     }
   }
 
+  private void write(
+      RestorePlan.Users users,
+      SelectedRecords records,
+      RecordLoader loader,
+      Destination destination,
+      TableChanges tables,
+      RestoredReceipts receipts)
+      throws IOException {
+    if (!users.comeLast()) {
+      SavedUsers.restore(client, users.restored(), seams);
+    }
+    // SAFETY indexes-go-first: queries would trust them beside half of the keys, also after a kill
+    tables.begin();
+    long count =
+        loader.load(records, options.mode() == Mode.ONLY_MISSING ? "compared" : "restored");
+    if (writer.deleted() > 0) {
+      seams.say("the archive's deletes removed %s", Plural.of(writer.deleted(), "key"));
+    }
+    destination.complete();
+    tables.end(records, /* isCompared= */ !options.replacesAll());
+    destination.open();
+    receipts.end();
+    recorder.accept(OptionalLong.of(destination.touched(count) + writer.deleted()));
+    if (users.comeLast()) {
+      SavedUsers.restore(client, users.restored(), seams);
+    }
+  }
+
   /**
    * No live key may go back to a state before the last. Clients would see it, and a repetition
    * would take its deadline for the live one.
    */
-  private Sequel reduced(SavedBackup backup, Sequel sequel, Destination real) throws IOException {
-    if (preview.isEmpty() && options.mode() == Mode.CLUSTER && !real.replacesLiveKeys()) {
+  private Sequel reduced(SavedBackup backup, Sequel sequel) throws IOException {
+    if (preview.isEmpty() && options.mode() == Mode.CLUSTER && !options.overwrites()) {
       return sequel;
     }
     LatestChanges last =
         preview.isPresent() || options.mode() == Mode.ONLY_MISSING
             ? new LatestChanges(sequel, options::chooses)
             : LatestChanges.asFarAsFits(sequel, options::chooses);
-    hasKey = last.leavesKey();
     if (last.isFull()) {
       // SAFETY emptied-prefixes-are-refused: a record counts as a key although a delete may follow
       if (needsKey()
+          && !last.leavesKey()
           && !RemainingKeySearch.findsKey(
               whole(backup, sequel), key -> options.chooses(key) && !last.replaces(key))) {
         throw hasNoKey(backup);
       }
-      hasKey = true;
       seams.warn(
           "so many keys have changed since the backup that some get their older states first,"
               + " and keep them if the restore stops; a longer --prefix avoids that");
@@ -359,7 +418,7 @@ public final class Restore {
 
   /** A prefix without any record is more likely a mistake than a wish. */
   private boolean needsKey() {
-    return !hasKey && options.mode() != Mode.CLUSTER && !options.accepts(RestoreRisk.EMPTY_BACKUP);
+    return options.mode() != Mode.CLUSTER && !options.accepts(RestoreRisk.EMPTY_BACKUP);
   }
 
   private CopyFailure hasNoKey(SavedBackup backup) {
@@ -389,139 +448,5 @@ public final class Restore {
       }
       sequel.write(sink);
     };
-  }
-
-  /** Returns how many records were written, without pages and deletes. */
-  private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
-    Optional<RestoredParts> stored = destination.parts();
-    long earlier = stored.map(RestoredParts::records).orElse(0L);
-    if (earlier > 0) {
-      seams.say(
-          "continuing after the %s that an earlier run has restored", Plural.of(earlier, "record"));
-    }
-    List<List<BackupIndex.Run>> parts = backup.parts();
-    List<Integer> missing =
-        IntStream.range(0, parts.size())
-            .filter(part -> stored.isEmpty() || !stored.get().has(part))
-            .boxed()
-            .toList();
-    ProgressCounter records = new ProgressCounter(seams, "records");
-    records.expect(missing.size());
-    Workers.forEach(
-        seams,
-        destination.isReserved() ? reservedThreads() : Workers.THREADS,
-        Workers.shuffled(missing),
-        part -> {
-          Sequel saved = sink -> backup.read(parts.get(part), sink);
-          long count = write(saved, sequel::replaces, options.overwrites(), destination, records);
-          if (count > 0) {
-            stored.ifPresent(whole -> whole.add(part, count));
-          }
-          records.jobDone();
-        });
-    // Without a key so far, nothing has been written, and the archive may hold only deletes.
-    if (needsKey()) {
-      throw hasNoKey(backup);
-    }
-    // An archived change may have to remove what an earlier one, or the backup, has written.
-    long archived = write(sequel, key -> false, false, destination, records);
-    boolean writesAll = preview.isEmpty() && options.mode() != Mode.ONLY_MISSING;
-    records.end(writesAll ? "restored" : "compared", records.count());
-    if (archived > 0 && sequel.mayRepeatKeys()) {
-      seams.say(
-          "the archive gave %d of these records, so a key may be counted several times", archived);
-    }
-    if (expired.get() > 0) {
-      seams.warn(expired + " of these records have expired, so they count as absent keys");
-    }
-    if (shortened.get() > 0) {
-      seams.warn(
-          shortened
-              + " of these records have an earlier expiry time than their live keys, and so"
-              + " undo renewals");
-    }
-    if (writer.deleted() > 0) {
-      seams.say("the archive's deletes removed %s", Plural.of(writer.deleted(), "key"));
-    }
-    return earlier + records.count();
-  }
-
-  /** The cluster's distance is the faster of two reads, because the first may open a connection. */
-  private int reservedThreads() {
-    long firstNanos = timeOfRead();
-    long tripNanos = Math.min(firstNanos, timeOfRead());
-    return Math.min(RESERVED_THREADS_MAX, RESERVED_THREADS * AdaptiveBatchSize.overlap(tripNanos));
-  }
-
-  private long timeOfRead() {
-    long beganNanos = seams.nanoTime();
-    seams.await(client.reservations().first());
-    return seams.nanoTime() - beganNanos;
-  }
-
-  private long write(
-      Sequel source,
-      Predicate<ByteString> isReplaced,
-      boolean skipsExpired,
-      Destination destination,
-      ProgressCounter records)
-      throws IOException {
-    BatchSender batches = new BatchSender(seams, destination, records);
-    source.write(saved -> {
-      writer.renewal().ifPresent(seams::await);
-      // Where clients work, the key of an old lock would block them, or replace a holder's key.
-      if (options.chooses(saved.key())
-          && (destination.isReserved() || !LockKeys.is(saved.key()))
-          && !collections.isLeftOut(saved.key())
-          && !isReplaced.test(saved.key())) {
-        add(saved.at(renamed(saved.key())), skipsExpired, batches);
-      }
-    });
-    return batches.finish();
-  }
-
-  /** A page follows its head, which may come into another slot. */
-  private ByteString renamed(ByteString key) {
-    Optional<PageKey> page = PageKey.parse(key);
-    if (page.isPresent()) {
-      return new PageKey(renamed(page.get().head()), page.get().id(), page.get().number()).bytes();
-    }
-    ByteString renamed = options.into().concat(key.substring(options.prefix().size()));
-    if (renamed.size() > KeyLimits.KEY_BYTES_MAX) {
-      throw new FlotillaException(
-          FlotillaException.Code.INVALID_ARGUMENT,
-          "a key would have "
-              + renamed.size()
-              + " bytes, and may have "
-              + KeyLimits.KEY_BYTES_MAX
-              + ", so choose a shorter --into-prefix");
-    }
-    return renamed;
-  }
-
-  private void add(JsonLine.Change saved, boolean skipsExpired, BatchSender batches) {
-    if (!hasKey && RemainingKeySearch.storesKey(saved)) {
-      hasKey = true;
-    }
-    // SAFETY leased-keys-survive-a-restore: their owner would go on renewing a lease without them
-    if (live.isLeased(saved.key())) {
-      return;
-    }
-    JsonLine.Change change = hasExpired(saved) ? live.renewed(saved) : saved;
-    if (hasExpired(change)) {
-      expired.addAndGet(change.keys());
-      // Its put would delete a live key that has been made permanent since.
-      if (skipsExpired) {
-        return;
-      }
-    }
-    if (live.isShortenedBy(change)) {
-      shortened.incrementAndGet();
-    }
-    batches.add(change);
-  }
-
-  private boolean hasExpired(JsonLine.Change change) {
-    return change.value().isPresent() && !clock.isAlive(change);
   }
 }

@@ -10,9 +10,10 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.KeyScan;
 import io.flotilla.copies.LiveWriter;
-import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.line.JsonLine;
+import io.flotilla.copies.tables.TableChanges;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
 import java.util.Collection;
@@ -34,6 +35,7 @@ public final class RestorePreview implements Destination {
   private final ClusterClock clock;
   private final LiveWriter writer;
   private final BrokenCollectionFilter collections;
+  private final TableChanges tables;
   private final Restore.Options options;
   private final BiConsumer<Effect, ByteString> listener;
   private final AtomicLongMap<Effect> counts = AtomicLongMap.create();
@@ -58,18 +60,19 @@ public final class RestorePreview implements Destination {
       CopySeams seams,
       ClusterClock clock,
       LiveWriter writer,
-      Restore.Options options,
-      SavedBackup backup,
-      BrokenCollectionFilter collections,
+      SelectedRecords records,
+      TableChanges tables,
       BiConsumer<Effect, ByteString> listener) {
     this.client = client;
     this.seams = seams;
     this.clock = clock;
     this.writer = writer;
-    this.options = options;
-    this.collections = collections;
+    this.options = records.options();
+    this.collections = records.collections();
+    this.tables = tables;
     this.listener = listener;
-    boolean deletes = options.mode() == Restore.Mode.REPLACE && !backup.manifest().lacksShards();
+    boolean deletes =
+        options.mode() == Restore.Mode.REPLACE && !records.backup().manifest().lacksShards();
     this.shared = deletes ? Optional.of(newFilter()) : Optional.empty();
   }
 
@@ -89,9 +92,9 @@ public final class RestorePreview implements Destination {
   }
 
   @Override
-  public void end() {
+  public void complete() {
     if (shared.isPresent()) {
-      Destination.scanKeys(client, seams, options.target(), this::reportUnshared);
+      new KeyScan(client, seams).forEachPage(options.target(), this::reportUnshared);
     }
     seams.say(
         "the restore would add %s, change %d and delete %d; nothing was changed",
@@ -138,6 +141,7 @@ public final class RestorePreview implements Destination {
   private void reportUnshared(List<KeyValue> rows) {
     for (KeyValue row : rows) {
       if (SurplusKeys.mayGo(row, options, collections)
+          && !tables.defines(row.getKey())
           && !shared.orElseThrow().mightContain(row.getKey().toByteArray())) {
         report(Effect.DELETE, row.getKey());
       }

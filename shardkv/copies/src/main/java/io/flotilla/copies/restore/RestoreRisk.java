@@ -9,5 +9,7 @@ public enum RestoreRisk {
   /** It deletes all keys of a prefix, because the backup has none of them. */
   EMPTY_BACKUP,
   /** It closes a running cluster to all clients while it replaces all keys. */
-  OUTAGE
+  OUTAGE,
+  /** It mixes saved and live keys of a table, whose indexes must then be built again. */
+  UNREADY_INDEXES
 }

@@ -17,6 +17,7 @@ import io.flotilla.client.handoff.BusyRepeats;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.KeyScan;
 import io.flotilla.copies.LiveWriter;
 import io.flotilla.copies.WriteVersions;
 import io.flotilla.copies.backup.SavedBackup;
@@ -25,10 +26,12 @@ import io.flotilla.copies.restore.RestorePreview.Effect;
 import io.flotilla.v1.KeyValue;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -61,6 +64,9 @@ final class RestoredReceipts {
 
   private long deleted;
 
+  /** The saved receipts whose work does not come back. */
+  private Set<ByteString> withheld = Collections.emptySet();
+
   /**
    * @param preview is told of the changes in their place
    */
@@ -80,26 +86,41 @@ final class RestoredReceipts {
   }
 
   /** Comes before the restore's first write, and changes nothing. */
-  void begin(SavedBackup backup, Restore.Sequel sequel) throws IOException {
-    boolean isReplaced = options.mode() == Restore.Mode.REPLACE;
-    if (options.prefix().isEmpty()
-        || !options.into().equals(options.prefix())
-        || !(isReplaced || options.mode() == Restore.Mode.ONLY_MISSING)) {
+  void begin(RestorePlan.Receipts plan, SavedBackup backup, Restore.Sequel sequel)
+      throws IOException {
+    if (plan == RestorePlan.Receipts.FOLLOW_ADDED_WORK) {
+      // SAFETY receipts-need-their-work: a retry would skip work that no key holds
+      withheld =
+          new AbsentWork(seams, clock, writer, options).receipts(Restore.whole(backup, sequel));
+    }
+    if (plan == RestorePlan.Receipts.AS_KEYS || options.prefix().isEmpty()) {
       return;
     }
     // A receipt may come before its scope, so only a second pass knows which ones to keep.
     Restore.whole(backup, sequel).write(this::noteScope);
     if (!scopes.isEmpty()) {
       Restore.whole(backup, sequel).write(this::noteReceipt);
-      receipts.values().removeIf(receipt -> !clock.isAlive(receipt));
+      receipts.values().removeIf(receipt -> !clock.isAlive(receipt) || isWithheld(receipt.key()));
     }
-    if (isReplaced && !backup.manifest().lacksShards()) {
+    if (plan == RestorePlan.Receipts.FOLLOW_PREFIX && !backup.manifest().lacksShards()) {
       undone = Optional.of(seams.await(client.cut()));
     }
   }
 
+  /** Whether {@code key} is a receipt that must not come back, or its scope. Any thread. */
+  boolean isWithheld(ByteString key) {
+    return !withheld.isEmpty()
+        && withheld.contains(ReceiptScope.isKey(key) ? ReceiptScope.receiptOf(key) : key);
+  }
+
   /** Comes after its last write. */
   void end() {
+    if (!withheld.isEmpty()) {
+      seams.warn(
+          "the restore leaves out "
+              + Plural.of(withheld.size(), "receipt")
+              + " whose keys are not as saved, so a retry repeats that work");
+    }
     if (undone.isPresent()
         && !deletesNewerIn(Range.all())
         && !deletesNewerIn(Range.prefix(IdempotencyKey.PREFIX_DEFAULT))) {
@@ -156,7 +177,7 @@ final class RestoredReceipts {
                         && Futures.causeOf(failure) instanceof FlotillaException known
                         && known.isDenial()));
     if (!isDenied) {
-      Destination.scanKeys(client, seams, keys, this::deleteNewer);
+      new KeyScan(client, seams).forEachPage(keys, this::deleteNewer);
     }
     return !isDenied;
   }

@@ -66,6 +66,12 @@ record SavedVersions(String cluster, Optional<Cut> cut, long highest, long epoch
         && highest < standing.highestVersion() + 2 * Epochs.CHANGES;
   }
 
+  /** Whether the backup is of a cluster's predecessor or standby. */
+  boolean areRelatedTo(ReservationSnapshot standing, List<SiteRecord> sites) {
+    return standing.lineage().getPredecessorsList().contains(cluster)
+        || sites.stream().anyMatch(this::isStandby);
+  }
+
   /** An interrupted restore has given its floor to some shards, which hides why it was needed. */
   private boolean isPartlyRaised(ReservationSnapshot standing) {
     long floor = floor(Instant.EPOCH);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.copies.CopySeams;
+import io.flotilla.copies.KeyScan;
 import io.flotilla.copies.WriteVersions;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.v1.KeyValue;
@@ -60,8 +61,8 @@ final class SurplusKeys {
     do {
       hasMissed = false;
       // SAFETY restored-prefixes-are-exact: the keys that the backup does not have must go
-      Destination.scanKeys(
-          client, seams, options.target(), rows -> deleteOld(rows, before, deleter));
+      new KeyScan(client, seams)
+          .forEachPage(options.target(), rows -> deleteOld(rows, before, deleter));
     } while (hasMissed);
     seams.say("deleted %s that the backup does not have", Plural.of(deleted, "key"));
   }

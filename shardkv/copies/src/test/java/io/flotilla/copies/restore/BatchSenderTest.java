@@ -43,7 +43,7 @@ final class BatchSenderTest {
     }
 
     @Override
-    public void end() {}
+    public void complete() {}
 
     @Override
     public String unfinished() {

@@ -6,6 +6,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.mix.CopiedRows;
 import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.client.blocking.TableKeys;
 import io.flotilla.copies.restore.Restore;
 import io.flotilla.copies.restore.RestorePreview.Effect;
 import io.flotilla.shardkv.store.row.Row;
@@ -19,7 +20,7 @@ import java.util.TreeSet;
 
 /**
  * Judges a restore into a cluster that has keys, and its dry run. Keys that can expire meanwhile
- * are left out, and so are those of locks.
+ * are left out, and so are those of locks and of indexes.
  */
 final class MergingRestores {
   private final SortedMap<ByteString, KeyValue> before;
@@ -36,7 +37,7 @@ final class MergingRestores {
       if (key.startsWith(options.prefix()) && !Ledger.isHidden(key)) {
         ByteString target = options.into().concat(key.substring(options.prefix().size()));
         wanted.put(target, row);
-        if (row.lifetime().isLimited()) {
+        if (row.lifetime().isLimited() || isOfIndex(target)) {
           leftOut.add(target);
         }
       }
@@ -51,7 +52,7 @@ final class MergingRestores {
       }
     });
     before.forEach((key, live) -> {
-      if (live.getExpiresAtMs() != 0 || Ledger.isHidden(key)) {
+      if (live.getExpiresAtMs() != 0 || Ledger.isHidden(key) || isOfIndex(key)) {
         leftOut.add(key);
       } else if (options.mode() == Restore.Mode.REPLACE
           && key.startsWith(options.prefix())
@@ -60,6 +61,15 @@ final class MergingRestores {
       }
     });
     effects.keySet().removeAll(leftOut);
+  }
+
+  /**
+   * Whether a table has the key beside its rows. docs/run/backups.md: the restore writes the
+   * definition by itself, and a dropped index stays dropped. So queries judge these keys.
+   */
+  static boolean isOfIndex(ByteString key) {
+    return TableKeys.prefixesOf(key).stream()
+        .anyMatch(prefix -> !key.startsWith(new TableKeys(prefix).rows()));
   }
 
   /** A dry run names exactly the keys that differ, and writes nothing. */
@@ -91,7 +101,7 @@ final class MergingRestores {
     }
     SortedMap<ByteString, KeyValue> others = new TreeMap<>(before);
     others.keySet().removeAll(leftOut);
-    after.keySet().removeAll(leftOut);
+    after.keySet().removeIf(key -> leftOut.contains(key) || isOfIndex(key));
     Check.that(after.equals(others), "repair: other keys are %s, and were %s", after, others);
   }
 

@@ -6,9 +6,12 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
+import io.flotilla.bench.simulation.copies.AwaitingStore;
 import io.flotilla.bench.simulation.copies.SimProcess;
 import io.flotilla.bench.simulation.mix.CopiedRows;
+import io.flotilla.bench.simulation.mix.Feature;
 import io.flotilla.bench.simulation.mix.Run;
+import io.flotilla.bench.simulation.mix.library.TableApplication;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.copies.CopyFailure;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -222,6 +226,20 @@ final class Restores {
         reached.get(0),
         expected);
     judge(CopiedRows.read(run, target), expected, isFirst);
+    requireTrueIndexes(target);
+  }
+
+  private void requireTrueIndexes(SimCluster target) {
+    if (run.has(Feature.TABLES)) {
+      complete(
+          "check of a table",
+          (command, _) -> {
+            List<String> untruths =
+                TableApplication.untruths(
+                    new AwaitingStore(target.client(command.name(), TIMEOUT), command).blocking());
+            Check.that(untruths.isEmpty(), "restore: a ready index is wrong: %s", untruths);
+          });
+    }
   }
 
   /** Makes a dry run on the keys of an earlier restore, and then the restore if it only adds. */
@@ -256,9 +274,11 @@ final class Restores {
                   .to(moment, place);
       if (random.nextBoolean()) {
         interrupt(target.nodes().get(0), work);
+        requireTrueIndexes(target);
       }
       complete("repair", work);
       merging.requireAdded(CopiedRows.read(run, target));
+      requireTrueIndexes(target);
     }
   }
 
@@ -306,9 +326,11 @@ final class Restores {
     } else {
       // docs/run/backups.md: "It leaves users, the keys of locks, and all keys outside the
       // prefix unchanged."
-      originals.keySet().removeIf(Ledger::isOfLock);
+      Predicate<ByteString> isLeftOut =
+          key -> Ledger.isOfLock(key) || MergingRestores.isOfIndex(key);
+      originals.keySet().removeIf(isLeftOut);
       new CopiedRows(
-              copy.rows().stream().filter(row -> !Ledger.isOfLock(row.getKey())).toList(),
+              copy.rows().stream().filter(row -> !isLeftOut.test(row.getKey())).toList(),
               copy.readMillis())
           .requireEqual("restore", originals);
     }

@@ -6,6 +6,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Index;
+import io.flotilla.client.blocking.IndexStatus;
 import io.flotilla.client.blocking.Table;
 import io.flotilla.client.blocking.Tuple;
 import java.nio.charset.StandardCharsets;
@@ -91,6 +92,23 @@ public final class TableApplication {
       }
       return Optional.empty();
     }
+  }
+
+  /** What is wrong in the indexes that are ready. It changes nothing. */
+  public static List<String> untruths(BlockingStore<String, String> store) {
+    List<String> ready =
+        new TableApplication(store, true)
+            .newest.indexes().stream()
+                .filter(index -> index.state() == IndexStatus.State.READY)
+                .map(IndexStatus::name)
+                .toList();
+    List<Index<String>> indexes =
+        Stream.of(BY_NAME, BY_COLOUR, BY_TEAM)
+            .filter(index -> ready.contains(index.name()))
+            .toList();
+    return store.table("table/", Codec.TEXT, Codec.TEXT, indexes).verify().stream()
+        .filter(difference -> !difference.startsWith("the table was opened without"))
+        .toList();
   }
 
   static String word(String value, int number) {

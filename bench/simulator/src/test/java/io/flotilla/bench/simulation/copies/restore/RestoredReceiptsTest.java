@@ -71,6 +71,30 @@ final class RestoredReceiptsTest {
   }
 
   @Test
+  void missingKeysBringNoReceiptOfWorkThatALiveKeyLacks() {
+    for (String prefix : List.of("p/", "")) {
+      scene.await(scene.client.deleteEverything());
+      scene.put("p/n", "10");
+
+      restore(Restore.Mode.ONLY_MISSING, prefix, Restore.Sequel.NONE);
+
+      assertThat(works(SAVED, "p/n")).isTrue();
+    }
+    assertThat(works(IdempotencyKey.of("saved outside"), "q/n")).isFalse();
+  }
+
+  @Test
+  void missingReceiptsAloneComeBackOnlyBesideTheirKeys() {
+    scene.await(scene.client.deleteEverything());
+    scene.put("p/n", "2");
+
+    restore(Restore.Mode.ONLY_MISSING, "idempotency/", Restore.Sequel.NONE);
+
+    assertThat(works(SAVED, "p/n")).isFalse();
+    assertThat(works(IdempotencyKey.of("saved outside"), "q/n")).isTrue();
+  }
+
+  @Test
   void aReceiptInTheArchiveStays() {
     List<JsonLine.Change> archived = new ArrayList<>();
     var receipt = copyFromUtf8(LATER.receipt());
