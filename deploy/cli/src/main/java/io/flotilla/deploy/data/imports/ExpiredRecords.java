@@ -8,7 +8,6 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -55,21 +54,7 @@ final class ExpiredRecords {
   RecordReader filter(RecordReader all) {
     leftOut = 0;
     outdated = 0;
-    return new RecordReader() {
-      @Override
-      public Optional<ImportRecord> next() throws IOException {
-        Optional<ImportRecord> next = all.next();
-        while (next.isPresent() && leavesOut(next.get().change(), all.line())) {
-          next = all.next();
-        }
-        return next;
-      }
-
-      @Override
-      public long line() {
-        return all.line();
-      }
-    };
+    return all.without(record -> leavesOut(record.change(), all.line()));
   }
 
   void report(Shell shell) {

@@ -83,6 +83,12 @@ public final class ImportCommand extends DataCommand {
           "Lost writes: write the values under the prefix Q, and leave the live keys unchanged.")
   private Optional<String> into = Optional.empty();
 
+  @Option(
+      names = "--accept-unready-indexes",
+      description =
+          "Allow a mix of imported and live keys in a table; its indexes must then be built again.")
+  private boolean acceptsUnreadyIndexes;
+
   @Parameters(paramLabel = "FILE", arity = "0..1")
   private Optional<String> name = Optional.empty();
 
@@ -92,8 +98,12 @@ public final class ImportCommand extends DataCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    ShellSeams seams = new ShellSeams(shell());
+    ClusterClock clock = new ClusterClock(client, prefix(), seams);
+    ImportedTables tables =
+        new ImportedTables(client, seams, clock, acceptsUnreadyIndexes, isDryRun);
     if (redis.hasAny()) {
-      return copyRedis(client);
+      return copyRedis(client, tables);
     }
     InputFile file =
         new InputFile(
@@ -112,8 +122,7 @@ public final class ImportCommand extends DataCommand {
       throw CommandFailure.usage("--into-prefix must not be empty");
     }
     try (RereadableInput input = new RereadableInput(file, shell())) {
-      ClusterClock clock = new ClusterClock(client, prefix(), new ShellSeams(shell()));
-      Checked checked = check(file, input, clock);
+      Checked checked = check(file, input, clock, tables);
       if (checked.lost.isPresent()) {
         if (keepsLaterDeadlines || options.isAsWritten()) {
           throw CommandFailure.usage(
@@ -122,15 +131,25 @@ public final class ImportCommand extends DataCommand {
         }
         LostWritesInput lost = checked.lost.get();
         return replay(
-            client, clock, file, input, into.isPresent() ? lost.beside(prefix(), clock) : lost);
+            client,
+            clock,
+            file,
+            input,
+            tables,
+            tables.noteLost(into.isPresent() ? lost.beside(prefix(), clock) : lost));
       }
 
-      load(client, file, input, checked);
+      load(client, file, input, checked, tables);
     }
     return Exit.DONE;
   }
 
-  private void load(FlotillaClient client, InputFile file, RereadableInput input, Checked checked)
+  private void load(
+      FlotillaClient client,
+      InputFile file,
+      RereadableInput input,
+      Checked checked,
+      ImportedTables tables)
       throws IOException {
     checked.collections.nameMissingHeads(shell()::warn);
     LaterDeadlines deadlines = new LaterDeadlines(client, keepsLaterDeadlines);
@@ -140,21 +159,27 @@ public final class ImportCommand extends DataCommand {
         deadlines.requireNone(checked.expired.filter(reread(file, input)), file);
       }
     }
+    tables.planFile(() -> checked.expired.filter(reread(file, input)));
     RecordReader records =
-        checked.expired.filter(new CountedRecords(reread(file, input), checked.records));
+        tables.filter(
+            checked.expired.filter(new CountedRecords(reread(file, input), checked.records)));
     try {
       if (isDryRun) {
         new ImportPreview(shell()).ofRecords(client, records, deadlines);
       } else {
+        tables.begin();
         store(new Importer(client, file.toString(), deadlines), file, records, checked.records);
       }
     } finally {
       deadlines.report(shell());
     }
     checked.expired.report(shell());
+    if (!isDryRun) {
+      tables.end();
+    }
   }
 
-  private int copyRedis(FlotillaClient client) {
+  private int copyRedis(FlotillaClient client, ImportedTables tables) throws IOException {
     if (name.isPresent()
         || options.hasAny()
         || keepsLaterDeadlines
@@ -164,7 +189,8 @@ public final class ImportCommand extends DataCommand {
       throw CommandFailure.usage(
           "--from and --exclude are for Redis, and take no FILE and no option for files or lost writes");
     }
-    return new RedisImport(shell(), client, isDryRun, overwritesConflicts).run(redis, timeout());
+    return new RedisImport(shell(), client, tables, isDryRun, overwritesConflicts)
+        .run(redis, timeout());
   }
 
   /** A file such as dump.rdb gets its recipe, and not the question about its format. */
@@ -187,12 +213,14 @@ public final class ImportCommand extends DataCommand {
       Optional<LostWritesInput> lost) {}
 
   /** Reads the whole file. A refusal names each kind of doubt once. */
-  private Checked check(InputFile file, RereadableInput in, ClusterClock clock) throws IOException {
+  private Checked check(
+      InputFile file, RereadableInput in, ClusterClock clock, ImportedTables tables)
+      throws IOException {
     try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
       stop.arm();
       if (!options.isJson(file)) {
         Map<RowDoubt, Long> firstLines = new LinkedHashMap<>();
-        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent), clock);
+        Checked checked = count(options.reader(file, in, firstLines::putIfAbsent), clock, tables);
         if (!firstLines.isEmpty()) {
           throw CommandFailure.usage(
               "%s; nothing was imported",
@@ -212,7 +240,7 @@ public final class ImportCommand extends DataCommand {
       if (first.isPresent() && expectsLostWrites()) {
         LostWritesInput.requireWrite(first.get(), lines.line());
       }
-      Checked checked = count(new JsonLinesReader(lines, first), clock);
+      Checked checked = count(new JsonLinesReader(lines, first), clock, tables);
       checked.expired.findReplaced(() -> reread(file, in));
       return checked;
     } catch (TextException bad) {
@@ -238,7 +266,8 @@ public final class ImportCommand extends DataCommand {
     return isLostWrites || skipsConflicts || overwritesConflicts || into.isPresent();
   }
 
-  private Checked count(RecordReader records, ClusterClock clock) throws IOException {
+  private Checked count(RecordReader records, ClusterClock clock, ImportedTables tables)
+      throws IOException {
     if (expectsLostWrites()) {
       throw CommandFailure.usage(
           "these options are for JSON lines of lost writes; if their first line is missing, give --lost-writes");
@@ -250,6 +279,7 @@ public final class ImportCommand extends DataCommand {
       next.get().refuseSeconds(records.line());
       collections.add(clock.resolved(next.get().change()), records.line());
       expired.add(next.get());
+      tables.note(next.get().change());
       total++;
     }
     collections.requirePages();
@@ -261,6 +291,7 @@ public final class ImportCommand extends DataCommand {
       ClusterClock clock,
       InputFile file,
       RereadableInput input,
+      ImportedTables tables,
       LostWritesInput lost)
       throws IOException {
     OnConflict others = overwritesConflicts ? OnConflict.OVERWRITE : OnConflict.REFUSE;
@@ -285,6 +316,33 @@ public final class ImportCommand extends DataCommand {
       new ImportPreview(shell()).ofReplay(replay.steps(), doubtful, overwritesConflicts);
     }
     replay.refuseConflicts();
+    tables.planReplay(replay.steps(), doubtful, lost.header().isPresent());
+    warnOfParts(replay);
+    if (isDryRun) {
+      return Exit.DONE;
+    }
+    Runnable interrupted =
+        () -> shell().say("flotilla: %s: interrupted; import it again to complete it", file);
+    try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
+      stop.arm();
+      tables.begin();
+      if (replay.needsPages()) {
+        TextLines lines = options.lines(input.again());
+        LostWritesInput.read(
+            lines.nextNonBlank(),
+            lines,
+            isLostWrites,
+            clock,
+            page -> replay.addPage(LostWritesInput.moved(page, prefix())));
+      }
+      replay.write();
+      tables.end();
+    }
+    shell().say("%s", replay.summary());
+    return Exit.DONE;
+  }
+
+  private void warnOfParts(LostWritesReplay replay) {
     if (replay.isPartial()) {
       shell()
           .warn(
@@ -297,26 +355,6 @@ public final class ImportCommand extends DataCommand {
                   + replay.transactions()
                   + " transactions, so readers may see a part of it; if it stops, import the file again to complete it");
     }
-    if (isDryRun) {
-      return Exit.DONE;
-    }
-    Runnable interrupted =
-        () -> shell().say("flotilla: %s: interrupted; import it again to complete it", file);
-    try (SignalStop stop = new SignalStop(shell(), interrupted, Exit.UNKNOWN)) {
-      stop.arm();
-      if (replay.needsPages()) {
-        TextLines lines = options.lines(input.again());
-        LostWritesInput.read(
-            lines.nextNonBlank(),
-            lines,
-            isLostWrites,
-            clock,
-            page -> replay.addPage(LostWritesInput.moved(page, prefix())));
-      }
-      replay.write();
-    }
-    shell().say("%s", replay.summary());
-    return Exit.DONE;
   }
 
   private ByteString prefix() {

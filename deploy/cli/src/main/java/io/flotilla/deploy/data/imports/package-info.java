@@ -15,6 +15,7 @@
  * │ └ ReplacedRecords           the earlier lines of such keys
  * ├ CountedRecords              notices a file that has grown or shrunk since its check
  * ├ LaterDeadlines              the live keys that would outlast their records
+ * ├ ImportedTables              keeps the indexes of tables true
  * ├ ForeignExports              recognizes RDB, and the JSON of Consul and etcd
  * ├ LostWritesReplay            replays the lost writes of a LostWritesInput
  * ├ ImportStep, ImportPreview   what a change would do to its key; --dry-run

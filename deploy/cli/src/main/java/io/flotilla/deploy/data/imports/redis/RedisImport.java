@@ -7,13 +7,16 @@ import io.flotilla.base.text.Plural;
 import io.flotilla.base.text.Reasons;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.copies.line.JsonLine;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.data.imports.ImportedTables;
 import io.flotilla.deploy.data.imports.redis.SourceServer.Database;
 import io.flotilla.deploy.data.imports.redis.Target.State;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +39,7 @@ public final class RedisImport {
 
   private final Shell shell;
   private final Target target;
+  private final ImportedTables tables;
   private final boolean isDryRun;
   private final boolean overwrites;
   private final List<Database> databases = new ArrayList<>();
@@ -58,8 +62,14 @@ public final class RedisImport {
   private long same;
   private long excluded;
 
-  public RedisImport(Shell shell, FlotillaClient client, boolean isDryRun, boolean overwrites) {
+  public RedisImport(
+      Shell shell,
+      FlotillaClient client,
+      ImportedTables tables,
+      boolean isDryRun,
+      boolean overwrites) {
     this.shell = shell;
+    this.tables = tables;
     this.isDryRun = isDryRun;
     this.overwrites = overwrites;
     this.progress = new Progress(shell, "keys");
@@ -67,7 +77,7 @@ public final class RedisImport {
   }
 
   /** Returns the exit code. */
-  public int run(SourceOptions options, Duration timeout) {
+  public int run(SourceOptions options, Duration timeout) throws IOException {
     Source source = options.source(shell, timeout);
     exclusions = options.exclusions();
     SourceLayout layout = SourceLayout.read(source);
@@ -79,6 +89,7 @@ public final class RedisImport {
     }
 
     List<SourceServer> servers = survey(source, layout);
+    tables.planMix();
     Supplier<SourceChanges> changes =
         () -> new SourceChanges(source, layout, servers, this::hasLostKeys);
     if (isDryRun) {
@@ -91,8 +102,10 @@ public final class RedisImport {
     }
     try (SignalStop stop = new SignalStop(shell, this::interrupted, Exit.UNKNOWN)) {
       stop.arm();
+      tables.begin();
       pass("copied", keys -> written += target.write(withValues(keys)));
       progress.end("imported", written);
+      tables.end();
       compare();
       layout.unchecked().forEach(this::warnUnchecked);
       List<String> hidden = hiddenKeys(servers);
@@ -155,6 +168,7 @@ public final class RedisImport {
 
   private void check(SourceKey key) {
     surveyed.add(key.end());
+    tables.note(new JsonLine.Change(key.key(), Optional.empty()));
     key.loss()
         .ifPresent(loss -> warn(key, key.value().isEmpty() ? "cannot be copied: " + loss : loss));
     if (key.value().filter(BuiltValue::isHyperLogLog).isPresent()) {
