@@ -9,6 +9,7 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.gate.ClusterGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.replica.OpenGroup;
@@ -155,7 +156,7 @@ final class FollowerReads {
     }
 
     private boolean isRefused() {
-      return Reads.refusalOf(machine, request).isPresent();
+      return ClusterGate.refusalOfRead(machine, request).isPresent();
     }
 
     private void found(Outcome found) {

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.service.call.Caller;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.gate.AppendGate;
+import io.flotilla.shardkv.service.gate.ClusterGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.ShardGate;
 import io.flotilla.shardkv.service.gate.Shortages;
@@ -202,8 +203,9 @@ public final class Operations {
       operation.complete(Refusals.unavailable("this node has no map yet"));
       return;
     }
-    if (nodeState.isUnborn() && !request.hasReservation() && !request.hasReservedStep()) {
-      operation.complete(Refusals.unavailable(NodeState.UNBORN));
+    Optional<Outcome> refusal = ClusterGate.refusalOfCall(nodeState, request);
+    if (refusal.isPresent()) {
+      operation.complete(refusal.get());
       return;
     }
     Optional<String> problem = Intake.problemOf(request, map.get().shardCount());
@@ -228,6 +230,10 @@ public final class Operations {
 
   /** Serves a linearizable get on any replica. The answer is empty if only the leader can. */
   public void getOnFollower(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
+    if (ClusterGate.refusalOfCall(nodeState, get).isPresent()) {
+      answer.accept(Optional.empty());
+      return;
+    }
     followerReads.get(
         group,
         get,

@@ -4,6 +4,7 @@ import io.flotilla.shardkv.rules.command.Lock;
 import io.flotilla.shardkv.rules.command.TransactionId;
 import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.gate.ClusterGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.lock.LockedReads;
 import io.flotilla.shardkv.service.message.Refusals;
@@ -131,7 +132,7 @@ final class RangeChecks {
     private void walk() {
       Optional<Outcome> refusal =
           group.takesCalls()
-              ? Reads.refusalOf(group.machine(), operation.request())
+              ? ClusterGate.refusalOfRead(group.machine(), operation.request())
               : Optional.of(Refusals.notLeader(0));
       if (refusal.isPresent()) {
         operation.complete(refusal.get());

@@ -2,7 +2,6 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.LockIndex;
 import io.flotilla.shardkv.rules.TransactionRows;
@@ -12,14 +11,13 @@ import io.flotilla.shardkv.rules.state.ShardState;
 import io.flotilla.shardkv.rules.state.TimeBounds;
 import io.flotilla.shardkv.service.call.Confirmation;
 import io.flotilla.shardkv.service.call.PendingOperation;
+import io.flotilla.shardkv.service.gate.ClusterGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.ShardGate;
 import io.flotilla.shardkv.service.lock.LockedReads;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.ReservedCalls;
-import io.flotilla.shardkv.service.message.RestoreRefusals;
-import io.flotilla.shardkv.service.message.SuccessorRefusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.service.queue.WaitingCall;
@@ -87,7 +85,7 @@ final class Reads {
     if (!group.machine().isOpen()) {
       operation.complete(Refusals.notLeader(0));
     } else if (state.phase().serves()) {
-      RestoreRefusals.ofRead(group.machine(), operation.request())
+      ClusterGate.refusalOfRead(group.machine(), operation.request())
           .ifPresentOrElse(
               operation::complete,
               () ->
@@ -269,14 +267,8 @@ final class Reads {
     }
   }
 
-  /** The refusal of a cluster that has a successor, or that a restore has closed. */
-  static Optional<Outcome> refusalOf(KvMachine machine, Operation read) {
-    return SuccessorRefusals.refusalOfRead(machine, read)
-        .or(() -> RestoreRefusals.ofRead(machine, read));
-  }
-
   private static boolean refuseIfReserved(OpenGroup group, PendingOperation read) {
-    Optional<Outcome> refusal = refusalOf(group.machine(), read.request());
+    Optional<Outcome> refusal = ClusterGate.refusalOfRead(group.machine(), read.request());
     refusal.ifPresent(read::complete);
     return refusal.isPresent();
   }

@@ -16,6 +16,7 @@ import io.flotilla.shardkv.service.call.Admission;
 import io.flotilla.shardkv.service.call.PendingOperation;
 import io.flotilla.shardkv.service.call.Traffic;
 import io.flotilla.shardkv.service.gate.AppendGate;
+import io.flotilla.shardkv.service.gate.ClusterGate;
 import io.flotilla.shardkv.service.gate.ExpiryGate;
 import io.flotilla.shardkv.service.gate.SpaceGate;
 import io.flotilla.shardkv.service.lock.LockQueues;
@@ -230,8 +231,8 @@ final class Writes {
           TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared);
       vote = group.guarded(operation.request(), appends.counted(group, operation, vote));
       // SAFETY superseded-shards-give-no-vote: it is a read; the client's abort frees the lock
-      vote = SuccessorRefusals.refusalOfRead(group.machine(), operation.request()).orElse(vote);
-      operation.complete(RestoreRefusals.ofRead(group.machine(), operation.request()).orElse(vote));
+      vote = ClusterGate.refusalOfRead(group.machine(), operation.request()).orElse(vote);
+      operation.complete(vote);
     } else if (result instanceof KvResult.WrongOwner wrong) {
       operation.complete(Refusals.wrongOwner(wrong.forward()));
     } else if (result instanceof KvResult.Refused refused) {

@@ -3,6 +3,7 @@
  * order.
  *
  * <pre>
+ * ClusterGate           refuses calls while the cluster is unborn, closed or out of date
  * ShardGate             checks ownership, and holds calls during a move
  * AppendGate            refuses transactions whose appends would store too much
  * WriteThrottle         slows writes that outpace the files
