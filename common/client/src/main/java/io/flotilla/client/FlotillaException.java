@@ -71,6 +71,7 @@ public final class FlotillaException extends RuntimeException {
   private final Code code;
   private boolean isOfClosed;
   private boolean isOfOtherHistory;
+  private boolean isOfRestore;
   private boolean isOfFlush;
   private ByteString key = ByteString.EMPTY;
   private String index = "";
@@ -152,6 +153,14 @@ public final class FlotillaException extends RuntimeException {
     return gap;
   }
 
+  /** RESERVED until a restore has ended. */
+  @Internal
+  public static FlotillaException restoring(String message) {
+    FlotillaException refusal = new FlotillaException(Code.RESERVED, message);
+    refusal.isOfRestore = true;
+    return refusal;
+  }
+
   /** The failure of a flush. It has the code of this write, but other writes may have succeeded. */
   @Internal
   public FlotillaException ofFlush() {
@@ -210,6 +219,12 @@ public final class FlotillaException extends RuntimeException {
   @Internal
   public boolean isOfOtherHistory() {
     return isOfOtherHistory;
+  }
+
+  /** Whether a restore has refused the call, and not a standby or a demoted cluster. */
+  @Internal
+  public boolean isOfRestore() {
+    return isOfRestore;
   }
 
   /** The failure for a {@link RpcFailure#isDenial denial} by a node. */

@@ -99,6 +99,10 @@ final class Refusals {
     if (refusal.hasLineage() && calls.follows(call, refusal.getLineage())) {
       return;
     }
+    if (refusal.getRestoring()) {
+      calls.fail(call, FlotillaException.restoring(refusal.getMessage()));
+      return;
+    }
     // Nodes of release 0.6 have no code for a field that they do not know.
     Code code = refusal.getReserved() ? Code.RESERVED : Code.INVALID_ARGUMENT;
     calls.fail(call, new FlotillaException(code, refusal.getMessage()));

@@ -238,9 +238,8 @@ final class CacheLoader {
   private void failed(FlotillaException failure) {
     failures++;
     watch.ifPresent(Watch::close);
-    if (hasLoaded ? Tasks.passes(failure) : failure.code() == Code.TOO_OLD) {
-      tasks.loop.schedule(Tasks.RETRY_NANOS, this::load);
-    } else {
+    boolean mayWait = hasLoaded || failure.code() == Code.TOO_OLD;
+    if (!mayWait || !tasks.waitOut(failure, this::load)) {
       end(failure);
     }
   }

@@ -123,9 +123,7 @@ final class CatchUps {
     }
 
     private void scanFailed(FlotillaException failure) {
-      if (Tasks.passes(failure)) {
-        tasks.loop.schedule(Tasks.RETRY_NANOS, this::scan);
-      } else {
+      if (!tasks.waitOut(failure, this::scan)) {
         fail(failure);
       }
     }

@@ -56,6 +56,12 @@ final class Contender {
   /** Whether it has no time left to wait for such a turn. */
   private boolean isHurried;
 
+  /** The last failure, if a restore has caused it and no lease was granted since. */
+  private Optional<FlotillaException> restore = Optional.empty();
+
+  /** Whether the cluster has answered once. */
+  private boolean isReached;
+
   private boolean hasSeenQueue;
   private boolean isPatienceOver;
 
@@ -116,13 +122,24 @@ final class Contender {
     }
   }
 
-  /** A cluster that was never reached fails the call. Later outages are waited out. */
+  /**
+   * A cluster that was never reached fails the call. Later outages, and restores, are waited out.
+   */
   private void retry(FlotillaException failure) {
     atTurnstile(Turnstile.Pass::fail);
-    if (current.isPresent() && Tasks.passes(failure)) {
-      tasks.loop.schedule(Tasks.RETRY_NANOS, this::enter);
-    } else {
+    restore = Optional.of(failure).filter(FlotillaException::isOfRestore);
+    boolean mayWait = restore.isPresent() ? hasSeenQueue || !isPatienceOver : isReached;
+    restore.ifPresent(_ -> reached());
+    if (!mayWait || !tasks.waitOut(failure, this::enter)) {
       result.completeExceptionally(failure);
+    }
+  }
+
+  private void reached() {
+    if (!isReached) {
+      isReached = true;
+      // A client that was still connecting has no such limit yet.
+      patience.ifPresent(this::limitFirstLook);
     }
   }
 
@@ -154,9 +171,10 @@ final class Contender {
         () -> {
           if (!hasSeenQueue) {
             result.completeExceptionally(
-                new FlotillaException(
-                    Code.UNAVAILABLE,
-                    "the queue of the lock " + queue.name() + " could not be read in time"));
+                restore.orElseGet(() ->
+                    new FlotillaException(
+                        Code.UNAVAILABLE,
+                        "the queue of the lock " + queue.name() + " could not be read in time")));
           }
         });
   }
@@ -204,12 +222,10 @@ final class Contender {
         lease.leave();
         return;
       }
-      if (current.isEmpty()) {
-        // A client that was still connecting has no such limit yet.
-        patience.ifPresent(Contender.this::limitFirstLook);
-      }
+      reached();
       tasks.loop.keep(lease.ended, this::resume);
       current = Optional.of(this);
+      restore = Optional.empty();
       closeWatchAtEnd();
       tasks.then(lease.lost, this::lost, never -> {});
       Write entry = Transaction.put(key, owner, PutOptions.lease(lease.lease()));

@@ -15,8 +15,8 @@ import java.util.function.Function;
  * Starts locks, elections, leases that renew themselves, and caches. Immutable and thread-safe.
  *
  * <p>A call fails if it cannot reach the cluster at its start. After that, a waiter or a cache
- * waits out every outage. A future that is cancelled, timed out or otherwise completed by its
- * caller ends its wait, and what it would have returned is released.
+ * waits out every outage and every restore. A future that is cancelled, timed out or otherwise
+ * completed by its caller ends its wait, and what it would have returned is released.
  */
 public final class Coordination {
   private static final Duration TTL_DEFAULT = Duration.ofSeconds(15);
@@ -68,7 +68,8 @@ public final class Coordination {
   /**
    * The same, but empty if others still have the lock after {@code wait}, which may be zero. It
    * fails with UNAVAILABLE if it cannot read the lock's queue within {@code wait} or 3 s, whichever
-   * is longer. A client that is still connecting gets its deadline for that.
+   * is longer, and with RESERVED if a restore is the cause. A client that is still connecting gets
+   * its deadline for that.
    */
   public CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration wait) {
     Duration patience = wait.isNegative() ? Duration.ZERO : wait;

@@ -23,6 +23,9 @@ public final class Tasks {
   /** A call has already been repeated until its deadline, so this only prevents a busy loop. */
   static final long RETRY_NANOS = 100_000_000;
 
+  /** A restore refuses each call at once, and may take hours. */
+  private static final long RESTORE_RETRY_NANOS = 1_000_000_000;
+
   final LastingLoop loop;
   final Turnstile turnstile = new Turnstile();
   private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
@@ -123,6 +126,18 @@ public final class Tasks {
     return failure.isTransient()
         || failure.code() == Code.LEASE_EXPIRED
         || failure.code() == Code.TOO_OLD;
+  }
+
+  /**
+   * Schedules a waiter's next attempt, and returns false if waiting is of no use. A waiter also
+   * outlasts a restore. A holder must not, because the restore may give its lock to another.
+   */
+  boolean waitOut(FlotillaException failure, Runnable attempt) {
+    boolean ends = passes(failure) || failure.isOfRestore();
+    if (ends) {
+      loop.schedule(failure.isOfRestore() ? RESTORE_RETRY_NANOS : RETRY_NANOS, attempt);
+    }
+    return ends;
   }
 
   private static FlotillaException closed() {

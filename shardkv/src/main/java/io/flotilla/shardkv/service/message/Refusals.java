@@ -52,8 +52,11 @@ public final class Refusals {
   }
 
   static Outcome restoring() {
-    return reserved(
-        "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
+    String message =
+        "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped";
+    return Outcome.newBuilder()
+        .setRefusal(reserved(message).getRefusal().toBuilder().setRestoring(true))
+        .build();
   }
 
   static Outcome superseded(Lineage lineage) {

@@ -62,12 +62,7 @@ final class RestoredVersionsTest {
 
     assertThat(scene.await(client.getVersioned(copyFromUtf8("{a}balance"))).orElseThrow().version())
         .isGreaterThan(lastToken);
-    // A closed cluster ends the wait with an error, and the caller asks again.
-    assertThat(
-            scene
-                .await(waiter.exceptionallyCompose(closed -> client.coordination().lock(LOCK)))
-                .token())
-        .isGreaterThan(lastToken);
+    assertThat(scene.await(waiter).token()).isGreaterThan(lastToken);
   }
 
   @Test
