@@ -18,11 +18,14 @@ import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.command.Successor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The command runs until you stop it, and resumes where it left off. It takes a backup"
           + " if TARGET has none, and after any gap in the archive. It deletes the changes that"
-          + " are older than the oldest backup."
+          + " are older than the oldest backup. It waits while another cluster has replaced this one."
     })
 public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Listener {
   private static final Duration REPORT_PAUSE = Duration.ofSeconds(30);
@@ -136,7 +139,9 @@ public final class ArchiveCommand extends ClientCommand implements ArchiveJob.Li
     String cluster = await(client.admin().status()).getCluster();
     series.storage().list();
     BackupJob job = new BackupJob(client, new ShellSeams(shell()), timeout());
-    new ArchiveJob(job, series, cluster, interval, this).run();
+    Supplier<Optional<String>> successor =
+        () -> Successor.of(client, tls(), timeout()).map(Successor::line);
+    new ArchiveJob(job, series, cluster, interval, successor, this).run();
   }
 
   /** A drill stops the command by interrupting its thread. */

@@ -8,6 +8,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.cli.RunningCommand;
 import io.flotilla.deploy.playground.RealCluster;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.Lineage;
@@ -38,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the commands and the admin port say about other sites. */
 @Tag("process")
 final class OtherSitesCommandTest {
+  private static final String ARCHIVING = "archiving the changes";
+
   @TempDir Path temp;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -119,7 +122,8 @@ final class OtherSitesCommandTest {
   @Test
   void bothSitesNameAKilledSwitchAndThePrimaryRouteFollowsItsEnd() throws Exception {
     try (RealCluster east = start("east", 1);
-        RealCluster west = start("west", 1)) {
+        RealCluster west = start("west", 1);
+        RunningCommand archiver = archive(east)) {
       run(east, "put orders/1 a").succeeded();
       run(east, "delete --prefix orders/").succeeded();
       mirror(east, west);
@@ -135,8 +139,10 @@ final class OtherSitesCommandTest {
       assertThat(run(east, "ctl health").out())
           .contains("a change of roles is not finished", switchOver);
       until(() -> get(east, "/primary").startsWith("503 this cluster is demoted"));
+      archiver.await("has been replaced");
 
       CommandResult.run(switchOver.split(" ")).succeeded();
+      archiver.await(ARCHIVING);
       until(() -> get(west, "/primary").startsWith("200"));
       until(() -> run(east, "ctl health").exit() == 0);
       run(east, "ctl backup " + temp.resolve("of-standby")).succeeded();
@@ -202,6 +208,34 @@ final class OtherSitesCommandTest {
       run(east, "ctl promote --undo").succeeded();
       until(() -> get(east, "/primary").startsWith("200"));
       assertThat(run(east, "ctl status").out()).contains("is demoted").doesNotContain("PROMOTED");
+    }
+  }
+
+  @Test
+  void theArchiveOfAReplacedPrimaryEndsBeforeTheTakeoverAndGoesOnAfterItsReturn() throws Exception {
+    try (RealCluster east = start("east", 1);
+        RealCluster west = start("west", 1);
+        RunningCommand archiver = archive(east)) {
+      mirror(east, west);
+      until(() -> run(west, "ctl status").out().contains("STANDBY at"));
+      stopMirror();
+      note(east, standby(west).setMomentMs(System.currentTimeMillis()));
+      archiver.await(ARCHIVING);
+      run(east, "put kept a").succeeded();
+      until(() -> Files.exists(temp.resolve("archived/archive")));
+
+      east.kill(1);
+      run(west, "ctl promote").succeeded();
+      Instant promoted = Instant.now();
+      east.restart(1);
+      run(east, "put lost a").succeeded();
+      archiver.await("has been replaced");
+      assertThat(endOfArchive()).isBefore(promoted);
+
+      run(west, "ctl promote --from " + endpoint(east)).succeeded();
+      run(east, "ctl promote --undo").succeeded();
+      archiver.await(ARCHIVING);
+      until(() -> endOfArchive().isAfter(promoted));
     }
   }
 
@@ -274,7 +308,6 @@ final class OtherSitesCommandTest {
     }
   }
 
-  /** Leaves the two as a switch-over does that is killed after its first change. */
   private void assertCopiesNeedConsent(RealCluster old, String name, Instant promoted) {
     CommandResult refused = run(old, "ctl backup --into " + temp.resolve("series"));
     assertThat(refused.exit()).isOne();
@@ -287,6 +320,7 @@ final class OtherSitesCommandTest {
     assertThat(run(old, "export --no-follow").succeeded().out()).contains("lost");
   }
 
+  /** Leaves the two as a switch-over does that is killed after its first change. */
   private void demoteInFavourOf(RealCluster successor, RealCluster old) throws Exception {
     Lineage lineage =
         Lineage.newBuilder()
@@ -309,6 +343,19 @@ final class OtherSitesCommandTest {
     var unused =
         threads.submit(
             () -> run(to, "mirror --interval 200ms --from " + String.join(",", from.endpoints())));
+  }
+
+  private RunningCommand archive(RealCluster cluster) {
+    String command = "archive " + temp.resolve("archived") + " --interval 200ms --timeout 60s";
+    return new RunningCommand(
+        InputStream.nullInputStream(), (command + " --endpoints " + endpoint(cluster)).split(" "));
+  }
+
+  /** The latest moment that can be restored. */
+  private Instant endOfArchive() {
+    String said =
+        CommandResult.run("ctl", "verify-backup", temp.resolve("archived").toString()).out();
+    return Instant.parse(said.replaceFirst("(?s).*(?:moment +|restores \\S+ to )(\\S+).*", "$1"));
   }
 
   private void stopMirror() throws InterruptedException {

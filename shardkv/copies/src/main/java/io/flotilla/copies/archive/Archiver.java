@@ -71,6 +71,9 @@ public final class Archiver {
      */
     boolean hasLeaptSince(Cut cut);
 
+    /** Fails if another cluster has taken over, so that this one's latest cut is out of date. */
+    void requireCurrent();
+
     /** The users, if they can be read now. */
     Optional<UserList> users();
 
@@ -208,6 +211,9 @@ public final class Archiver {
     FeedEvent event = seams.await(feed.next());
     for (; event instanceof FeedEvent.Delayed delayed; event = seams.await(feed.next())) {
       seams.warn("the archive is waiting for a cut: " + delayed.reason());
+    }
+    if (event instanceof FeedEvent.Resolved) {
+      source.requireCurrent();
     }
     return event;
   }

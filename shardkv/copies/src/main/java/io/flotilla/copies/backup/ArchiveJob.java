@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Runs the archiver on a cluster and its series of backups. One thread. */
@@ -39,10 +40,15 @@ public final class ArchiveJob implements Archiver.Source {
   private final Place series;
   private final String cluster;
   private final Duration interval;
+  private final Supplier<Optional<String>> successor;
   private final Listener listener;
   private Duration backupPause = Duration.ZERO;
   private long highestEpoch;
   private boolean wasStale;
+
+  /** Until when the cluster counts as current without another question. */
+  private long currentUntilNanos;
+
   private List<String> checkedNames = List.of();
 
   /** The latest backup so far. The archive may have a gap before it. */
@@ -60,9 +66,29 @@ public final class ArchiveJob implements Archiver.Source {
     void archived(Cut cut);
   }
 
-  /** A job that asks for a cut in each {@code interval}. It takes its backups with {@code job}. */
+  /** Ends one run of the archiver. */
+  private static final class Replaced extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Replaced(String line) {
+      super(line);
+    }
+  }
+
+  /**
+   * A job that asks for a cut in each {@code interval}. It takes its backups with {@code job}.
+   *
+   * @param successor says which cluster has replaced this one; empty if none is known to
+   */
   public ArchiveJob(
-      BackupJob job, Place series, String cluster, Duration interval, Listener listener) {
+      BackupJob job,
+      Place series,
+      String cluster,
+      Duration interval,
+      Supplier<Optional<String>> successor,
+      Listener listener) {
+    this.successor = successor;
+    this.currentUntilNanos = job.seams().nanoTime();
     this.job = job;
     this.seams = job.seams();
     this.series = series;
@@ -81,8 +107,50 @@ public final class ArchiveJob implements Archiver.Source {
           throw failure;
         }
         seams.warn(Reasons.of(failure) + "; trying again");
+      } catch (Replaced replaced) {
+        seams.warn(replaced.getMessage() + "; nothing is archived until it is a standby");
+        awaitService();
+        continue;
       }
       seams.pause(RETRY_PAUSE);
+    }
+  }
+
+  /**
+   * It waits, and does not end, because every switchover passes through this state. Without the
+   * controller, nobody knows the standbys, so a replaced cluster would pass for a current one.
+   */
+  private void awaitService() {
+    do {
+      seams.pause(RETRY_PAUSE);
+    } while (isControllerSilent() || successor.get().isPresent());
+  }
+
+  private boolean isControllerSilent() {
+    try {
+      seams.await(job.client().admin().sites());
+      return false;
+    } catch (FlotillaException failure) {
+      // Whatever else is wrong shows in the next run.
+      return mayPass(failure);
+    }
+  }
+
+  /**
+   * A standby that is down makes the answer slow. It then lasts as long as it took, or cuts at a
+   * short interval would pile up.
+   */
+  @Override
+  public void requireCurrent() {
+    long askedNanos = seams.nanoTime();
+    if (askedNanos - currentUntilNanos >= 0) {
+      successor
+          .get()
+          .ifPresent(line -> {
+            throw new Replaced(line);
+          });
+      long answeredNanos = seams.nanoTime();
+      currentUntilNanos = answeredNanos + (answeredNanos - askedNanos);
     }
   }
 
@@ -117,6 +185,7 @@ public final class ArchiveJob implements Archiver.Source {
     seams.pause(backupPause);
     // Without a cut, the backup would be marked and of no use.
     seams.await(job.client().cut());
+    requireCurrent();
     backupPause =
         Comparators.min(backupPause.multipliedBy(2).plus(BACKUP_PAUSE_MIN), BACKUP_PAUSE_MAX);
     SavedBackup saved;

@@ -139,6 +139,9 @@ final class FakeCluster implements Archiver.Source {
   }
 
   @Override
+  public void requireCurrent() {}
+
+  @Override
   public Optional<UserList> users() {
     return Optional.of(users);
   }

@@ -98,7 +98,13 @@ public final class Archives implements Activity, ArchiveJob.Listener {
             .start(
                 "archiver",
                 (command, place) ->
-                    new ArchiveJob(job(run, command), place, run.cluster.id(), interval, this)
+                    new ArchiveJob(
+                            job(run, command),
+                            place,
+                            run.cluster.id(),
+                            interval,
+                            Optional::empty,
+                            this)
                         .run());
     archivers.add(archiver);
     return archiver;

@@ -56,7 +56,9 @@ public final class ForkSeries implements ArchiveJob.Listener, AutoCloseable {
     SimProcess running =
         archiver.orElseGet(() ->
             start((command, place) ->
-                new ArchiveJob(job(command), place, site.cluster.id(), INTERVAL, this).run()));
+                new ArchiveJob(
+                        job(command), place, site.cluster.id(), INTERVAL, Optional::empty, this)
+                    .run()));
     archiver = Optional.of(running);
     site.until(
         "the archive has all changes",

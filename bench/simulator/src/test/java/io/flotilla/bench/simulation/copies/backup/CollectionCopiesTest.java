@@ -358,7 +358,8 @@ final class CollectionCopiesTest {
           }
         };
     return scene.start((job, series) ->
-        new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), listener).run());
+        new ArchiveJob(job, series, live.id(), Duration.ofMillis(200), Optional::empty, listener)
+            .run());
   }
 
   private static Restore.Options options(

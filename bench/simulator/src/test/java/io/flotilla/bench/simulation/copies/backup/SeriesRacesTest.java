@@ -155,7 +155,7 @@ final class SeriesRacesTest {
 
   private SimProcess startArchiver(Reports reports) {
     return scene.start((job, series) ->
-        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), reports).run());
+        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), Optional::empty, reports).run());
   }
 
   private Stream<String> writtenWith(String part) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +105,8 @@ final class StandbyCopiesTest {
           }
         };
     return scene.start((job, series) ->
-        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), listener).run());
+        new ArchiveJob(
+                job, series, scene.cluster.id(), Duration.ofSeconds(1), Optional::empty, listener)
+            .run());
   }
 }
