@@ -65,7 +65,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
       }
-      List<BackupSeries.Unusable> unusable = BackupSeries.unusable(place);
+      List<BackupSeries.Unusable> unusable = BackupSeries.unusable(place, verification.seams());
       unusable.forEach(each -> warn(each.reason()));
       for (String name : BackupSeries.newerThanGood(place)) {
         warn(place.child(name) + ": is newer, but incomplete, so a restore must name its backup");

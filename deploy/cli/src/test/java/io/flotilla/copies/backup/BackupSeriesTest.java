@@ -124,7 +124,7 @@ final class BackupSeriesTest {
     SavedBackup saved = job.addTo(bucket(), newest(1));
     Files.delete(Path.of(saved.toString(), Checksums.NAME));
 
-    assertThat(BackupSeries.unusable(bucket()))
+    assertThat(BackupSeries.unusable(bucket(), job.seams()))
         .extracting(BackupSeries.Unusable::isDamaged)
         .containsExactly(false);
   }

@@ -44,6 +44,11 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** While a group is down, every backup is marked and is a full copy. */
   private static final int MARKED_MAX = 3;
 
+  private static final Duration SETTLING_PAUSE = Duration.ofSeconds(1);
+
+  /** They outlast the retries of a request to a bucket. */
+  private static final int SETTLING_PAUSES_MAX = 60;
+
   private static final String MARKED = "-unresolved";
   private static final Pattern NAME =
       Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + MARKED + ")?");
@@ -92,18 +97,32 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
    */
   public record Unusable(String reason, boolean isDamaged) {}
 
-  /** The backups below {@code parent} that {@link #good} leaves out, except for the marked ones. */
-  public static List<Unusable> unusable(Place parent) throws IOException {
+  /**
+   * The backups below {@code parent} that {@link #good} leaves out, except for the marked ones.
+   *
+   * <p>In a bucket, a backup has its name before its last file is written, and until its last file
+   * is deleted. The note of a running command does not excuse that, because it outlasts a killed
+   * one. So this waits for the outcome while there is a note.
+   */
+  public static List<Unusable> unusable(Place parent, CopySeams seams) throws IOException {
     List<Unusable> found = new ArrayList<>();
+    boolean isDirectory = parent.storage() instanceof Directory;
+    int pausesLeft = isDirectory ? 0 : SETTLING_PAUSES_MAX;
     for (String name : names(parent)) {
       Place home = parent.child(name);
       try {
-        // Another command may have pruned it since the listing.
-        if (isGood(name) && SavedBackup.find(home).isEmpty() && names(parent).contains(name)) {
-          // In a bucket, a backup has its name before its last file is written.
-          found.add(
-              new Unusable(
-                  Reasons.of(Checksums.absent(home)), parent.storage() instanceof Directory));
+        boolean mayChange = true;
+        while (isGood(name) && isUnfinished(parent, name)) {
+          if (!mayChange) {
+            found.add(new Unusable(Reasons.of(Checksums.absent(home)), isDirectory));
+            break;
+          }
+          // A command may end between the two looks, so the backup is looked at once more.
+          mayChange = pausesLeft > 0 && PooledSeries.hasNotes(parent);
+          if (mayChange) {
+            pausesLeft--;
+            seams.pause(SETTLING_PAUSE);
+          }
         }
       } catch (DamagedFile damage) {
         found.add(new Unusable(Reasons.of(damage), true));
@@ -113,6 +132,11 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
       }
     }
     return found;
+  }
+
+  /** Another command may have pruned it since the listing. */
+  private static boolean isUnfinished(Place parent, String name) throws IOException {
+    return SavedBackup.find(parent.child(name)).isEmpty() && names(parent).contains(name);
   }
 
   /** Those of the {@link #good} backups that hold one moment, oldest first. */

@@ -41,6 +41,12 @@ final class PooledSeries extends BackupSeries {
     parent.child(StoredFile.POOL).write(NOTE + id, new byte[0]);
   }
 
+  /** Whether a command may be adding or pruning a backup. A killed one leaves its note. */
+  static boolean hasNotes(Place parent) throws IOException {
+    return parent.storage().child(StoredFile.POOL).list().stream()
+        .anyMatch(name -> name.startsWith(NOTE));
+  }
+
   @Override
   BackupWriter begin(Optional<SavedBackup> base) {
     String prefix = StoredFile.IN_POOL + BackupWriter.PREFIX + id + "-";

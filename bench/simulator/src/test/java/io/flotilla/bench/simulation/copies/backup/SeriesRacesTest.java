@@ -88,6 +88,46 @@ final class SeriesRacesTest {
   }
 
   @Test
+  void backupThatIsBeingWrittenIsNotUnusable() {
+    SimProcess backup = startBackupUpToItsList();
+    scene.simulation.node(backup.name()).pause(20 * SECOND);
+
+    assertThat(unusable()).isEmpty();
+    scene.finish(backup);
+  }
+
+  @Test
+  void backupThatIsBeingPrunedIsNotUnusable() {
+    scene.backUp();
+    String list = writtenWith(LIST).findAny().orElseThrow();
+    SimProcess next = scene.startBackup();
+    scene.until("the pruning begins", () -> !scene.bucket.has(list));
+    scene.simulation.node(next.name()).pause(20 * SECOND);
+
+    assertThat(unusable()).isEmpty();
+    scene.finish(next);
+  }
+
+  @Test
+  void backupThatWasKilledIsUnusableThoughItsNoteStays() {
+    startBackupUpToItsList().kill();
+
+    assertThat(unusable()).singleElement().asString().contains("has no " + LIST);
+  }
+
+  @Test
+  void backupThatHasLostItsListIsUnusableBesideOneThatIsBeingWritten() {
+    scene.backUp();
+    scene.bucket.deleteAll(path -> path.endsWith(LIST));
+    written.clear();
+    SimProcess backup = scene.start((job, series) -> job.addTo(series, Optional.empty()));
+    scene.until("only the list is left", () -> writtenWith("backup.json").findAny().isPresent());
+    scene.simulation.node(backup.name()).pause(20 * SECOND);
+
+    assertThat(unusable()).singleElement().asString().contains("00000001-", "has no " + LIST);
+  }
+
+  @Test
   void archiverReplacesDeletedBackupsBeforeItReportsAgain() {
     Reports reports = new Reports();
     SimProcess archiver = startArchiver(reports);
@@ -153,9 +193,27 @@ final class SeriesRacesTest {
     assertThat(recordsOfBackups()).containsExactly(1L);
   }
 
+  private SimProcess startBackupUpToItsList() {
+    SimProcess backup = scene.startBackup();
+    scene.until("only the list is left", () -> writtenWith("backup.json").findAny().isPresent());
+    return backup;
+  }
+
+  /** What a strict verification fails for. */
+  private List<BackupSeries.Unusable> unusable() {
+    List<BackupSeries.Unusable> found = new ArrayList<>();
+    SimProcess verification =
+        scene.start((job, series) -> found.addAll(BackupSeries.unusable(series, job.seams())));
+    scene.simulation.runUntil(() -> !verification.isRunning(), 60 * SECOND);
+    scene.finish(verification);
+    return found;
+  }
+
   private SimProcess startArchiver(Reports reports) {
     return scene.start((job, series) ->
-        new ArchiveJob(job, series, scene.cluster.id(), Duration.ofSeconds(1), Optional::empty, reports).run());
+        new ArchiveJob(
+                job, series, scene.cluster.id(), Duration.ofSeconds(1), Optional::empty, reports)
+            .run());
   }
 
   private Stream<String> writtenWith(String part) {
