@@ -153,7 +153,11 @@ public final class AdminClient {
         ReplaceRequest.newBuilder().setGid(gid).setFrom(from).setTo(to).build());
   }
 
-  /** Moves all replicas of {@code node} to other nodes and keeps new ones off it. */
+  /**
+   * Moves all replicas of {@code node} to other nodes and keeps new ones off it. It is refused if a
+   * group would then no longer survive the loss of one zone or host. To consent to that, pass a
+   * drain with {@code setLoseTolerance(true)} to {@link #resize}.
+   */
   public CompletableFuture<ChangeResponse> drain(int node) {
     return drain(node, false);
   }

@@ -14,6 +14,7 @@ final class LinkHealth {
    */
   private static final int NEW_CONNECTION_ROUNDS = 32;
 
+  private boolean isConfirmed;
   private long unanswered;
   private long unheard = DOWN_ROUNDS;
   private long sinceFailure = DOWN_ROUNDS;
@@ -25,6 +26,7 @@ final class LinkHealth {
 
   /** The link works in both directions. */
   void answered() {
+    isConfirmed = true;
     unanswered = 0;
     untilReconnect = SILENT_ROUNDS;
   }
@@ -50,6 +52,11 @@ final class LinkHealth {
   /** Whether a ping was answered since the last round. */
   boolean hasAnswered() {
     return unanswered == 0;
+  }
+
+  /** Whether a ping was ever answered. */
+  boolean isConfirmed() {
+    return isConfirmed;
   }
 
   boolean isDown() {

@@ -87,6 +87,9 @@ final class LinkMonitor implements LinkObserver {
             .addAllDown(down)
             .setDiskFull(node.host().isDiskFull())
             .setFitness(node.host().fitness().report());
+    node.host().peers().stream()
+        .filter(peer -> linkTo(peer).filter(LinkHealth::isConfirmed).isEmpty())
+        .forEach(status::addUnconfirmed);
     node.host()
         .slowness()
         .ifPresent(found -> status.setSlow(found.part().of(node.identity().node())));

@@ -56,6 +56,7 @@ public final class MoveDriver {
   private final Supplier<ControllerState> state;
   private final CommandProposer proposer;
   private final Supplier<MoveLimits> limits;
+  private final Supplier<List<Integer>> held;
   private final TreeMap<Long, MoveTracker> trackers = new TreeMap<>();
   private final ShardBackoff shardBackoff = new ShardBackoff();
 
@@ -73,18 +74,21 @@ public final class MoveDriver {
    *     nothing.
    * @param state supplies the current applied state
    * @param proposer the controller's log
+   * @param held supplies the shards that must not move yet. No entry announces their release.
    */
   public MoveDriver(
       Scope loop,
       Rpc rpc,
       Supplier<ControllerState> state,
       CommandProposer proposer,
-      Supplier<MoveLimits> limits) {
+      Supplier<MoveLimits> limits,
+      Supplier<List<Integer>> held) {
     this.loop = loop;
     this.calls = new GroupCalls(loop, rpc, 500_000_000L);
     this.state = state;
     this.proposer = proposer;
     this.limits = limits;
+    this.held = held;
     this.pass = new Alarm(loop, this::pump);
     this.proposeNanos = loop.nanoTime();
   }
@@ -254,6 +258,7 @@ public final class MoveDriver {
         trackers.values().stream().map(tracker -> tracker.route(now, STALL_NANOS)).toList();
     SortedSet<Integer> resting = new TreeSet<>(shardBackoff.now(now));
     resting.addAll(PlacementRules.heldShards(state.get()));
+    resting.addAll(held.get());
     List<Integer> shards =
         MovePlanner.plan(
             state.get().map(),
@@ -285,7 +290,7 @@ public final class MoveDriver {
   private void arm(long now) {
     boolean isIdle =
         trackers.isEmpty() && shardBackoff.now(now).isEmpty() && now - proposeNanos >= 0;
-    if (isIdle) {
+    if (isIdle && held.get().isEmpty()) {
       return;
     }
     long delay = WAKE_NANOS_MAX;

@@ -42,6 +42,8 @@ final class FactsBuilder {
   private final Optional<NodeObservations> history;
   private final Fitness fitness;
   private final int self;
+  private final int dueShards;
+  private final TreeSet<Integer> awaitingShards = new TreeSet<>();
   private final long busyLoad;
   private final Sizes sizes;
   private final TreeMap<Integer, Long> operations = new TreeMap<>();
@@ -50,12 +52,14 @@ final class FactsBuilder {
 
   /**
    * @param history empty while placement is off; then every node that responds counts as up
+   * @param dueShards those that new groups await
    * @param self the node that leads the controller
    */
   FactsBuilder(
       ControllerState state,
       SurveyReports reports,
       Optional<NodeObservations> history,
+      List<Integer> dueShards,
       int self,
       PlacementConfig config) {
     this.busyLoad = config.busyLoad();
@@ -64,6 +68,8 @@ final class FactsBuilder {
     this.history = history;
     this.fitness = Fitness.ofLinks(reports.links());
     this.self = self;
+    this.dueShards = dueShards.size();
+    dueShards.forEach(shard -> awaitingShards.add(state.map().shard(shard).target()));
     TreeMap<Integer, Long> shardBytes = new TreeMap<>();
     reports.replicas().values().stream()
         .flatMap(node -> node.getLoadsList().stream())
@@ -100,7 +106,8 @@ final class FactsBuilder {
             ? state.placement().groupsMade()
             : state.map().groups().size() - state.leaving().size(),
         PlacementRules.nextGid(state),
-        (int) IntStream.range(0, state.map().shardCount()).filter(this::isMoving).count(),
+        (int) IntStream.range(0, state.map().shardCount()).filter(this::isMoving).count()
+            - dueShards,
         sizes,
         state.placement().leaderZones(),
         load(lasting));
@@ -206,7 +213,8 @@ final class FactsBuilder {
         operations.getOrDefault(gid, 0L),
         state.placement().isManual(gid) || state.leaving().contains(gid),
         state.leaving().contains(gid),
-        state.placement().isManualLeader(gid, leader));
+        state.placement().isManualLeader(gid, leader),
+        awaitingShards.contains(gid));
   }
 
   private boolean isLagging(GroupId group, int leader, int node) {

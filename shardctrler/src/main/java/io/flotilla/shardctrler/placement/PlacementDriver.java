@@ -48,6 +48,7 @@ public final class PlacementDriver {
   private final RecentLeaders leaders;
   private final CopyTracker copies;
   private final PlacementGauges gauges;
+  private final NewGroupGate gate = new NewGroupGate();
   private final Alarm idle;
   private Optional<SurveyReports> latest = Optional.empty();
   private List<Replacement> ended;
@@ -86,7 +87,7 @@ public final class PlacementDriver {
   /** The planner's input while no driver runs; {@code self} leads the controller. */
   public static ClusterFacts preview(
       ControllerState state, SurveyReports reports, int self, PlacementConfig config) {
-    return new FactsBuilder(state, reports, Optional.empty(), self, config)
+    return new FactsBuilder(state, reports, Optional.empty(), List.of(), self, config)
         .cluster(LoadFacts.Lasting.NONE);
   }
 
@@ -136,8 +137,13 @@ public final class PlacementDriver {
   private Plan repairsOnceLost(SurveyReports reports) {
     Optional<NodeObservations> later = Optional.of(nodes.withSilentLost());
     FactsBuilder facts =
-        new FactsBuilder(state.get(), reports, later, node.identity().node(), config);
+        new FactsBuilder(state.get(), reports, later, List.of(), node.identity().node(), config);
     return Planner.planPaused(facts.cluster(loads.lasting()), pausing().isEmpty());
+  }
+
+  /** The shards that wait until all replicas of their new group work. */
+  public List<Integer> heldShards() {
+    return gate.heldShards(state.get());
   }
 
   /** The nodes whose configuration pauses placement. */
@@ -166,6 +172,7 @@ public final class PlacementDriver {
     FactsBuilder surveyed = factsOf(state.get(), reports);
     record(reports, surveyed.groups());
     ClusterFacts facts = surveyed.cluster(loads.lasting());
+    gate.record(state.get(), reports, facts);
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
     CopyProgress progress = copies.observe(state.get(), reports, facts, plan, loop.nanoTime());
     gauges.export(facts.load().recent(), progress, Sizes.warnings(facts, true).size());
@@ -186,16 +193,27 @@ public final class PlacementDriver {
       facts.receiversOfShards(changes).forEach(this::hold);
       // A group refuses a transfer once its copy has begun.
       Countdown.forEach(transfers, this::transfer, () -> begin(changes));
-    } else if (plan.isBalanced()
-        || (plan.steps().isEmpty() && state.get().placement().groupsMade() > 0)) {
+    } else if (plan.isBalanced() || (plan.steps().isEmpty() && !awaitsGroups())) {
       idle.ringIn(Math.min(IDLE_ROUND_NANOS, config.sampleNanos()));
     } else {
       loop.schedule(BUSY_ROUND_NANOS, this::round);
     }
   }
 
+  /** Whether the first groups are due, or new ones that will probably work in a moment. */
+  private boolean awaitsGroups() {
+    return state.get().placement().groupsMade() == 0
+        || (!heldShards().isEmpty() && !loads.lasting().isOutageLong());
+  }
+
   private FactsBuilder factsOf(ControllerState assumed, SurveyReports reports) {
-    return new FactsBuilder(assumed, reports, Optional.of(nodes), node.identity().node(), config);
+    return new FactsBuilder(
+        assumed,
+        reports,
+        Optional.of(nodes),
+        gate.dueShards(assumed),
+        node.identity().node(),
+        config);
   }
 
   private void record(SurveyReports reports, List<GroupFacts> groups) {

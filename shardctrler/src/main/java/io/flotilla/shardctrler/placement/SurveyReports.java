@@ -8,6 +8,7 @@ import io.flotilla.internal.v1.ProfileResponse;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.shardctrler.planner.ClusterLoad;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -29,6 +30,17 @@ public record SurveyReports(
   boolean reaches(int from, int to) {
     LinksResponse reported = links.get(from);
     return reported != null && !reported.getDownList().contains(to);
+  }
+
+  /** Whether every replica of the group follows {@code leader}, and its node has answered it. */
+  boolean isLinked(GroupMembers group, int leader) {
+    List<Integer> unconfirmed =
+        links.getOrDefault(leader, LinksResponse.getDefaultInstance()).getUnconfirmedList();
+    SortedMap<Integer, ReplicaStatus> found = replicasOf(group);
+    return group.nodeIds().stream()
+        .allMatch(node ->
+            found.getOrDefault(node, ReplicaStatus.getDefaultInstance()).getLeaderNode() == leader
+                && !unconfirmed.contains(node));
   }
 
   /** The replicas of the group that were reported, by node. */

@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import io.flotilla.base.shard.LeaderZones;
+import io.flotilla.shardctrler.state.FailureDomain;
 import io.flotilla.shardctrler.state.ReplicaGoals;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +16,8 @@ import java.util.stream.Stream;
  * @param groupsMade how many groups placement has created or adopted, including those that have
  *     left
  * @param nextGid this gid and all above it are unused
- * @param movingShards how many shards are not with their target group yet
+ * @param movingShards how many shards are not with their target group yet, without those that a new
+ *     group awaits
  * @param sizes of the shards, and how large a group should be
  */
 public record ClusterFacts(
@@ -101,8 +103,23 @@ public record ClusterFacts(
         >= processes(nodes.values().stream().filter(NodeFacts::responds).map(NodeFacts::id));
   }
 
+  /** A shard that waits for an unsound group may wait for good, and must hold up nothing else. */
+  boolean areShardsMoving() {
+    return movingShards > 0
+        || groups.stream().anyMatch(group -> group.awaitsShards() && isSound(group));
+  }
+
+  /** Whether a new group is empty, and stays so because one of its replicas does not work. */
+  boolean isUnusable(GroupFacts group) {
+    return group.awaitsShards() && group.bytes() == 0 && !isSound(group);
+  }
+
+  List<FailureDomain> domains(List<Integer> ids) {
+    return ids.stream().map(id -> node(id).domain()).toList();
+  }
+
   boolean isCopying() {
-    return movingShards > 0 || groups.stream().anyMatch(group -> group.change().isPresent());
+    return areShardsMoving() || groups.stream().anyMatch(group -> group.change().isPresent());
   }
 
   /** What is balanced around a node that only restarts would be undone when it returns. */
@@ -111,7 +128,7 @@ public record ClusterFacts(
   }
 
   /** Whether balancing may move the group's replicas and shards. */
-  boolean isSound(GroupFacts group) {
+  public boolean isSound(GroupFacts group) {
     return group.leader() != 0
         && group.nodes().stream().allMatch(id -> isFit(group, id) && node(id).responds());
   }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param operations of clients, in about the last minute
  * @param isManual whether an operator chose its nodes, or told it to leave
  * @param isLeaderManual whether an operator chose its present leader
+ * @param awaitsShards whether it is new, and the moves of some of its shards have not begun
  */
 public record GroupFacts(
     int gid,
@@ -35,7 +36,8 @@ public record GroupFacts(
     long operations,
     boolean isManual,
     boolean isLeaving,
-    boolean isLeaderManual) {
+    boolean isLeaderManual,
+    boolean awaitsShards) {
   /** A replacement in progress. {@code from} equals {@code to} while an empty disk is refilled. */
   public record Change(int from, int to) {}
 
@@ -70,7 +72,8 @@ public record GroupFacts(
         operations,
         isManual,
         isLeaving,
-        isLeaderManual);
+        isLeaderManual,
+        awaitsShards);
   }
 
   boolean isController() {

@@ -67,7 +67,7 @@ public final class LoadHistory {
     } else if (causes.isEmpty() && !facts.isCopying()) {
       begun = FollowLoad.OFF;
     }
-    if (facts.movingShards() == 0) {
+    if (!facts.areShardsMoving()) {
       samplesOfMoves = 0;
     }
     if (facts.isHealthy()) {
@@ -80,7 +80,7 @@ public final class LoadHistory {
 
     if (samples.isEmpty() || nowNanos - sampledNanos >= sampleNanos) {
       sampledNanos = nowNanos;
-      samplesOfMoves += facts.movingShards() > 0 ? 1 : 0;
+      samplesOfMoves += facts.areShardsMoving() ? 1 : 0;
       samplesOfOutage += facts.isHealthy() ? 0 : 1;
       samples.add(sample(facts));
       if (samples.size() == SAMPLES) {

@@ -26,7 +26,9 @@ final class NewGroups {
   static Optional<Integer> plan(ClusterFacts facts, PlannedPlacement layout) {
     List<Integer> nodes =
         facts.dataNodes().stream()
-            .filter(node -> facts.groupsMade() == 0 || !layout.isAboveQuota(node))
+            .filter(node ->
+                facts.groupsMade() == 0
+                    || (!layout.isAboveQuota(node) && !facts.node(node).isUnfit()))
             .toList();
     // Stored data must not move into a group with too few replicas.
     if (facts.processes(nodes.stream()) < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
@@ -43,6 +45,10 @@ final class NewGroups {
       Optional<Integer> full = chosen.stream().filter(lacksSpace::test).findFirst();
       if (full.isPresent()) {
         return full;
+      }
+      // The nodes of a zone may be full or unfit, and the shards must not leave that zone for it.
+      if (layout.isWeakerThanAnyGroup(chosen)) {
+        break;
       }
       chosen.forEach(node -> layout.reserve(node, shareBytes));
       layout.create(facts.nextGid() + i, chosen);

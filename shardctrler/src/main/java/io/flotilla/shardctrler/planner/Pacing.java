@@ -73,7 +73,12 @@ final class Pacing {
         .ifPresent(lines::add);
     Warnings.aboutGroups(facts, group -> group.differing() > 0, "replicas differ")
         .ifPresent(lines::add);
-    if (facts.movingShards() > 0) {
+    Warnings.aboutGroups(
+            facts,
+            group -> group.awaitsShards() && !facts.isSound(group),
+            "a new group gets no shards until all its replicas work")
+        .ifPresent(lines::add);
+    if (facts.areShardsMoving()) {
       lines.add("shards are moving");
     }
     lines.addAll(WarmUp.waiting(facts, steps));
@@ -107,7 +112,7 @@ final class Pacing {
     if (steps.get(0).isRepair()) {
       return repairs(steps);
     }
-    return facts.movingShards() > 0 ? List.of() : balancing(steps);
+    return facts.areShardsMoving() ? List.of() : balancing(steps);
   }
 
   private void occupy(int gid, GroupFacts.Change change) {

@@ -34,6 +34,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
     SURPLUS,
     LOST_NODE,
     DRAIN,
+    UNREACHABLE,
     FEW_REPLICAS,
     AT_QUOTA,
     FEW_GROUPS,
@@ -57,6 +58,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
       case FEW_REPLICAS -> Action.ADD_REPLICA;
       case LOST_NODE,
           DRAIN,
+          UNREACHABLE,
           AT_QUOTA,
           SHARED_DOMAIN,
           LOW_DISK,
@@ -80,6 +82,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
     return switch (cause) {
       case LOST_NODE -> source + " has been unresponsive for placement.replace-after";
       case DRAIN, LEADER_DRAIN -> source + " is being drained";
+      case UNREACHABLE -> "the new group does not reach its replica on " + source;
       case SURPLUS -> "the group has more replicas than it needs";
       case FEW_REPLICAS -> "the group has too few replicas";
       case FEW_GROUPS -> "the cluster has too few groups for its nodes";
@@ -123,6 +126,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to, in
     return cause == Cause.LOST_NODE
         || cause == Cause.SURPLUS
         || cause == Cause.DRAIN
+        || cause == Cause.UNREACHABLE
         || cause == Cause.FEW_REPLICAS
         || cause == Cause.AT_QUOTA;
   }

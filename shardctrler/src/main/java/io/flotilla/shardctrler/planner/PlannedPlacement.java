@@ -2,6 +2,8 @@ package io.flotilla.shardctrler.planner;
 
 import com.google.common.base.Suppliers;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import io.flotilla.shardctrler.state.FailureDomain;
+import io.flotilla.shardctrler.state.Tolerance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The placement as it will be after the steps planned so far. */
@@ -205,10 +208,44 @@ final class PlannedPlacement {
     List<Integer> members = nodesOf(group);
     // Only replicas whose processes were merged afterwards share one.
     int siblings = leaving == 0 ? 0 : siblingsIn(members, leaving, leaving);
-    return facts.nodes().values().stream()
-        .filter(node -> node.takesRepairs() && (node.holdsData() || group.isController()))
-        .map(NodeFacts::id)
-        .filter(node -> !members.contains(node) && siblingsIn(members, leaving, node) <= siblings);
+    List<Integer> eligible =
+        facts.nodes().values().stream()
+            .filter(node -> !node.isDrained() && (node.holdsData() || group.isController()))
+            .map(NodeFacts::id)
+            .filter(
+                node -> !members.contains(node) && siblingsIn(members, leaving, node) <= siblings)
+            .toList();
+    boolean canWait = group.live().contains(leaving) && facts.node(leaving).isDrained();
+    return (canWait ? safest(group, leaving, eligible) : eligible.stream())
+        .filter(node -> facts.node(node).takesRepairs());
+  }
+
+  /**
+   * The nodes that cost the group the fewest tolerances. A drain needed no consent because of them,
+   * so it waits while they are silent, full or unreachable.
+   */
+  private Stream<Integer> safest(GroupFacts group, int leaving, List<Integer> eligible) {
+    List<FailureDomain> before = facts.domains(nodesOf(group));
+    ToIntFunction<Integer> lost =
+        node -> Tolerance.lost(before, facts.domains(replaced(group, leaving, node)));
+    int fewest = eligible.stream().mapToInt(lost).min().orElse(0);
+    return eligible.stream().filter(node -> lost.applyAsInt(node) == fewest);
+  }
+
+  /** The nodes of the group with {@code to} in the place of {@code from}. */
+  List<Integer> replaced(GroupFacts group, int from, int to) {
+    return nodesOf(group).stream().map(node -> node == from ? to : node).toList();
+  }
+
+  /** Whether a shard of some group would lose a tolerance in a group on these nodes. */
+  boolean isWeakerThanAnyGroup(List<Integer> nodes) {
+    return facts.dataGroups().stream()
+        .anyMatch(group -> !facts.isUnusable(group) && isWeaker(nodes, group));
+  }
+
+  /** Whether a shard of {@code group} would lose a tolerance in a group on these nodes. */
+  boolean isWeaker(List<Integer> nodes, GroupFacts group) {
+    return Tolerance.lost(facts.domains(nodesOf(group)), facts.domains(nodes)) > 0;
   }
 
   /** How many of {@code others}, apart from {@code leaving}, run in the process of {@code node}. */
@@ -277,6 +314,10 @@ final class PlannedPlacement {
   }
 
   private void count(GroupFacts group, int node, int replicas) {
+    // Such a replica is no part of a node's share, which it must then get from other groups.
+    if (facts.isUnusable(group)) {
+      return;
+    }
     usageOf(node).replicas += replicas;
     usageOf(node).bytes += replicas * group.fileBytes();
     bytes.count(group, node, replicas);

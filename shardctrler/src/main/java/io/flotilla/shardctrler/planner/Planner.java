@@ -41,7 +41,7 @@ public final class Planner {
     ClusterFacts now = facts.asServed();
     List<PlacementStep> transfers = DrainedLeaders.plan(now);
     // Half of a set of shard moves leaves a load that only its other half should correct.
-    if (facts.movingShards() > 0 && !facts.load().lasting().areMovesSlow()) {
+    if (facts.areShardsMoving() && !facts.load().lasting().areMovesSlow()) {
       return paced(facts, transfers, copies.steps(), Obstacle.SHARD_MOVES);
     }
     if (transfers.isEmpty() && !facts.hasNewOutage()) {

@@ -36,6 +36,11 @@ final class ReplicaRepair {
     removeSurplus(facts.goals().isShrinking() && !facts.isMassOutage());
     if (!facts.isMassOutage()) {
       groups.forEach(this::replaceLost);
+      if (!isPaused && !facts.hasNewOutage()) {
+        groups.stream()
+            .filter(group -> facts.isUnusable(group) && group.change().isEmpty())
+            .forEach(this::replaceUnreachable);
+      }
     }
     groups.forEach(this::drain);
     if (!facts.isMassOutage()) {
@@ -114,6 +119,25 @@ final class ReplicaRepair {
           && !member.isDrained()
           && !group.live().contains(node)) {
         place(Cause.LOST_NODE, group, node);
+      }
+    }
+  }
+
+  /**
+   * A node with a closed peer port responds to the controller, so it is never lost. Its replica of
+   * an empty group costs nothing to replace, and the other new nodes then get their shards.
+   */
+  private void replaceUnreachable(GroupFacts group) {
+    List<Integer> members = layout.nodesOf(group);
+    for (int from : List.copyOf(members)) {
+      NodeFacts member = facts.node(from);
+      if (member.responds() && !member.isDrained() && !group.isLive(from) && !layout.isFull()) {
+        layout
+            .candidates(group, from)
+            .filter(to -> !facts.node(to).isUnfit())
+            .filter(to -> !layout.isWeakerThanAnyGroup(layout.replaced(group, from, to)))
+            .min(layout.preference(members, from))
+            .ifPresent(to -> layout.move(Cause.UNREACHABLE, group, from, to));
       }
     }
   }

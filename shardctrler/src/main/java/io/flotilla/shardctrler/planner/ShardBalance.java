@@ -61,7 +61,7 @@ final class ShardBalance {
   private boolean shed(GroupFacts from) {
     GroupFacts to =
         groups.values().stream()
-            .filter(group -> hasRoom(from, group, slack))
+            .filter(group -> hasRoom(from, group, slack) && isAsSafe(from, group))
             .min(Comparator.comparingLong(this::bytesOf))
             .orElse(from);
     List<Integer> helpful =
@@ -91,6 +91,7 @@ final class ShardBalance {
     GroupFacts to = group(first.target());
     long net = size(first.shard()) - (steps.size() > 1 ? size(steps.get(1).shard()) : 0);
     return (net >= 0 ? staysEven(from, to, net) : staysEven(to, from, -net))
+        && steps.stream().allMatch(step -> isAsSafe(group(step.gid()), group(step.target())))
         && steps.stream()
             .allMatch(step -> hasRoom(group(step.gid()), group(step.target()), size(step.shard())));
   }
@@ -102,6 +103,13 @@ final class ShardBalance {
             && layout.nodesOf(to).stream()
                 .allMatch(node ->
                     layout.nodesOf(from).contains(node) || layout.bytes().takes(node, weight)));
+  }
+
+  /** A repair may have left a group in fewer zones than the others, or without a replica. */
+  private boolean isAsSafe(GroupFacts from, GroupFacts to) {
+    List<Integer> nodes = layout.nodesOf(to);
+    return nodes.size() >= Math.min(layout.nodesOf(from).size(), facts.replicas())
+        && !layout.isWeaker(nodes, from);
   }
 
   private boolean hasRoom(GroupFacts from, GroupFacts to, long size) {

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.planner;
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.base.text.Printable;
 import io.flotilla.shardctrler.state.FailureDomain;
+import io.flotilla.shardctrler.state.Tolerance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -53,8 +54,12 @@ public final class Warnings {
     return List.copyOf(warnings.lines);
   }
 
-  /** The warnings about drained nodes whose replicas cannot leave now, or not without harm. */
-  public static List<String> ofDrain(ClusterFacts facts, List<Integer> nodes) {
+  /**
+   * The warnings about drained nodes whose replicas cannot leave now, or not without harm.
+   *
+   * @param hasConsent whether the operator has accepted the loss of a tolerance
+   */
+  public static List<String> ofDrain(ClusterFacts facts, List<Integer> nodes, boolean hasConsent) {
     Warnings warnings = new Warnings(facts, true);
     warnings.checkDisputes();
     for (int node : nodes) {
@@ -62,7 +67,9 @@ public final class Warnings {
         warnings.checkNode(facts.node(node));
       }
     }
-    warnings.checkZonesAfterDrains();
+    if (!hasConsent) {
+      warnings.checkZonesAfterDrains();
+    }
     return List.copyOf(warnings.lines);
   }
 
@@ -289,7 +296,7 @@ public final class Warnings {
   }
 
   private boolean dependsOnOneZone(List<Integer> nodes) {
-    return mostInOne(nodes, FailureDomain::zone) > Math.max(1, (nodes.size() - 1) / 2);
+    return Tolerance.ZONE.weakSpot(facts.domains(nodes)).isPresent();
   }
 
   private void checkBalance(Supplier<Plan> plan) {

@@ -146,7 +146,8 @@ final class ControllerReplica {
                 rpc,
                 this::state,
                 log,
-                () -> config.limits().over(node.host().distanceNanos())),
+                () -> config.limits().over(node.host().distanceNanos()),
+                placement::heldShards),
             new ReplacementDriver(term, rpc, wanted -> own.ask(group, wanted), this::state, log),
             new SeatPublisher(
                 term, rpc, node.identity().cluster(), this::state, log, this::founders),

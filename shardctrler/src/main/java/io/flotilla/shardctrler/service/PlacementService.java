@@ -162,16 +162,21 @@ final class PlacementService {
         .toList();
   }
 
+  /** The shards that wait for a new group; none while placement is off. */
+  List<Integer> heldShards() {
+    return driver.map(PlacementDriver::heldShards).orElse(List.of());
+  }
+
   /** For how long a node has not responded; 0 while placement is off. */
   long silentNanos(int id) {
     return driver.map(running -> running.silentNanos(id)).orElse(0L);
   }
 
   /** The rules accept a drain if another node is registered, but that node may be silent. */
-  List<String> drainWarnings(List<Integer> ids) {
+  List<String> drainWarnings(List<Integer> ids, boolean hasConsent) {
     return driver
         .flatMap(PlacementDriver::latestFacts)
-        .map(facts -> Warnings.ofDrain(facts, ids))
+        .map(facts -> Warnings.ofDrain(facts, ids, hasConsent))
         .orElse(List.of());
   }
 

@@ -11,13 +11,18 @@ import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.DrainPlan;
 import io.flotilla.shardctrler.state.PlacementState;
+import io.flotilla.shardctrler.state.Tolerance;
+import io.flotilla.shardctrler.state.ToleranceCheck;
+import io.flotilla.shardctrler.survey.DownLinks;
 import io.flotilla.shardctrler.survey.ShardLoads;
 import io.flotilla.shardctrler.survey.Survey;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ResizeRequest;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -37,6 +42,16 @@ final class ResizeService {
 
   private final Survey survey;
   private final PlacementService placement;
+
+  /** Those that are not applied yet. Two drains can lose together what neither loses alone. */
+  private final List<CtrlCommand> proposed = new ArrayList<>();
+
+  /**
+   * A drain, or its undo.
+   *
+   * @param hasConsent whether it may lose a {@link Tolerance}
+   */
+  private record Order(CtrlCommand.Drain drain, boolean hasConsent, boolean isDry) {}
 
   ResizeService(
       Supplier<ControllerState> state,
@@ -58,17 +73,19 @@ final class ResizeService {
       log.read(reply, () -> shrink(shrink, isDry, reply));
     } else if (request.hasEnableReplicas()) {
       CtrlCommand enable = new PlacementCommand.Enable(request.getEnableReplicas(), false).entry();
-      log.read(reply, () -> run(List.of(), enable, isDry, reply));
+      log.read(reply, () -> run(enable, isDry, reply));
     } else if (nodes.isEmpty()) {
       reply.fail(Failures.invalid("name the nodes to drain, or a replication factor"));
     } else {
       CtrlCommand.Drain drain = new CtrlCommand.Drain(nodes, !request.getDrain().getUndo());
-      log.read(reply, () -> drain(drain, isDry, reply));
+      Order order = new Order(drain, request.getDrain().getLoseTolerance(), isDry);
+      log.read(reply, () -> drain(order, reply));
     }
   }
 
   void drain(DrainRequest request, Reply<ChangeResponse> reply) {
-    drain(new CtrlCommand.Drain(request.getNode(), !request.getUndo()), false, reply);
+    CtrlCommand.Drain drain = new CtrlCommand.Drain(request.getNode(), !request.getUndo());
+    log.read(reply, () -> drain(new Order(drain, false, false), reply));
   }
 
   /** Of replicas that differ, the planner might remove the only right one. */
@@ -78,7 +95,7 @@ final class ResizeService {
             difference(answers, diverged -> !diverged.isEmpty())
                 .ifPresentOrElse(
                     reason -> reply.fail(Failures.invalid(reason)),
-                    () -> run(List.of(), shrink, isDry, reply));
+                    () -> run(shrink, isDry, reply));
     survey.before(reply.call()).replicas(state.get().nodes().values(), then);
   }
 
@@ -93,10 +110,15 @@ final class ResizeService {
   }
 
   /** With placement on, the planner chooses the targets, and it knows their disks. */
-  private void drain(CtrlCommand.Drain drain, boolean isDry, Reply<ChangeResponse> reply) {
+  private void drain(Order order, Reply<ChangeResponse> reply) {
+    CtrlCommand.Drain drain = order.drain();
+    if (!drain.drained()) {
+      run(drain, order.isDry(), reply);
+      return;
+    }
     PlacementState settings = state.get().placement();
-    if (!drain.drained() || settings.isEnabled() || settings.isPaused()) {
-      run(List.of(), drain, isDry, reply);
+    if (settings.isEnabled() || settings.isPaused()) {
+      guard(List.of(), order, reply);
       return;
     }
     List<Integer> leaving = state.get().withSiblings(drain.nodes());
@@ -115,36 +137,99 @@ final class ResizeService {
                   .or(plan::obstacle)
                   .ifPresentOrElse(
                       reason -> reply.fail(Failures.invalid(reason)),
-                      () -> run(plan.replacements(), drain, isDry, reply));
+                      () -> guard(plan.replacements(), order, reply));
             });
+  }
+
+  /** Refuses a drain that would lose a tolerance without consent, and otherwise begins it. */
+  private void guard(List<CtrlCommand.Replace> before, Order order, Reply<ChangeResponse> reply) {
+    Runnable begin = () -> run(before, order.drain(), order.hasConsent(), order.isDry(), reply);
+    if (order.hasConsent() || lostBy(before, order.drain(), List.of()).isEmpty()) {
+      begin.run();
+      return;
+    }
+    Survey.Round round = survey.before(reply.call()).of(state.get().nodes().values());
+    DownLinks links = new DownLinks(round.links());
+    round.then(() -> {
+      List<Integer> dead = order.drain().nodes().stream().filter(links::isDead).toList();
+      lostBy(before, order.drain(), dead)
+          .ifPresentOrElse(lost -> reply.fail(Failures.invalid(refusal(lost))), begin);
+    });
+  }
+
+  /**
+   * The tolerance that a drain would lose.
+   *
+   * @param dead those of its nodes that give no tolerance now, so that their drain is a repair
+   */
+  private Optional<Tolerance> lostBy(
+      List<CtrlCommand.Replace> before, CtrlCommand.Drain drain, List<Integer> dead) {
+    List<CtrlCommand> accepted = new ArrayList<>(proposed);
+    if (!dead.isEmpty()) {
+      accepted.add(new CtrlCommand.Drain(dead, true));
+    }
+    List<CtrlCommand> all = new ArrayList<>(accepted);
+    all.addAll(before);
+    all.add(drain);
+    return ToleranceCheck.lostByDrain(trial(accepted).state(), trial(all).state());
+  }
+
+  private static String refusal(Tolerance lost) {
+    return String.format(
+        Locale.ROOT,
+        "the cluster would no longer survive the loss of one %1$s; nothing was changed; first add a"
+            + " node %2$s another %1$s, or consent with --lose-tolerance",
+        lost.label(),
+        lost == Tolerance.ZONE ? "in" : "on");
+  }
+
+  private ControllerMachine trial(List<? extends CtrlCommand> commands) {
+    ControllerMachine trial = ControllerMachine.copyOf(state.get());
+    commands.forEach(each -> trial.apply(CommandCodec.encode(each)));
+    return trial;
+  }
+
+  private void run(CtrlCommand command, boolean isDry, Reply<ChangeResponse> reply) {
+    run(List.of(), command, false, isDry, reply);
   }
 
   private void run(
       List<CtrlCommand.Replace> before,
       CtrlCommand command,
+      boolean hasConsent,
       boolean isDry,
       Reply<ChangeResponse> reply) {
     if (!isDry) {
       // All in one turn, so that no other command comes between them.
       before.forEach(each -> log.propose(each, isApplied -> {}));
-      log.change(command, reply::fail, result -> reply.answer(response(command, result).build()));
+      proposed.add(command);
+      log.change(
+          command,
+          failure -> {
+            proposed.remove(command);
+            reply.fail(failure);
+          },
+          result -> {
+            proposed.remove(command);
+            reply.answer(response(command, result, hasConsent).build());
+          });
       return;
     }
-    ControllerMachine trial = ControllerMachine.copyOf(state.get());
-    before.forEach(each -> trial.apply(CommandCodec.encode(each)));
+    ControllerMachine trial = trial(before);
     CtrlResult result = trial.apply(CommandCodec.encode(command));
     if (result instanceof CtrlResult.Refused refused) {
       reply.fail(Failures.invalid(refused.reason()));
     } else {
-      ChangeResponse.Builder response = response(command, result).clearVersion();
+      ChangeResponse.Builder response = response(command, result, hasConsent).clearVersion();
       placement.preview(trial.state(), view -> reply.answer(response.setPreview(view).build()));
     }
   }
 
-  private ChangeResponse.Builder response(CtrlCommand command, CtrlResult result) {
+  private ChangeResponse.Builder response(
+      CtrlCommand command, CtrlResult result, boolean hasConsent) {
     ChangeResponse.Builder response = ChangeService.response(result);
     if (command instanceof CtrlCommand.Drain drain && drain.drained()) {
-      response.addAllWarnings(placement.drainWarnings(drain.nodes()));
+      response.addAllWarnings(placement.drainWarnings(drain.nodes(), hasConsent));
     }
     return response;
   }

@@ -288,7 +288,8 @@ public final class ControllerState {
     return draft.shard(shard);
   }
 
-  boolean isStaying(int gid) {
+  /** Whether the group exists and is not leaving. */
+  public boolean isStaying(int gid) {
     return draft.groups().containsKey(gid) && !leaving.contains(gid);
   }
 

@@ -15,6 +15,7 @@
  * ├ Move                                       the move of one shard
  * ├ Replacements, Replacement, Seats           changes of replicas; the controller's own
  * ├ PlacementState, FailureDomain              what placement remembers; zone and host
+ * ├ Tolerance, ToleranceCheck                  whether the groups survive the loss of one
  * ├ OtherSites                                 standbys and unfenced predecessors
  * └ SessionBlocks                              leased session ids
  * CommandCodec, StateCodec, PlacementCodec     log entries and checkpoints as bytes

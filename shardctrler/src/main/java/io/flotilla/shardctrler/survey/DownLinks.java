@@ -17,6 +17,12 @@ public record DownLinks(SortedMap<Integer, LinksResponse> answers) {
     return answers.getOrDefault(node, LinksResponse.getDefaultInstance()).getDownList();
   }
 
+  /** Whether the node has not responded, and a peer has missed it for more than a moment. */
+  public boolean isDead(int node) {
+    return !answers.containsKey(node)
+        && answers.keySet().stream().anyMatch(peer -> of(peer).contains(node));
+  }
+
   public List<DownLink> all() {
     List<DownLink> links = new ArrayList<>();
     for (int from : answers.keySet()) {

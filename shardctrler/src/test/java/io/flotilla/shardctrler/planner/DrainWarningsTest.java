@@ -26,7 +26,7 @@ final class DrainWarningsTest {
     cluster.machines.get(3).isDrained = true;
 
     assertThat(Warnings.of(cluster.facts(), true)).anyMatch(line -> line.contains(WARNING));
-    assertThat(Warnings.ofDrain(cluster.facts(), List.of(3)))
+    assertThat(Warnings.ofDrain(cluster.facts(), List.of(3), false))
         .singleElement()
         .asString()
         .contains(WARNING);
@@ -37,6 +37,6 @@ final class DrainWarningsTest {
     cluster.machines.get(4).isDrained = true;
 
     assertThat(Warnings.of(cluster.facts(), true)).noneMatch(line -> line.contains("one zone"));
-    assertThat(Warnings.ofDrain(cluster.facts(), List.of(4))).isEmpty();
+    assertThat(Warnings.ofDrain(cluster.facts(), List.of(4), false)).isEmpty();
   }
 }

@@ -185,7 +185,8 @@ final class ModelCluster {
               group.operations,
               group.isManual,
               false,
-              group.isLeaderManual));
+              group.isLeaderManual,
+              false));
     });
     return new ClusterFacts(
         nodes,

@@ -78,7 +78,7 @@ final class PlannerTest {
     assertThat(cluster.converge()).isNotEmpty().noneMatch(step -> step.gid() == 1);
 
     cluster.machines.get(1).isDrained = true;
-    assertThat(Warnings.ofDrain(cluster.facts(), List.of(1)))
+    assertThat(Warnings.ofDrain(cluster.facts(), List.of(1), false))
         .anyMatch(line -> line.contains("replicas differ"));
     assertThat(cluster.converge()).noneMatch(step -> step.gid() == 1);
 

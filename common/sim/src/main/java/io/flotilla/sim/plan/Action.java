@@ -13,8 +13,12 @@ public sealed interface Action {
    */
   record AddNodes(int count) implements Action {}
 
-  /** Ends when these nodes have no replica left. They keep running. */
-  record Drain(List<Integer> nodes) implements Action {}
+  /**
+   * Ends when these nodes have no replica left. They keep running.
+   *
+   * @param losesTolerance consents that the cluster no longer survives the loss of a zone or host
+   */
+  record Drain(List<Integer> nodes, boolean losesTolerance) implements Action {}
 
   /** Raises or lowers the replication factor, and ends when placement is balanced. */
   record Replicas(int count) implements Action {}

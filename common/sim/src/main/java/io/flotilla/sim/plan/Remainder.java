@@ -26,7 +26,9 @@ public record Remainder(
     }
     if (action instanceof Action.Drain drain) {
       List<Integer> left = existing(drain.nodes());
-      return left.isEmpty() ? Optional.empty() : Optional.of(new Action.Drain(left));
+      return left.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Action.Drain(left, drain.losesTolerance()));
     }
     boolean isSo =
         (action instanceof Action.Heal && faults.cutOff().isEmpty())

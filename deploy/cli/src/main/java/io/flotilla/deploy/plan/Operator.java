@@ -35,8 +35,7 @@ record Operator(
         what -> warnings.accept(step.place() + ": '" + step.name() + "' " + what);
     switch (action) {
       case Action.AddNodes add -> add(cluster.nextNodes(add.count()), warn);
-      case Action.Drain drain ->
-          change(warn, () -> !cluster.holdReplicas(drain.nodes()), "drain", drain.nodes());
+      case Action.Drain drain -> drain(drain, warn);
       case Action.Replicas replicas -> replicate(replicas.count(), warn);
       case Action.Join join ->
           change(warn, () -> hasGroup(join.group()), "join", join.group(), join.nodes());
@@ -98,6 +97,15 @@ record Operator(
     if (!cluster.decide(isMet)) {
       throw CommandFailure.of(
           Exit.NO, "'ctl %s' has ended, but the controller does not show the change", words[0]);
+    }
+  }
+
+  private void drain(Action.Drain drain, Consumer<String> warn) {
+    BooleanSupplier areEmpty = () -> !cluster.holdReplicas(drain.nodes());
+    if (drain.losesTolerance()) {
+      change(warn, areEmpty, "drain", drain.nodes(), "--lose-tolerance");
+    } else {
+      change(warn, areEmpty, "drain", drain.nodes());
     }
   }
 

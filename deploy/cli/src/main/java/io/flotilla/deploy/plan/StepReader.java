@@ -43,7 +43,8 @@ record StepReader(String file, YamlDocument document, CommandReader shell) {
               COMMANDS.stream(),
               Stream.of("drain", "replicas", "join", "leave", "move", "wait", "repeat", "run"))
           .toList();
-  private static final List<String> OPTIONS = List.of("name", "timeout", "steps");
+  private static final String LOSE_TOLERANCE = "lose-tolerance";
+  private static final List<String> OPTIONS = List.of("name", "timeout", "steps", LOSE_TOLERANCE);
   private static final List<String> SETTINGS = Stream.of(Keys.values()).map(Keys::path).toList();
 
   /** These differ from node to node, or depend on a node's files and addresses. */
@@ -88,6 +89,7 @@ record StepReader(String file, YamlDocument document, CommandReader shell) {
         switch (word) {
           case "repeat" -> List.of(word, "name", "steps");
           case "wait" -> List.of(word, "name");
+          case "drain" -> List.of(word, "name", "timeout", LOSE_TOLERANCE);
           default -> List.of(word, "name", "timeout");
         };
     YamlSection step = new YamlSection(document, keys, known);
@@ -128,7 +130,7 @@ record StepReader(String file, YamlDocument document, CommandReader shell) {
   private Action action(YamlSection step, String word) throws TextException {
     return switch (word) {
       case ADD_NODES -> new Action.AddNodes(PlanFile.upTo(PlanFile.NODES_MAX, step, word, 1));
-      case "drain" -> new Action.Drain(nodes(step, word));
+      case "drain" -> new Action.Drain(nodes(step, word), step.flag(LOSE_TOLERANCE));
       case "replicas" -> new Action.Replicas(step.number(word, 1));
       case "join" -> {
         YamlSection join = step.section(word, List.of("group", "nodes"));

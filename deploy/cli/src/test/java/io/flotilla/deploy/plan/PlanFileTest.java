@@ -58,7 +58,10 @@ final class PlanFileTest {
                 new Action.Run(List.of("code=0\nexit $code")),
                 Duration.ofSeconds(2)),
             new Step(
-                "p.yaml:13", "drain: 4, 5", new Action.Drain(List.of(4, 5)), Step.DEFAULT_LIMIT));
+                "p.yaml:13",
+                "drain: 4, 5",
+                new Action.Drain(List.of(4, 5), false),
+                Step.DEFAULT_LIMIT));
   }
 
   @Test

@@ -279,6 +279,16 @@ final class PlanSimulationTest {
   }
 
   @Test
+  @Tag("seeds")
+  void theDrainOfAZoneNeedsTheConsentOfItsStep() throws IOException {
+    String cluster = "cluster: {nodes: 4, zones: [a, b, c], groups: 3, shards: 8}\n";
+
+    assertThat(simulateFile(cluster + "steps: [drain: 3]", "--simulate=0").out())
+        .contains("was refused", "--lose-tolerance");
+    simulateFile(cluster + "steps: [{drain: 3, lose-tolerance: true}]", "--simulate=0").succeeded();
+  }
+
+  @Test
   void onlyPlansAreSimulated() {
     CommandResult.run("drill", "transfers", "--simulate=1").refused("scale-out");
     CommandResult.run("drill", "scale-out", "--simulate=-1").refused("--simulate");

@@ -112,7 +112,10 @@ final class StepPlayer {
       case Action.Drain drain -> {
         resize(
             ResizeRequest.newBuilder()
-                .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(drain.nodes())));
+                .setDrain(
+                    ResizeRequest.Drain.newBuilder()
+                        .addAllNodes(drain.nodes())
+                        .setLoseTolerance(drain.losesTolerance())));
         drain
             .nodes()
             .forEach(id -> until("node " + id + " still has replicas", () -> !holdsReplicas(id)));

@@ -48,7 +48,8 @@ import picocli.CommandLine.Parameters;
           + " twice. Draining the first node of a process drains all nodes of that process.",
       "",
       "The command refuses while a remaining node lacks the change history or the previous"
-          + " values that NODE keeps."
+          + " values that NODE keeps. It also refuses if the cluster would no longer survive the"
+          + " loss of one zone or host, unless NODE is dead already."
     })
 public final class DrainCommand extends WaitingCommand {
   private static final long POLL_MILLIS = 100;
@@ -63,6 +64,11 @@ public final class DrainCommand extends WaitingCommand {
       names = "--undo",
       description = "Allow replicas on NODE again, and cancel unfinished copies.")
   private boolean undo;
+
+  @Option(
+      names = "--lose-tolerance",
+      description = "Drain even if the cluster then no longer survives the loss of a zone or host.")
+  private boolean losesTolerance;
 
   @Mixin private final DryRunOption dryRun = new DryRunOption();
 
@@ -80,7 +86,11 @@ public final class DrainCommand extends WaitingCommand {
   protected int run(FlotillaClient client) throws IOException {
     ResizeRequest request =
         ResizeRequest.newBuilder()
-            .setDrain(ResizeRequest.Drain.newBuilder().addAllNodes(nodes).setUndo(undo))
+            .setDrain(
+                ResizeRequest.Drain.newBuilder()
+                    .addAllNodes(nodes)
+                    .setUndo(undo)
+                    .setLoseTolerance(losesTolerance))
             .build();
     if (!undo) {
       requireFitTargets(client);

@@ -77,7 +77,7 @@ final class Resizes implements Activity {
       case 2 ->
           random
               .ints(random.nextInt(1, 3), 1, run.cluster.config().nodes() + 1)
-              .forEach(resize.getDrainBuilder()::addNodes);
+              .forEach(resize.getDrainBuilder().setLoseTolerance(true)::addNodes);
       case 3 -> resize.setDrain(undoOfDrains(run));
       case 4 -> resize.setEnableReplicas(MOST);
       default -> resize.setShrinkReplicas(FEWEST);
