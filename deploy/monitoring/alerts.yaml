@@ -102,6 +102,13 @@ groups:
         annotations:
           summary: "Groups are serving with a voter that is missing or unfit"
           description: Do not restart any other node. /api/health lists the replicas.
+      - alert: FlotillaToleranceLost
+        expr: max by (job, namespace) (flotilla_cluster_tolerances_lost > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one zone or host would stop a group"
+          description: flotilla ctl health names it. Undo the drain, or add a node.
       - alert: FlotillaFollowerLagging
         expr: max by (job, namespace) (flotilla_cluster_nodes_lagging) > 0
         for: 2m

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.health.Problem;
 import io.flotilla.deploy.plan.Survey.Finding;
 import io.flotilla.deploy.plan.Survey.Kind;
 import io.flotilla.deploy.plan.Survey.ProcessRun;
@@ -87,6 +88,7 @@ final class ClusterWatch {
 
   private boolean hasRunCommand;
   private boolean hasLostMajority;
+  private boolean mayLoseTolerance;
 
   ClusterWatch(
       ClusterProbe cluster, Ctl ctl, Faults faults, DrillScript.PlanLog log, boolean allowsOutage) {
@@ -117,6 +119,7 @@ final class ClusterWatch {
   /** A step is about to begin. */
   void expect(Step step) {
     reserves = reserves.map(kept -> kept.after(step.action(), cluster::nodesOf));
+    mayLoseTolerance |= step.action() instanceof Action.Drain drain && drain.losesTolerance();
     if (step.action() instanceof Action.Run) {
       hasRunCommand = true;
       // The command may kill any node.
@@ -187,15 +190,21 @@ final class ClusterWatch {
   /** The drill's own load and copies make a node slow for a while, which must not fail it. */
   private List<String> lastingHealthProblems(Duration patience) {
     long begun = System.nanoTime();
-    List<String> found = newProblems(earlierHealth, ctl.healthProblems());
+    List<String> found = unexpectedHealthProblems();
     if (!found.isEmpty()) {
       ctl.progress().accept("still waiting: " + summary(found));
     }
     while (!found.isEmpty() && System.nanoTime() - begun < patience.toNanos()) {
       Await.pause(HEALTH_POLL_MILLIS);
-      found = newProblems(earlierHealth, ctl.healthProblems());
+      found = unexpectedHealthProblems();
     }
     return found;
+  }
+
+  private List<String> unexpectedHealthProblems() {
+    return newProblems(earlierHealth, ctl.healthProblems()).stream()
+        .filter(text -> !mayLoseTolerance || !text.startsWith(Problem.LOST_TOLERANCE))
+        .toList();
   }
 
   /** A problem stays the same one when its age or its amount changes. */

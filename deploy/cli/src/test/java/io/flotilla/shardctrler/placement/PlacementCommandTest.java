@@ -299,6 +299,28 @@ final class PlacementCommandTest {
     assertThat(json("ctl placement").get("leader_zones")).isEmpty();
   }
 
+  @Test
+  void theDrainOfAHostsOnlyNodeNeedsConsentAndDegradesTheCluster() throws Exception {
+    start(1, "node.host=db1");
+    init();
+    for (int node = 2; node <= 4; node++) {
+      start(node, "node.host=db" + (node == 4 ? 1 : node));
+    }
+    run("ctl placement --wait --node 2,3,4").succeeded();
+    assertThat(run("ctl health").out()).doesNotContain("a tolerance is lost");
+
+    run("ctl drain 3 --dry-run").refused("one host", "--lose-tolerance");
+    run("ctl drain 3").refused("one host", "--lose-tolerance");
+    run("ctl drain 3 --lose-tolerance --wait").succeeded();
+    CommandResult health = run("ctl health");
+    assertThat(health.out()).contains("degraded: ", "a tolerance is lost: without host db1");
+    assertThat(health.exit()).isOne();
+
+    running.remove(3).close();
+    run("ctl nodes forget 3").succeeded();
+    assertThat(run("ctl health").out()).doesNotContain("a tolerance is lost");
+  }
+
   private void start(int node, String... settings) throws IOException, ConfigException {
     Path file = cluster.writeConfig(node);
     running.put(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.Topology;
 import io.flotilla.raft.fitness.Fitness;
 import io.flotilla.raft.fitness.Fitness.Verdict;
 import io.flotilla.raft.fitness.GroupHealth;
@@ -28,6 +29,7 @@ public final class ClusterHealth implements JsonText {
   private final List<GroupHealth> groups;
   private final int shardsWithoutOwner;
   private final List<Integer> unstable;
+  private final List<String> tolerancesLost;
   private final Diagnosis diagnosis;
   private final ClusterStanding standing;
 
@@ -72,6 +74,8 @@ public final class ClusterHealth implements JsonText {
     down.putAll(reports.addresses());
     down.keySet().removeAll(nodes.keySet());
     groups = reports.groups();
+    tolerancesLost =
+        reports.lostTolerances().stream().map(Topology.LostTolerance::getKind).toList();
     unstable = nodes.keySet().stream().filter(Fitness.ofHealth(nodes)::isUnstable).toList();
     for (GroupHealth group : groups) {
       group
@@ -184,6 +188,11 @@ public final class ClusterHealth implements JsonText {
         .orElse(0);
   }
 
+  /** The kinds of domain, {@code zone} and {@code host}, whose loss is no longer tolerated. */
+  public List<String> tolerancesLost() {
+    return tolerancesLost;
+  }
+
   public int shardsUnavailable() {
     return shardsWithoutOwner
         + groups.stream().filter(group -> !group.isAvailable()).mapToInt(GroupHealth::shards).sum();
@@ -208,6 +217,7 @@ public final class ClusterHealth implements JsonText {
     JsonText.array(json, "groups_without_leader", gids(group -> !group.hasLeader()));
     JsonText.array(json, "groups_without_majority", gids(group -> !group.hasMajority()));
     JsonText.array(json, "groups_degraded", gids(GroupHealth::isDegraded));
+    JsonText.array(json, "tolerances_lost", tolerancesLost);
     json.writeNumberField("shards_unavailable", shardsUnavailable());
     json.writeEndObject();
   }

@@ -62,6 +62,7 @@ final class Diagnosis {
     health.lagging().forEach(this::addLag);
     nodes.values().forEach(this::addLinksAndWarnings);
     addGroupProblems();
+    reports.lostTolerances().stream().map(Problem::of).forEach(this::add);
     if (nodes.isEmpty()) {
       // Nothing is known about the cluster then, so no recovery may be advised.
       remedies.clear();
@@ -85,6 +86,10 @@ final class Diagnosis {
   private void add(Urgency urgency, String text, String remedy) {
     problems.add(text);
     remedies.add(new Problem(urgency, text, remedy));
+  }
+
+  private void add(Problem found) {
+    add(found.urgency(), found.text(), found.remedy());
   }
 
   private void addDown(int node, String address, NodeReports reports, boolean canDrain) {
@@ -121,7 +126,7 @@ final class Diagnosis {
     for (Condition condition : Condition.values()) {
       if (!condition.line().isLatent()) {
         Problem.of(condition, reports, node -> isEverywhere ? "" : adviseDrain(", or", node))
-            .forEach(found -> add(found.urgency(), found.text(), found.remedy()));
+            .forEach(this::add);
       }
     }
   }

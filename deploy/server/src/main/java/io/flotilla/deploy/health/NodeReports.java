@@ -47,6 +47,16 @@ public record NodeReports(
         .map(newest -> OtherSites.decode(newest.getSites()));
   }
 
+  /** The tolerances that the cluster has lost, by the newest replica of the controller. */
+  List<Topology.LostTolerance> lostTolerances() {
+    return byAddress.values().stream()
+        .map(NodeHealth::getTopology)
+        .filter(Topology::hasTolerances)
+        .max(AGE)
+        .map(newest -> newest.getTolerances().getLostList())
+        .orElse(List.of());
+  }
+
   /** The standing that shard 0's leader and the controller's replicas report. */
   ClusterStanding standing() {
     ReservationResponse first =

@@ -1,8 +1,12 @@
 package io.flotilla.deploy.health;
 
+import io.flotilla.base.text.Plural;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.reserve.ClusterStanding;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.fitness.Condition;
 import io.flotilla.raft.fitness.HealthLine;
 import io.flotilla.raft.fitness.HealthLine.Gravity;
@@ -17,6 +21,9 @@ import java.util.function.IntFunction;
  * @param remedy the command to run, or the next step
  */
 public record Problem(Urgency urgency, String text, String remedy) {
+  /** How the line about a lost tolerance begins. */
+  public static final String LOST_TOLERANCE = "a tolerance is lost: ";
+
   /** The lines about one condition, for the nodes that have it. */
   public static List<Problem> of(Condition condition, NodeReports reports) {
     return of(condition, reports, node -> "");
@@ -72,6 +79,24 @@ public record Problem(Urgency urgency, String text, String remedy) {
           case REPLACED ->
               new Problem(Urgency.WARNING, "another cluster has taken over from this one", details);
         });
+  }
+
+  /** The line about groups that depend on one zone or host. */
+  static Problem of(Topology.LostTolerance lost) {
+    int others = lost.getGidsCount() - 1;
+    return new Problem(
+        Urgency.WARNING,
+        String.format(
+            Locale.ROOT,
+            "%swithout %s %s, %s%s would have no majority",
+            LOST_TOLERANCE,
+            lost.getKind(),
+            Printable.of(lost.getDomain()),
+            GroupId.nameOf(lost.getGids(0)),
+            others == 0 ? "" : " and " + Plural.of(others, "more group", "more groups")),
+        "undo the drain or add a node, and follow the repair with: flotilla ctl placement; if a "
+            + lost.getKind()
+            + " is gone for good: flotilla ctl nodes forget NODE");
   }
 
   static Table table(List<Problem> problems) {

@@ -80,6 +80,8 @@ final class ClusterWatch {
     meter.gauge(
         "flotilla_cluster_shards_unavailable", value(health, ClusterHealth::shardsUnavailable));
     meter.gauge(
+        "flotilla_cluster_tolerances_lost", value(health, found -> found.tolerancesLost().size()));
+    meter.gauge(
         "flotilla_cluster_restoring",
         value(health, found -> found.standing().isInRestore() ? 1 : 0));
   }

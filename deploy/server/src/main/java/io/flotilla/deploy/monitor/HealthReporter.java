@@ -12,6 +12,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.ToleranceCheck;
 import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.state.Reservation;
@@ -87,11 +88,24 @@ record HealthReporter(
             .filter(each -> !known.replacements().drained().contains(each.node()))
             .forEach(each -> add(topology, each)));
     state.ifPresent(known -> topology.addAllDrained(known.replacements().drained()));
+    state.ifPresent(known -> topology.setTolerances(tolerances(known)));
     state.ifPresent(known -> topology.setSites(known.sites().encode()));
     node.host()
         .status(controller.group())
         .ifPresent(status -> topology.setControllerIndex(status.applied().index()));
     return topology.build();
+  }
+
+  private static Topology.Tolerances tolerances(ControllerState state) {
+    Topology.Tolerances.Builder tolerances = Topology.Tolerances.newBuilder();
+    for (ToleranceCheck.Loss loss : ToleranceCheck.lost(state)) {
+      tolerances
+          .addLostBuilder()
+          .setKind(loss.tolerance().label())
+          .setDomain(loss.domain())
+          .addAllGids(loss.gids());
+    }
+    return tolerances.build();
   }
 
   private void add(Topology.Builder topology, ShardMap map) {

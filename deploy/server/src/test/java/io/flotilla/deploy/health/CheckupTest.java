@@ -87,6 +87,26 @@ final class CheckupTest {
   }
 
   @Test
+  void aLostToleranceDegradesTheClusterAlsoBesideANewerControllerThatKnowsNone() {
+    node.getTopologyBuilder()
+        .getTolerancesBuilder()
+        .addLostBuilder()
+        .setKind("zone")
+        .setDomain("a")
+        .addAllGids(List.of(0, 1));
+    NodeHealth.Builder old = node.clone().setNode(2).clearReplicas();
+    old.getTopologyBuilder().clearTolerances().setControllerIndex(9);
+    others.put("n2", old.build());
+
+    assertThat(checkup().status()).isEqualTo(Status.DEGRADED);
+    assertThat(new ClusterHealth(reports()).status()).isEqualTo(Status.DEGRADED);
+    assertThat(problems())
+        .map(Problem::text)
+        .containsExactly(
+            "a tolerance is lost: without zone a, the controller and 1 more group would have no majority");
+  }
+
+  @Test
   void aFullPortIsNamed() {
     node.setPortFull("the Redis API is full");
 
