@@ -344,9 +344,9 @@ public final class Restore {
     }
     destination.complete();
     tables.end(records, /* isCompared= */ !options.replacesAll());
-    destination.open();
     receipts.end();
     recorder.accept(OptionalLong.of(destination.touched(count) + writer.deleted()));
+    destination.open();
     if (users.comeLast()) {
       SavedUsers.restore(client, users.restored(), seams);
     }

@@ -2,6 +2,9 @@ package io.flotilla.bench.simulation.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Feature;
@@ -26,25 +29,35 @@ final class TableSeedsTest {
 
   @Test
   void queriesMatchTheModelThroughBuildsAndDrops() {
+    List<SeedResult> results = firstWith(EnumSet.of(Feature.TABLES));
+
+    for (String situation : Tables.SITUATIONS) {
+      assertThat(results).as(situation).anyMatch(result -> result.coverage().get(situation) > 0);
+    }
+  }
+
+  @Test
+  void restoresToAnyTimeLeaveNoReadyIndexWrong() {
+    assertThat(firstWith(EnumSet.of(Feature.TABLES, Feature.ARCHIVE)))
+        .anyMatch(result -> result.coverage().get("restore to a time") > 0);
+  }
+
+  /** Runs the first seeds that have all these features, which must pass. */
+  private static List<SeedResult> firstWith(Set<Feature> features) {
     Exclusions others = Exclusions.NONE.clients(1);
     for (Feature feature : Feature.values()) {
-      others = feature == Feature.TABLES ? others : others.without(feature);
+      others = features.contains(feature) ? others : others.without(feature);
     }
     for (FaultKind ending : EnumSet.range(FaultKind.STARVED_MAJORITY, FaultKind.SIDE_SCENES)) {
       others = others.without(ending);
     }
-    Map<String, Long> reached = new TreeMap<>();
-    for (long seed = 1, runs = 0; runs < SEEDS; seed++) {
-      if (!Activities.drawn(new Simulation(seed), Mix.DRAWN, others).isEmpty()) {
-        SeedResult result = SeedRun.of(Mix.DRAWN, seed, others, Optional.empty());
-        assertThat(result.failure()).as("seed %d", seed).isEmpty();
-        Tables.SITUATIONS.forEach(
-            each -> reached.merge(each, result.coverage().get(each), Long::sum));
-        runs++;
+    List<SeedResult> results = new ArrayList<>();
+    for (long seed = 1; results.size() < SEEDS; seed++) {
+      if (Activities.drawn(new Simulation(seed), Mix.DRAWN, others).keySet().equals(features)) {
+        results.add(SeedRun.of(Mix.DRAWN, seed, others, Optional.empty()));
+        assertThat(results.getLast().failure()).as("seed %d", seed).isEmpty();
       }
     }
-
-    assertThat(reached)
-        .allSatisfy((situation, times) -> assertThat(times).as(situation).isPositive());
+    return results;
   }
 }
