@@ -10,6 +10,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Lists keys without their values, also while a restore has closed the cluster to readers. */
@@ -18,34 +19,34 @@ public record KeyScan(FlotillaClient client, CopySeams seams) {
 
   /** Passes the keys in a range on, a page at a time. */
   public void forEachPage(Range keys, Consumer<List<KeyValue>> pages) {
-    findsPage(
+    search(
         keys.pageSize(PAGE_ROWS),
         page -> {
           pages.accept(page);
-          return false;
+          return Optional.empty();
         });
   }
 
-  /** Whether a key in the range passes the test. */
-  public boolean finds(Range keys, Predicate<KeyValue> test) {
-    return findsPage(keys.pageSize(PAGE_ROWS), page -> page.stream().anyMatch(test));
+  /** The first key in the range that passes the test. */
+  public Optional<KeyValue> first(Range keys, Predicate<KeyValue> test) {
+    return search(keys.pageSize(PAGE_ROWS), page -> page.stream().filter(test).findFirst());
   }
 
   /** Whether the cluster has any key. Those of locks do not count. */
   public boolean findsAny() {
-    return findsPage(Range.all().pageSize(1), page -> !page.isEmpty());
+    return search(Range.all().pageSize(1), page -> page.stream().findFirst()).isPresent();
   }
 
-  private boolean findsPage(Range keys, Predicate<List<KeyValue>> test) {
+  private Optional<KeyValue> search(
+      Range keys, Function<List<KeyValue>, Optional<KeyValue>> inPage) {
+    Optional<KeyValue> found = Optional.empty();
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
-    while (token.isPresent()) {
+    while (found.isEmpty() && token.isPresent()) {
       ScanRequest next = keys.keysOnly().after(token.get()).request();
       ScanResponse page = seams.await(client.scan(next.toBuilder().setOfRestore(true).build()));
-      if (test.test(page.getRowsList())) {
-        return true;
-      }
+      found = inPage.apply(page.getRowsList());
       token = ScanPage.of(page).next();
     }
-    return false;
+    return found;
   }
 }

@@ -102,6 +102,11 @@ public final class TableKeys {
     return prefix.concat(BUILDS).concat(ByteString.copyFromUtf8(index));
   }
 
+  /** The prefix of the copies of the definition. */
+  public ByteString definitions() {
+    return definitions;
+  }
+
   /** The copy that whoever changes the definition reads. */
   public ByteString firstCopy() {
     return copy(0);

@@ -71,12 +71,11 @@ final class AbsentWork {
   }
 
   /**
-   * The keys of those receipts. It comes before the restore's first write, and changes nothing.
+   * The keys of those receipts. It follows the last {@link #noteScope}, and changes nothing.
    *
    * @param all every saved record, also outside the prefix
    */
   Set<ByteString> receipts(Records all) throws IOException {
-    all.write(this::noteScope);
     takeAnswers();
     if (!doubts.isEmpty()) {
       all.write(this::noteKey);
@@ -90,7 +89,8 @@ final class AbsentWork {
     return receipts;
   }
 
-  private void noteScope(JsonLine.Change saved) {
+  /** Takes each saved record, before the restore's first write. */
+  void noteScope(JsonLine.Change saved) {
     if (!ReceiptScope.isKey(saved.key())) {
       return;
     }

@@ -175,7 +175,7 @@ final class ClusterDestination implements Destination {
     mayBeReserved = true;
     // A key that is not restored yet would read as absent. Only live keys are worth serving.
     boolean closes = seen.rows() == 0 || seen.isClosed() || !options.accepts(RestoreRisk.OVERWRITE);
-    ReservedWriter reserved = new Reserving(client, seams).reserve(seen, floor, closes);
+    ReservedWriter reserved = reserving.reserve(seen, floor, closes);
     ReservationSnapshot held = seams.await(client.reservations().look());
     if (isEmpty && reserving.hasData(held)) {
       seams.await(reserved.release(0));

@@ -23,6 +23,7 @@ import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.backup.SavedUsers;
 import io.flotilla.copies.storage.DamagedFile;
 import io.flotilla.copies.storage.Place;
+import io.flotilla.copies.tables.CopyMode;
 import io.flotilla.copies.tables.TableChanges;
 import io.flotilla.copies.tables.TableFacts;
 import io.flotilla.copies.tables.TableSearch;
@@ -271,10 +272,12 @@ public final class Restore {
     if (needsKey() && !hasKey.get()) {
       throw hasNoKey(backup);
     }
-    if (options.mode() == Mode.REPLACE) {
-      tables.noteDeleted(options.into());
+    CopyMode mode = RestoreFacts.modeOf(options, backup);
+    // No client sees a closed cluster delete a table, and it deletes all of it.
+    if (mode == CopyMode.REPLACE) {
+      tables.noteDeleted(options.target());
     }
-    return tables.facts(records, RestoreFacts.modeOf(options, backup), options::covers);
+    return tables.facts(records, mode, options::covers);
   }
 
   /** Carries out a plan. In a dry run, {@code real} is not written. */

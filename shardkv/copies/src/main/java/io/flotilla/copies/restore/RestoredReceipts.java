@@ -88,16 +88,20 @@ final class RestoredReceipts {
   /** Comes before the restore's first write, and changes nothing. */
   void begin(RestorePlan.Receipts plan, SavedBackup backup, Restore.Sequel sequel)
       throws IOException {
-    if (plan == RestorePlan.Receipts.FOLLOW_ADDED_WORK) {
-      // SAFETY receipts-need-their-work: a retry would skip work that no key holds
-      withheld =
-          new AbsentWork(seams, clock, writer, options).receipts(Restore.whole(backup, sequel));
-    }
-    if (plan == RestorePlan.Receipts.AS_KEYS || options.prefix().isEmpty()) {
+    if (plan == RestorePlan.Receipts.AS_KEYS) {
       return;
     }
+    AbsentWork absent = new AbsentWork(seams, clock, writer, options);
     // A receipt may come before its scope, so only a second pass knows which ones to keep.
-    Restore.whole(backup, sequel).write(this::noteScope);
+    Restore.whole(backup, sequel)
+        .write(saved -> {
+          noteScope(saved);
+          if (plan == RestorePlan.Receipts.FOLLOW_ADDED_WORK) {
+            // SAFETY receipts-need-their-work: a retry would skip work that no key holds
+            absent.noteScope(saved);
+          }
+        });
+    withheld = absent.receipts(Restore.whole(backup, sequel));
     if (!scopes.isEmpty()) {
       Restore.whole(backup, sequel).write(this::noteReceipt);
       receipts.values().removeIf(receipt -> !clock.isAlive(receipt) || isWithheld(receipt.key()));

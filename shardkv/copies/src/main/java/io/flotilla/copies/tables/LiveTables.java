@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reads the keys of tables, also while a restore has closed the cluster. */
@@ -53,6 +54,13 @@ final class LiveTables {
                 : CompletableFuture.failedFuture(thrown));
   }
 
+  /** The definition of a table that has lost its first copy, as in a forced recovery. */
+  Optional<TableDefinition> otherCopy(TableKeys table) {
+    return new KeyScan(client, seams)
+        .first(Range.prefix(table.definitions()), row -> table.isCopy(row.getKey()))
+        .flatMap(copy -> parse(table, seams.await(read(copy.getKey())).getValue()));
+  }
+
   /** Empty for any other value, such as that of a plain key with the name of a definition. */
   static Optional<TableDefinition> parse(TableKeys table, ByteString value) {
     try {
@@ -67,15 +75,17 @@ final class LiveTables {
   /** Whether a key with one of these prefixes passes the test, which sees no values. */
   boolean hasKey(List<ByteString> prefixes, Predicate<KeyValue> test) {
     KeyScan keys = new KeyScan(client, seams);
-    return prefixes.stream().anyMatch(prefix -> keys.finds(Range.prefix(prefix), test));
+    return prefixes.stream().anyMatch(prefix -> keys.first(Range.prefix(prefix), test).isPresent());
+  }
+
+  void forEachKey(Range keys, Consumer<ByteString> visit) {
+    new KeyScan(client, seams)
+        .forEachPage(keys, page -> page.forEach(row -> visit.accept(row.getKey())));
   }
 
   long count(List<ByteString> prefixes) {
     AtomicLong count = new AtomicLong();
-    for (ByteString prefix : prefixes) {
-      new KeyScan(client, seams)
-          .forEachPage(Range.prefix(prefix), page -> count.addAndGet(page.size()));
-    }
+    prefixes.forEach(prefix -> forEachKey(Range.prefix(prefix), _ -> count.incrementAndGet()));
     return count.get();
   }
 }

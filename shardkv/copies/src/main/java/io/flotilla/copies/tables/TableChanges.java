@@ -157,7 +157,8 @@ public final class TableChanges {
     TableKeys keys = plan.keys();
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       GetResponse first = seams.await(live.read(keys.firstCopy()));
-      Optional<TableDefinition> next = change.apply(LiveTables.parse(keys, first.getValue()));
+      Optional<TableDefinition> next =
+          change.apply(LiveTables.parse(keys, first.getValue()).or(() -> live.otherCopy(keys)));
       Optional<ByteString> bytes = next.map(TableDefinition::bytes);
       List<JsonLine.Change> changes = new ArrayList<>();
       keys.copies().forEach(copy -> changes.add(new JsonLine.Change(copy, bytes)));

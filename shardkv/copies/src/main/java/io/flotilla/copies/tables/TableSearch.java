@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.blocking.TableDefinition;
 import io.flotilla.client.blocking.TableKeys;
 import io.flotilla.copies.ClusterClock;
@@ -44,6 +45,7 @@ public final class TableSearch {
     final TableKeys keys;
     Optional<TableDefinition> live = Optional.empty();
     Optional<TableDefinition> saved = Optional.empty();
+    boolean hasFirstCopy;
 
     Found(ByteString prefix) {
       this.keys = new TableKeys(prefix);
@@ -71,9 +73,18 @@ public final class TableSearch {
     }
   }
 
-  /** Takes the prefix of the keys that would be deleted, which may lie inside a table. */
-  public void noteDeleted(ByteString start) {
-    TableKeys.prefixesAround(start).forEach(this::lookUp);
+  /**
+   * Takes the keys that would be deleted. They may be a part of a table, or hold one that has no
+   * record.
+   */
+  public void noteDeleted(Range keys) {
+    TableKeys.prefixesAround(keys.request().getPrefix()).forEach(this::lookUp);
+    live.forEachKey(
+        keys,
+        key ->
+            TableKeys.prefixesOf(key).stream()
+                .filter(prefix -> new TableKeys(prefix).isCopy(key))
+                .forEach(this::lookUp));
   }
 
   /** The tables that have a live definition, without any comparison. */
@@ -95,6 +106,7 @@ public final class TableSearch {
       throws IOException {
     takeAnswers();
     tables.values().removeIf(table -> table.live.isEmpty() && table.saved.isEmpty());
+    tables.values().forEach(table -> table.live = table.live.or(() -> live.otherCopy(table.keys)));
     TableComparison comparison = new TableComparison(live, seams, clock);
     if (!mode.deletesOthers()) {
       for (Found table : tables.values()) {
@@ -127,7 +139,7 @@ public final class TableSearch {
         };
     boolean changesKeys =
         mode != CopyMode.ADD_MISSING
-            || table.live.isEmpty()
+            || !table.hasFirstCopy
             || differences.contains(Difference.LACKS_A_RECORD);
     return new TableFacts(
         table.keys, table.live, table.saved, isCovered, changesKeys, keepsLiveKeys);
@@ -165,7 +177,9 @@ public final class TableSearch {
     asked.forEach((prefix, answer) -> {
       Optional<TableDefinition> definition = seams.await(answer);
       if (definition.isPresent()) {
-        tables.computeIfAbsent(prefix, Found::new).live = definition;
+        Found table = tables.computeIfAbsent(prefix, Found::new);
+        table.live = definition;
+        table.hasFirstCopy = true;
       } else {
         plain.add(prefix);
       }

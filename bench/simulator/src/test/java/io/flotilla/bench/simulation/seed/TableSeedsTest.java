@@ -2,9 +2,6 @@ package io.flotilla.bench.simulation.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.mix.Exclusions;
 import io.flotilla.bench.simulation.mix.Feature;
@@ -12,10 +9,11 @@ import io.flotilla.bench.simulation.mix.Mix;
 import io.flotilla.bench.simulation.mix.features.Activities;
 import io.flotilla.bench.simulation.mix.library.Tables;
 import io.flotilla.sim.Simulation;
+import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

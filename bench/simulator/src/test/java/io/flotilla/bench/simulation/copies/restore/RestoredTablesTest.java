@@ -15,6 +15,7 @@ import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Index;
 import io.flotilla.client.blocking.IndexStatus;
 import io.flotilla.client.blocking.Table;
+import io.flotilla.client.blocking.TableKeys;
 import io.flotilla.client.blocking.Tuple;
 import io.flotilla.copies.backup.BackupSeries;
 import io.flotilla.copies.restore.Restore;
@@ -200,9 +201,33 @@ final class RestoredTablesTest {
   void aTableThatIsNewerThanTheBackupGoesWithItsDefinition() {
     ask("order/new/", BOTH, table -> table.put("1", "r1 open"));
 
+    assertThat(dryRun(new ArrayList<>())).contains("plan: the table 'order/new/' is deleted");
     restore(options(Mode.REPLACE, "order/"));
 
     assertThat(scene.await(scene.client.count(Range.prefix("order/new/")))).isZero();
+  }
+
+  @Test
+  void aTableThatHasLostTheFirstCopyOfItsDefinitionGetsNoDroppedIndexBack() {
+    change(orders -> orders.drop("state"));
+    scene.await(scene.client.delete(new TableKeys(copyFromUtf8("order/")).firstCopy()));
+
+    restore(options(Mode.ONLY_MISSING, ""));
+
+    assertThat(indexes()).extracting(IndexStatus::name).containsExactly("ref");
+    assertThat(differences(List.of(BY_REF))).isEmpty();
+  }
+
+  @Test
+  void aRowWithALeaseStaysInARollbackAndSoIsAMix() {
+    ask(
+        "order/{a}/",
+        BOTH,
+        table ->
+            table.put(
+                "1", "r1 open", PutOptions.lease(table.grantLease("1", Duration.ofMinutes(5)))));
+
+    assertThat(failureOf(options(Mode.REPLACE, "order/"))).contains("the table 'order/{a}/'");
   }
 
   @Test
@@ -220,6 +245,17 @@ final class RestoredTablesTest {
     change(orders -> orders.drop("state"));
     long before = writes();
     List<ByteString> listed = new ArrayList<>();
+
+    assertThat(dryRun(listed))
+        .contains(
+            "plan: versions go on as they are",
+            "plan: the table 'order/' gets its saved keys; ready indexes: ref; indexes that stay"
+                + " dropped: state");
+    assertThat(listed).isEmpty();
+    assertThat(writes()).isEqualTo(before);
+  }
+
+  private List<String> dryRun(List<ByteString> listed) {
     SimProcess dryRun =
         scene.start((job, series) -> {
           Restore restore = new Restore(job.client(), job.seams(), options(Mode.REPLACE, "order/"));
@@ -227,14 +263,7 @@ final class RestoredTablesTest {
           restore.run(BackupSeries.choose(series), Restore.Sequel.NONE);
         });
     scene.finish(dryRun);
-
-    assertThat(dryRun.printed())
-        .contains(
-            "plan: versions go on as they are",
-            "plan: the table 'order/' gets its saved keys; ready indexes: ref; indexes that stay"
-                + " dropped: state");
-    assertThat(listed).isEmpty();
-    assertThat(writes()).isEqualTo(before);
+    return dryRun.printed();
   }
 
   private static String word(String row, int number) {
