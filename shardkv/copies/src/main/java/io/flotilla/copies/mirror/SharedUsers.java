@@ -72,7 +72,8 @@ public final class SharedUsers {
 
   /**
    * Warns of the shared users that differ between an old primary and its successor. Only the keys
-   * have a history, so nothing shows which of the two has changed a user.
+   * have a history, so nothing shows which of the two has changed a user. It also names those that
+   * never reached the successor. They stay, because one may be the login of the mirror itself.
    */
   public static void warnOfDifferences(
       FlotillaClient old,
@@ -83,8 +84,10 @@ public final class SharedUsers {
     if (shared.isEmpty() || successor.getUsersCount() == 0) {
       return;
     }
-    List<String> names =
-        new SharedUsers(new ClusterConnection(old, seams, ""), shared, successor, warn).differing();
+    ClusterConnection link = new ClusterConnection(old, seams, "");
+    Map<String, UserRecord> own = byName(link.await(old.admin().exportUsers()));
+    SharedUsers users = new SharedUsers(link, shared, successor, warn);
+    List<String> names = users.differing(own);
     if (!names.isEmpty()) {
       warn.accept(
           "the users "
@@ -93,10 +96,23 @@ public final class SharedUsers {
               + " have changed or removed one at the old primary, make the same change with"
               + " 'ctl user'");
     }
+    List<String> unshared = users.unshared(own);
+    if (!unshared.isEmpty()) {
+      warn.accept(
+          "the users "
+              + unshared
+              + " exist only at the old primary, where they keep their rights, also after a switch"
+              + " back; remove those that you no longer want there with 'ctl user remove'");
+    }
   }
 
-  private List<String> differing() {
-    Map<String, UserRecord> own = byName(standby.await(standby.client().admin().exportUsers()));
+  private List<String> unshared(Map<String, UserRecord> own) {
+    return own.keySet().stream()
+        .filter(name -> !shared.contains(name) && !wanted.containsKey(name))
+        .toList();
+  }
+
+  private List<String> differing(Map<String, UserRecord> own) {
     return shared.stream()
         .filter(name ->
             Optional.ofNullable(own.get(name))

@@ -98,7 +98,7 @@ final class SharedUsersTest {
   }
 
   @Test
-  void oldPrimaryNamesTheSharedUsersThatDifferAtItsSuccessor() {
+  void oldPrimaryNamesTheUsersThatDifferAtItsSuccessorOrNeverReachedIt() {
     have(ROOT, reader("changed"), reader("same"), reader("own"));
     UserRecord changed = user("changed", Grant.Role.WRITE, "w/").build();
     UserList successor = list(ROOT, changed, reader("removed"), reader("same"));
@@ -111,7 +111,9 @@ final class SharedUsersTest {
           return true;
         }));
 
-    assertThat(warnings).singleElement().asString().contains("users [changed, removed] differ");
+    assertThat(warnings).hasSize(2);
+    assertThat(warnings.getFirst()).contains("users [changed, removed] differ");
+    assertThat(warnings.getLast()).contains("users [own] exist only at the old primary");
   }
 
   private void have(UserRecord... users) {
