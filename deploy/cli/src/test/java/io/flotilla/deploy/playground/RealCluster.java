@@ -73,6 +73,21 @@ public final class RealCluster implements AutoCloseable {
     return start(new ProcessServers(layout, Shell.real(), node -> List.of(jvmOptions)));
   }
 
+  /** Runs each node in a process of the release with this launcher, and returns when they serve. */
+  public RealCluster startRelease(Path launcher) throws IOException {
+    ProcessServers servers = new ProcessServers(layout, Shell.real());
+    nodeIds().forEach(node -> servers.install(node, Optional.of(launcher)));
+    return start(servers);
+  }
+
+  /** Stops a node of {@link #startRelease}, and starts it with this code. */
+  public void upgrade(int node) throws IOException {
+    ProcessServers servers = (ProcessServers) playground.orElseThrow().servers();
+    servers.stop(node);
+    servers.install(node, Optional.empty());
+    servers.start(node);
+  }
+
   /** Writes the configuration of a node that the test starts itself. */
   public Path writeConfig(int node) throws IOException {
     return Files.writeString(layout.configFile(node), layout.config(node));

@@ -79,6 +79,7 @@ public final class ClusterNode {
   private boolean ordersPipelines;
   private Optional<RedisRole> redis = Optional.empty();
 
+  private BiFunction<ControllerRole, DataRole, List<NodeRole>> addedRoles = (_, _) -> List.of();
   private RaftConfig raft;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
@@ -318,6 +319,11 @@ public final class ClusterNode {
     ordersPipelines = isOrdered;
   }
 
+  /** Starts these roles after all others from the next start on, as a server does its monitor. */
+  public void addRoles(BiFunction<ControllerRole, DataRole, List<NodeRole>> roles) {
+    addedRoles = roles;
+  }
+
   /** Chooses the size of its Redis pages and the pause of their sweeper, from the next start on. */
   public void useRedisPages(int bytes, long sweepPauseNanos) {
     redisPort.usePages(bytes, sweepPauseNanos);
@@ -434,7 +440,9 @@ public final class ClusterNode {
         servesRedis
             ? Optional.of(redisPort.open(seams, data, clock, ordersPipelines))
             : Optional.empty();
-    List<NodeRole> further = redis.map(port -> redisPort.roles(data, port)).orElse(List.of());
+    List<NodeRole> further = new ArrayList<>();
+    redis.ifPresent(port -> further.addAll(redisPort.roles(data, port)));
+    further.addAll(addedRoles.apply(controller, data));
     running =
         Optional.of(
             RunningNode.start(seams, nodeConfig, controller, data, further, new Listener()));
