@@ -264,6 +264,20 @@ tests:
             exp_annotations:
               summary: Groups are serving with a voter that is missing or unfit
               description: Do not restart any other node. /api/health lists the replicas.
+  - name: FlotillaToleranceLost, but not while placement mends it at once
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_tolerances_lost{job="flotilla",instance="a"}'
+        values: 0 1x4 0x13 1x20
+    alert_rule_test:
+      - {alertname: FlotillaToleranceLost, eval_time: 5m, exp_alerts: []}
+      - alertname: FlotillaToleranceLost
+        eval_time: 38m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The loss of one zone or host would stop a group
+              description: flotilla ctl health names it. Undo the drain, or add a node.
   - name: FlotillaFollowerLagging
     interval: 1m
     input_series:
@@ -763,20 +777,6 @@ tests:
             exp_annotations:
               summary: A restore keeps the clients out of the cluster
               description: If flotilla ctl restore was interrupted, run it again.
-  - name: FlotillaToleranceLost, but not while placement mends it at once
-    interval: 1m
-    input_series:
-      - series: 'flotilla_cluster_tolerances_lost{job="flotilla",instance="a"}'
-        values: 0 1x4 0x13 1x20
-    alert_rule_test:
-      - {alertname: FlotillaToleranceLost, eval_time: 5m, exp_alerts: []}
-      - alertname: FlotillaToleranceLost
-        eval_time: 38m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: flotilla}
-            exp_annotations:
-              summary: The loss of one zone or host would stop a group
-              description: flotilla ctl health names it. Undo the drain, or add a node.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:
