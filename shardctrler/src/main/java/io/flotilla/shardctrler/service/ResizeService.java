@@ -177,7 +177,7 @@ final class ResizeService {
   private static String refusal(Tolerance lost) {
     return String.format(
         Locale.ROOT,
-        "the cluster would no longer survive the loss of one %1$s; nothing was changed; first add a"
+        "the cluster would no longer survive the loss of one %1$s; first add a"
             + " node %2$s another %1$s, or consent with --lose-tolerance",
         lost.label(),
         lost == Tolerance.ZONE ? "in" : "on");
