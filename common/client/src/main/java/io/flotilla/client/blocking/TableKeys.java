@@ -66,6 +66,11 @@ public final class TableKeys {
         .toList();
   }
 
+  /** Whether {@code key} is named like a copy of any table's definition. */
+  public static boolean isAnyCopy(ByteString key) {
+    return prefixesOf(key).stream().anyMatch(prefix -> new TableKeys(prefix).isCopy(key));
+  }
+
   private static boolean endsAt(ByteString key, int end, ByteString folder) {
     int start = end - folder.size();
     return start >= 0

@@ -118,8 +118,7 @@ final class AbsentWork {
 
   /** Work without writes names a prefix, and a write of a row may create a table's definition. */
   private static boolean showsWork(ByteString key) {
-    return KeyLimits.isKey(key)
-        && TableKeys.prefixesOf(key).stream().noneMatch(table -> new TableKeys(table).isCopy(key));
+    return KeyLimits.isKey(key) && !TableKeys.isAnyCopy(key);
   }
 
   /** A key that the caller may not read counts as absent. */

@@ -31,6 +31,7 @@ final class ClosedDestination implements Destination {
   /** A live collection may have the saved id, and pages that its saved head does not name. */
   private final long salt;
 
+  private Optional<ReservationSnapshot> standing = Optional.empty();
   private Optional<ReservedWriter> writer = Optional.empty();
   private List<Long> positions = List.of();
 
@@ -48,9 +49,15 @@ final class ClosedDestination implements Destination {
   }
 
   @Override
+  public Optional<ReservationSnapshot> look() {
+    standing = Optional.of(seams.await(client.reservations().look()));
+    Restore.refuseSecondary(standing.get().role());
+    return standing;
+  }
+
+  @Override
   public void begin(RestorePlan plan) {
-    ReservationSnapshot seen = seams.await(client.reservations().look());
-    Restore.refuseSecondary(seen.role());
+    ReservationSnapshot seen = standing.orElseThrow();
     writer = Optional.of(new Reserving(client, seams).reserve(seen, 0, /* closes= */ true));
     // The way back from a promotion needs that memo, to find lost writes and removed users.
     if (!seen.hasStandbyMemo()) {

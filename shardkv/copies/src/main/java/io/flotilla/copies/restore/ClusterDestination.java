@@ -39,6 +39,7 @@ final class ClusterDestination implements Destination {
 
   private final boolean isAdmin;
   private final Reserving reserving;
+  private Optional<ReservationSnapshot> lastSeen = Optional.empty();
   private Optional<ReservedWriter> writer = Optional.empty();
   private Optional<RestoredParts> parts = Optional.empty();
   private boolean mayBeReserved;
@@ -65,10 +66,8 @@ final class ClusterDestination implements Destination {
 
   @Override
   public void begin(RestorePlan plan) {
-    // The check of a large backup takes minutes, in which the cluster may have changed.
-    Optional<ReservationSnapshot> standing = look();
     if (plan.reserves()) {
-      reserve(standing.orElseThrow());
+      reserve(lastSeen.orElseThrow());
     }
   }
 
@@ -117,12 +116,13 @@ final class ClusterDestination implements Destination {
         : "the cluster may be restored in part, so run the command again with --overwrite";
   }
 
-  /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
-  private Optional<ReservationSnapshot> look() {
+  @Override
+  public Optional<ReservationSnapshot> look() {
     if (isAdmin) {
       ReservationSnapshot standing = seams.await(client.reservations().look());
       requireFit(standing);
-      return Optional.of(standing);
+      lastSeen = Optional.of(standing);
+      return lastSeen;
     }
     if (!options.accepts(RestoreRisk.OVERWRITE)) {
       throw CopyFailure.refused(

@@ -1,5 +1,6 @@
 package io.flotilla.copies.restore;
 
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.copies.line.JsonLine;
 import java.util.Collection;
 import java.util.Optional;
@@ -7,7 +8,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Where a restore writes. Its constructor refuses a cluster that is unfit, and changes nothing. */
 interface Destination {
-  /** Prepares the cluster, once the backup is known to be sound. */
+  /**
+   * The reservations of a cluster whose admin restores all keys. It refuses one that has become
+   * unfit.
+   */
+  default Optional<ReservationSnapshot> look() {
+    return Optional.empty();
+  }
+
+  /** Prepares the cluster as the last {@link #look} has found it. */
   default void begin(RestorePlan plan) {}
 
   /** Whether all other writers are kept out, once it has begun. */

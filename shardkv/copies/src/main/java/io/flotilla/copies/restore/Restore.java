@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.ClusterRole;
+import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.CopyFailure;
 import io.flotilla.copies.CopySeams;
@@ -226,9 +227,11 @@ public final class Restore {
             reduced(backup, sequel),
             collections,
             () -> writer.renewal().ifPresent(seams::await));
+    List<TableFacts> tables = survey(records);
+    // The check of a large backup takes minutes, in which the cluster may have changed.
+    Optional<ReservationSnapshot> standing = real.look();
     RestorePlan plan =
-        RestorePlan.of(
-            RestoreFacts.gather(client, seams, options, backup, replay, survey(records)));
+        RestorePlan.of(RestoreFacts.gather(client, seams, records, replay, standing, tables));
     if (plan.refusal().isPresent()) {
       throw CopyFailure.refused("%s", plan.refusal().get());
     }
@@ -265,17 +268,18 @@ public final class Restore {
     }
     TableSearch tables = new TableSearch(client, seams, clock);
     AtomicBoolean hasKey = new AtomicBoolean();
-    records.write(saved -> {
-      hasKey.compareAndSet(false, RemainingKeySearch.storesKey(saved));
-      tables.note(saved);
-    });
+    records.writeInParallel(
+        seams,
+        saved -> {
+          hasKey.compareAndSet(false, RemainingKeySearch.storesKey(saved));
+          tables.note(saved);
+        });
     if (needsKey() && !hasKey.get()) {
       throw hasNoKey(backup);
     }
     CopyMode mode = RestoreFacts.modeOf(options, backup);
-    // No client sees a closed cluster delete a table, and it deletes all of it.
     if (mode == CopyMode.REPLACE) {
-      tables.noteDeleted(options.target());
+      tables.noteDeleted(options.into());
     }
     return tables.facts(records, mode, options::covers);
   }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * All that a {@link RestorePlan} follows from.
@@ -52,18 +53,24 @@ record RestoreFacts(
    */
   record Cluster(boolean isAdmin, Origin origin, boolean servesData, boolean hasHigherVersions) {}
 
-  /** Asks the cluster, and changes nothing. */
+  /**
+   * Asks the cluster, and changes nothing.
+   *
+   * @param standing what {@link Destination#look} has returned
+   */
   static RestoreFacts gather(
       FlotillaClient client,
       CopySeams seams,
-      Restore.Options options,
-      SavedBackup backup,
+      SelectedRecords records,
       Optional<Replay> replay,
+      Optional<ReservationSnapshot> standing,
       List<TableFacts> tables) {
+    Restore.Options options = records.options();
+    SavedBackup backup = records.backup();
     SavedVersions versions = SavedVersions.of(backup, replay);
     Cluster cluster =
-        options.isOfAllKeys() && new Reserving(client, seams).isAllowed()
-            ? asAdmin(client, seams, versions)
+        standing.isPresent()
+            ? asAdmin(client, seams, versions, standing.get())
             : asWriter(client, seams, options, versions);
     UserList saved = replay.flatMap(Replay::users).orElse(backup.users());
     Optional<UserList> live =
@@ -84,10 +91,14 @@ record RestoreFacts(
     return options.replacesAll() ? CopyMode.REPLACE_ALL : CopyMode.REPLACE;
   }
 
-  private static Cluster asAdmin(FlotillaClient client, CopySeams seams, SavedVersions versions) {
+  private static Cluster asAdmin(
+      FlotillaClient client,
+      CopySeams seams,
+      SavedVersions versions,
+      ReservationSnapshot standing) {
+    CompletableFuture<List<SiteRecord>> asked = client.admin().sites();
     String id = seams.await(client.admin().clusterId());
-    ReservationSnapshot standing = seams.await(client.reservations().look());
-    List<SiteRecord> sites = seams.await(client.admin().sites());
+    List<SiteRecord> sites = seams.await(asked);
     Origin other = versions.areRelatedTo(standing, sites) ? Origin.RELATED : Origin.FOREIGN;
     return new Cluster(
         true,

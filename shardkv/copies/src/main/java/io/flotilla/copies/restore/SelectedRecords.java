@@ -5,7 +5,9 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.LockKeys;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.Records;
+import io.flotilla.copies.Workers;
 import io.flotilla.copies.backup.BackupIndex;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.copies.line.JsonLine;
@@ -33,6 +35,13 @@ record SelectedRecords(
     for (List<BackupIndex.Run> part : backup.parts()) {
       ofPart(part, /* withLocks= */ false).write(sink);
     }
+    ofChanges(/* withLocks= */ false).write(sink);
+  }
+
+  /** Passes the same records, those of the backup on several threads. */
+  void writeInParallel(CopySeams seams, JsonLine.Sink sink) throws IOException {
+    Workers.forEach(
+        seams, backup.parts(), part -> ofPart(part, /* withLocks= */ false).write(sink));
     ofChanges(/* withLocks= */ false).write(sink);
   }
 

@@ -3,13 +3,16 @@ package io.flotilla.copies.restore;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.blocking.TableKeys;
 import io.flotilla.copies.CopySeams;
 import io.flotilla.copies.KeyScan;
 import io.flotilla.copies.WriteVersions;
 import io.flotilla.copies.backup.SavedBackup;
 import io.flotilla.v1.KeyValue;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The live keys that the backup lacks. Once all records are written, they are those that were last
@@ -80,7 +83,11 @@ final class SurplusKeys {
             .filter(row -> mayGo(row, options, collections))
             .filter(row -> WriteVersions.writtenVersion(row) <= before.applyAsLong(row.getKey()))
             .toList();
-    long done = deleter.applyAsLong(old);
+    // A table without a definition has no ready index. Its entries and rows sort behind it.
+    Map<Boolean, List<KeyValue>> byKind =
+        old.stream().collect(Collectors.partitioningBy(row -> TableKeys.isAnyCopy(row.getKey())));
+    long done = deleter.applyAsLong(byKind.getOrDefault(true, List.of()));
+    done += deleter.applyAsLong(byKind.getOrDefault(false, List.of()));
     deleted += done;
     hasMissed |= done < old.size();
   }

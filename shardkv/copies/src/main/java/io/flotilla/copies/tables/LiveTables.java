@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reads the keys of tables, also while a restore has closed the cluster. */
@@ -78,14 +77,12 @@ final class LiveTables {
     return prefixes.stream().anyMatch(prefix -> keys.first(Range.prefix(prefix), test).isPresent());
   }
 
-  void forEachKey(Range keys, Consumer<ByteString> visit) {
-    new KeyScan(client, seams)
-        .forEachPage(keys, page -> page.forEach(row -> visit.accept(row.getKey())));
-  }
-
   long count(List<ByteString> prefixes) {
     AtomicLong count = new AtomicLong();
-    prefixes.forEach(prefix -> forEachKey(Range.prefix(prefix), _ -> count.incrementAndGet()));
+    KeyScan keys = new KeyScan(client, seams);
+    for (ByteString prefix : prefixes) {
+      keys.forEachPage(Range.prefix(prefix), page -> count.addAndGet(page.size()));
+    }
     return count.get();
   }
 }

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.PageKey;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.Range;
 import io.flotilla.client.blocking.TableDefinition;
 import io.flotilla.client.blocking.TableKeys;
 import io.flotilla.copies.ClusterClock;
@@ -15,19 +14,20 @@ import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.tables.TableComparison.Difference;
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 
 /**
  * Finds the tables that a restore or an import touches, and changes nothing. Only a key that is
- * named like one of a table costs a read, which asks for that table's definition. One thread.
+ * named like one of a table costs a read, which asks for that table's definition. Several threads
+ * may note records at once.
  */
 public final class TableSearch {
   /** So many prefixes without a table are remembered. The others are asked for again. */
@@ -36,16 +36,16 @@ public final class TableSearch {
   private final LiveTables live;
   private final CopySeams seams;
   private final ClusterClock clock;
-  private final Map<ByteString, Found> tables = new TreeMap<>(KeyOrder.UNSIGNED);
-  private final Set<ByteString> plain = new LinkedHashSet<>();
-  private final Map<ByteString, CompletableFuture<Optional<TableDefinition>>> asked =
-      new LinkedHashMap<>();
+  private final Map<ByteString, Found> tables = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+  private final Set<ByteString> plain = new ConcurrentSkipListSet<>(KeyOrder.UNSIGNED);
+  private final NavigableMap<ByteString, CompletableFuture<Optional<TableDefinition>>> asked =
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
 
   private static final class Found {
     final TableKeys keys;
-    Optional<TableDefinition> live = Optional.empty();
-    Optional<TableDefinition> saved = Optional.empty();
-    boolean hasFirstCopy;
+    volatile Optional<TableDefinition> live = Optional.empty();
+    volatile Optional<TableDefinition> saved = Optional.empty();
+    volatile boolean hasFirstCopy;
 
     Found(ByteString prefix) {
       this.keys = new TableKeys(prefix);
@@ -73,18 +73,9 @@ public final class TableSearch {
     }
   }
 
-  /**
-   * Takes the keys that would be deleted. They may be a part of a table, or hold one that has no
-   * record.
-   */
-  public void noteDeleted(Range keys) {
-    TableKeys.prefixesAround(keys.request().getPrefix()).forEach(this::lookUp);
-    live.forEachKey(
-        keys,
-        key ->
-            TableKeys.prefixesOf(key).stream()
-                .filter(prefix -> new TableKeys(prefix).isCopy(key))
-                .forEach(this::lookUp));
+  /** Takes the prefix of the keys that would be deleted, which may lie inside a table. */
+  public void noteDeleted(ByteString start) {
+    TableKeys.prefixesAround(start).forEach(this::lookUp);
   }
 
   /** The tables that have a live definition, without any comparison. */
@@ -165,7 +156,7 @@ public final class TableSearch {
     if (keys.isPossible()) {
       asked.put(prefix, live.definition(keys));
     }
-    if (asked.size() == LiveTables.READS_AT_ONCE) {
+    if (asked.size() >= LiveTables.READS_AT_ONCE) {
       takeAnswers();
     }
   }
@@ -174,8 +165,9 @@ public final class TableSearch {
     if (plain.size() > PLAIN_PREFIXES_MAX) {
       plain.clear();
     }
-    asked.forEach((prefix, answer) -> {
-      Optional<TableDefinition> definition = seams.await(answer);
+    for (var next = asked.pollFirstEntry(); next != null; next = asked.pollFirstEntry()) {
+      ByteString prefix = next.getKey();
+      Optional<TableDefinition> definition = seams.await(next.getValue());
       if (definition.isPresent()) {
         Found table = tables.computeIfAbsent(prefix, Found::new);
         table.live = definition;
@@ -183,7 +175,6 @@ public final class TableSearch {
       } else {
         plain.add(prefix);
       }
-    });
-    asked.clear();
+    }
   }
 }

@@ -198,12 +198,17 @@ final class RestoredTablesTest {
   }
 
   @Test
-  void aTableThatIsNewerThanTheBackupGoesWithItsDefinition() {
+  void aTableThatIsNewerThanTheBackupLosesItsDefinitionFirst() {
     ask("order/new/", BOTH, table -> table.put("1", "r1 open"));
 
-    assertThat(dryRun(new ArrayList<>())).contains("plan: the table 'order/new/' is deleted");
-    restore(options(Mode.REPLACE, "order/"));
+    Range definition = Range.prefix("order/new/definition/");
+    SimProcess restore = start(options(Mode.REPLACE, "order/"));
+    while (scene.await(scene.client.count(Range.prefix("order/new/index/"))) == 2) {
+      assertThat(restore.isRunning()).isTrue();
+    }
 
+    assertThat(scene.await(scene.client.count(definition))).isZero();
+    scene.finish(restore);
     assertThat(scene.await(scene.client.count(Range.prefix("order/new/")))).isZero();
   }
 
@@ -220,6 +225,8 @@ final class RestoredTablesTest {
 
   @Test
   void aRowWithALeaseStaysInARollbackAndSoIsAMix() {
+    ask("order/{a}/", BOTH, table -> table.put("2", "r2 open"));
+    scene.backUp();
     ask(
         "order/{a}/",
         BOTH,
