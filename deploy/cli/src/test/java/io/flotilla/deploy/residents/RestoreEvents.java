@@ -13,13 +13,14 @@ import io.flotilla.copies.restore.RestoreRisk;
 import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Each mode of restore, into the backup's own cluster and into another, whole and interrupted. */
+/** Each mode of restore, into the same cluster and into another: whole, interrupted, to a time. */
 final class RestoreEvents {
   /** What the cluster that gets the backup has been through. */
   enum Target {
@@ -82,12 +83,13 @@ final class RestoreEvents {
   private final Residents residents;
   private final SimSite target;
 
-  private RestoreEvents(Simulation simulation, Case restore) {
+  private RestoreEvents(Simulation simulation, Case restore, boolean isToATime) {
     this.restore = restore;
     this.backups = new Backups(simulation);
     SimSite origin = Event.site(simulation, Event.ONE_NODE, "");
+    Runnable copy = isToATime ? backups.archive(origin) : () -> backups.take(origin);
     this.residents = new Residents(origin);
-    residents.workAfter(() -> backups.take(origin));
+    residents.workAfter(copy);
     boolean isReplaced = restore.target == Target.NEW || restore.target == Target.USED;
     if (isReplaced) {
       origin.killAll();
@@ -105,21 +107,28 @@ final class RestoreEvents {
     }
   }
 
+  /** With {@code --to}, the backup is empty, and the archive has all keys and users. */
   static Stream<Event> all() {
-    return CASES.stream()
-        .flatMap(restore ->
-            restore.refusal.isEmpty()
-                ? Stream.of(
-                    event(restore, "", RestoreEvents::runWhole),
-                    event(restore, ", interrupted", RestoreEvents::runInterrupted))
-                : Stream.of(event(restore, ", refused", RestoreEvents::runRefused)));
+    List<Event> events = new ArrayList<>();
+    for (Case restore : CASES) {
+      if (restore.refusal.isEmpty()) {
+        events.add(event(restore, "", false, RestoreEvents::runWhole));
+        events.add(event(restore, ", interrupted", false, RestoreEvents::runInterrupted));
+        events.add(event(restore, ", to a time", true, RestoreEvents::runWhole));
+      } else {
+        events.add(event(restore, ", refused", false, RestoreEvents::runRefused));
+        events.add(event(restore, ", to a time, refused", true, RestoreEvents::runRefused));
+      }
+    }
+    return events.stream();
   }
 
-  private static Event event(Case restore, String how, Consumer<RestoreEvents> run) {
+  private static Event event(
+      Case restore, String how, boolean isToATime, Consumer<RestoreEvents> run) {
     return new Event(
         restore.name + " into " + restore.target + how,
         simulation -> {
-          RestoreEvents scene = new RestoreEvents(simulation, restore);
+          RestoreEvents scene = new RestoreEvents(simulation, restore, isToATime);
           run.accept(scene);
           return scene.judge();
         });
