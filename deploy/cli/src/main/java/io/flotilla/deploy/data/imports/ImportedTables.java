@@ -20,6 +20,7 @@ import io.flotilla.copies.tables.TableSearch;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.data.imports.ImportStep.Kind;
+import io.flotilla.deploy.data.imports.redis.TableGuard;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * notes its records, makes one of the plans, and then writes between {@link #begin} and {@link
  * #end}. One thread.
  */
-public final class ImportedTables {
+final class ImportedTables implements TableGuard {
   private final FlotillaClient client;
   private final CopySeams seams;
   private final ClusterClock clock;
@@ -58,7 +59,7 @@ public final class ImportedTables {
     this.changes = changesOf(List.of());
   }
 
-  /** Takes the next record, under the key to which it would be written. */
+  @Override
   public void note(JsonLine.Change record) {
     search.note(record);
   }
@@ -76,7 +77,8 @@ public final class ImportedTables {
     adopt(plans, plans);
   }
 
-  /** Plans the import of keys that cannot be read again, and so mix with any live table. */
+  /** These keys are not compared, so they mix with any live table. */
+  @Override
   public void planMix() {
     List<TablePlan> plans = plansOf(search.liveTables());
     adopt(plans, plans);
@@ -139,7 +141,7 @@ public final class ImportedTables {
     return all.without(record -> changes.leavesOut(record.key()));
   }
 
-  /** Comes before the first write. */
+  @Override
   public void begin() {
     try {
       changes.begin();
@@ -148,7 +150,7 @@ public final class ImportedTables {
     }
   }
 
-  /** Comes after the last write. */
+  @Override
   public void end() throws IOException {
     try {
       changes.end(records, /* isCompared= */ true);

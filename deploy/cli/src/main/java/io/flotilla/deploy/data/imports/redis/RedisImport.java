@@ -13,7 +13,6 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.SignalStop;
-import io.flotilla.deploy.data.imports.ImportedTables;
 import io.flotilla.deploy.data.imports.redis.SourceServer.Database;
 import io.flotilla.deploy.data.imports.redis.Target.State;
 import java.io.IOException;
@@ -39,7 +38,7 @@ public final class RedisImport {
 
   private final Shell shell;
   private final Target target;
-  private final ImportedTables tables;
+  private final TableGuard tables;
   private final boolean isDryRun;
   private final boolean overwrites;
   private final List<Database> databases = new ArrayList<>();
@@ -63,11 +62,7 @@ public final class RedisImport {
   private long excluded;
 
   public RedisImport(
-      Shell shell,
-      FlotillaClient client,
-      ImportedTables tables,
-      boolean isDryRun,
-      boolean overwrites) {
+      Shell shell, FlotillaClient client, TableGuard tables, boolean isDryRun, boolean overwrites) {
     this.shell = shell;
     this.tables = tables;
     this.isDryRun = isDryRun;
