@@ -80,7 +80,12 @@ final class PackageLayoutTest {
         .filteredOn(test -> packages.stream().noneMatch(name -> ("/" + test).endsWith("/" + name)))
         .as("only these test something else than one package")
         .containsExactlyInAnyOrder(
-            "deploy/compat", "deploy/docs", "deploy/packaging", "raft/example", "recipes");
+            "deploy/compat",
+            "deploy/docs",
+            "deploy/packaging",
+            "deploy/residents",
+            "raft/example",
+            "recipes");
   }
 
   private static List<String> files(String folder, String end) {
