@@ -16,6 +16,7 @@
  * │ ├ FieldTtls       asks for the TTLs of single elements
  * │ ├ KeyReader       reads one key in parts, or throws UnfitKey
  * │ └ BuiltValue      runs the port's commands in memory
+ * ├ TableGuard        keeps the indexes of the cluster's tables true
  * └ Target            writes and compares the keys in the cluster
  * </pre>
  */
