@@ -413,9 +413,17 @@ final class RestoreTest {
       secure(target, "target", ada, "put a/1 w").refused("role write");
       assertThat(secure(target, "target", ada, "ctl restore " + saved).err())
           .contains("log in as an admin, or give --overwrite");
+
+      secure(target, "target", "", "ctl user remove ada").succeeded();
+      for (String mode : new String[] {" --overwrite", " --replace-all"}) {
+        assertThat(secure(target, "target", "", "ctl restore " + saved + mode).succeeded().err())
+            .contains("restored 1 user", "[ada], and they do not come back");
+        assertThat(secure(target, "target", ada, "get a/1").exit()).isEqualTo(2);
+      }
     }
     try (SingleNode open = new SingleNode(temp.resolve("open"))) {
-      for (String mode : new String[] {"--dry-run", "--overwrite", "--timeout=10s"}) {
+      for (String mode :
+          new String[] {"--dry-run", "--overwrite", "--replace-all", "--timeout=10s"}) {
         CommandResult refused = open.run("ctl", "restore", saved, mode);
         assertThat(refused.exit()).as(mode).isOne();
         assertThat(refused.err()).contains("3 users, and users need TLS", "--no-users");
