@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 /**
  * What a restore does beside writing its keys, in every mode. Pure.
  *
- * <p>Each destination once decided by itself, and one forgot what its sibling did: {@code
- * --replace-all} left the versions low, so a replacement cluster issued a fencing token twice. Now
- * all follows from the {@link RestoreFacts}, and the other classes only carry it out.
+ * <p>All follows from the {@link RestoreFacts}, and the other classes only carry it out. So no mode
+ * can leave out what another does, such as raising the versions.
  *
  * <p>A repetition needs no stored plan, because an unfinished restore changes no fact that counts.
  * It keeps the cluster reserved, adds only users that a repetition would add, and leaves each table

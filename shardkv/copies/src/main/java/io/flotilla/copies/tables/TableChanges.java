@@ -87,7 +87,7 @@ public final class TableChanges {
     return plansOf(key).stream().anyMatch(plan -> plan.defines(key));
   }
 
-  /** Takes a key that gets another lifetime than its record has. Its entries may not. */
+  /** Takes a row that does not get the state of its record, while its entries may. */
   public void noteAltered(ByteString key) {
     plansOf(key).stream()
         .filter(plan -> key.startsWith(plan.keys().rows()))

@@ -60,6 +60,17 @@ public record TablePlan(
         names(saved, each -> !has(kept, each)));
   }
 
+  /** The plan of writes that keep the indexes of a live table true, but only all together. */
+  public static TablePlan ofSteps(TableKeys keys, TableDefinition live) {
+    return new TablePlan(
+        keys,
+        Result.SAVED,
+        live,
+        names(live.indexes(), TableDefinition.Stored::isReady),
+        names(live.indexes(), each -> !each.isReady()),
+        List.of());
+  }
+
   private static Result resultOf(TableFacts facts, CopyMode mode, List<String> ready) {
     // An earlier run may have written all keys, and stopped before the indexes were ready.
     boolean areReady =

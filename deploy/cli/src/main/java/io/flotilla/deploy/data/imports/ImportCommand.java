@@ -316,7 +316,7 @@ public final class ImportCommand extends DataCommand {
       new ImportPreview(shell()).ofReplay(replay.steps(), doubtful, overwritesConflicts);
     }
     replay.refuseConflicts();
-    tables.planReplay(replay.steps(), doubtful, lost.header().isPresent());
+    tables.planReplay(replay, doubtful, lost.header().isPresent());
     warnOfParts(replay);
     if (isDryRun) {
       return Exit.DONE;
@@ -336,7 +336,7 @@ public final class ImportCommand extends DataCommand {
             page -> replay.addPage(LostWritesInput.moved(page, prefix())));
       }
       replay.write();
-      tables.end();
+      tables.endReplay(replay);
     }
     shell().say("%s", replay.summary());
     return Exit.DONE;

@@ -22,6 +22,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.data.imports.ImportStep.Kind;
 import io.flotilla.deploy.data.imports.redis.TableGuard;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -95,23 +96,36 @@ final class ImportedTables implements TableGuard {
 
   /**
    * Plans a replay. Lost writes hold the entries of their rows, so without a conflict they keep an
-   * index true, if both sites had that index all the time.
+   * index true, if both sites had that index all the time. Between two transactions they do not.
    *
    * @param doubtful the keys that are not among the steps, because no option writes them
    * @param isSuccessor whether the cluster has been promoted since the writes were lost
    */
-  void planReplay(List<ImportStep> steps, List<ByteString> doubtful, boolean isSuccessor) {
+  void planReplay(LostWritesReplay replay, List<ByteString> doubtful, boolean isSuccessor) {
+    List<ImportStep> steps = replay.steps();
     Set<ByteString> written = tablesOf(keysOf(steps, kind -> kind != Kind.SAME));
     Set<ByteString> torn =
         tablesOf(Stream.concat(keysOf(steps, kind -> kind == Kind.CONFLICT), doubtful.stream()));
-    List<TablePlan> plans =
-        plansOf(
-            search.liveTables().stream()
-                .filter(table -> written.contains(table.keys().prefix()))
-                .filter(table ->
-                    torn.contains(table.keys().prefix()) || isRedefined(table, isSuccessor))
-                .toList());
+    List<TablePlan> plans = new ArrayList<>();
+    for (TableFacts table : search.liveTables()) {
+      ByteString prefix = table.keys().prefix();
+      if (!written.contains(prefix)) {
+        continue;
+      }
+      if (torn.contains(prefix) || isRedefined(table, isSuccessor)) {
+        plans.addAll(plansOf(List.of(table)));
+      } else if (replay.transactions() > 1) {
+        plans.add(TablePlan.ofSteps(table.keys(), table.live().orElseThrow()));
+      }
+    }
     adopt(plans, plans.stream().filter(plan -> torn.contains(plan.keys().prefix())).toList());
+  }
+
+  /** Takes the place of {@link #end}. A replay has compared each key as it wrote it. */
+  void endReplay(LostWritesReplay replay) throws IOException {
+    tablesOf(replay.skippedKeys().stream())
+        .forEach(prefix -> changes.noteAltered(new TableKeys(prefix).rows()));
+    end(/* isCompared= */ false);
   }
 
   /** Whether either site has built or dropped an index since they have parted. */
@@ -152,8 +166,12 @@ final class ImportedTables implements TableGuard {
 
   @Override
   public void end() throws IOException {
+    end(/* isCompared= */ true);
+  }
+
+  private void end(boolean isCompared) throws IOException {
     try {
-      changes.end(records, /* isCompared= */ true);
+      changes.end(records, isCompared);
     } catch (FlotillaException failure) {
       throw unfinished(failure);
     }

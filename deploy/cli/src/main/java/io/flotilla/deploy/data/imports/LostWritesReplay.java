@@ -68,10 +68,10 @@ final class LostWritesReplay {
   private final Set<PageKey> paged = new HashSet<>();
 
   private final List<JsonLine.Change> pages = new ArrayList<>();
+  private final List<ByteString> skipped = new ArrayList<>();
   private List<ImportStep> steps = List.of();
   private List<List<ImportStep>> batches = List.of();
   private long written;
-  private long skipped;
 
   LostWritesReplay(
       FlotillaClient client, ClusterClock clock, LostWritesInput file, OnConflict onConflict) {
@@ -133,12 +133,17 @@ final class LostWritesReplay {
 
   /** Whether it will write some keys and leave others out, which may tear a transaction. */
   boolean isPartial() {
-    return !batches.isEmpty() && (skipped > 0 || steps.size() < file.writes().size());
+    return !batches.isEmpty() && (!skipped.isEmpty() || steps.size() < file.writes().size());
   }
 
   /** What the check has found. */
   List<ImportStep> steps() {
     return steps;
+  }
+
+  /** The conflicts that it has left out so far. */
+  List<ByteString> skippedKeys() {
+    return skipped;
   }
 
   /** Ends the command if the check has found conflicts and no option says what to do. */
@@ -186,9 +191,9 @@ final class LostWritesReplay {
             Locale.ROOT,
             "replayed %s; %d had their lost state already, and %s %s",
             Plural.of(written, "key"),
-            steps.size() - written - skipped,
+            steps.size() - written - skipped.size(),
             Plural.of(
-                onConflict == OnConflict.OVERWRITE ? conflictsIn(steps).size() : skipped,
+                onConflict == OnConflict.OVERWRITE ? conflictsIn(steps).size() : skipped.size(),
                 "conflict was",
                 "conflicts were"),
             onConflict == OnConflict.OVERWRITE ? "overwritten" : "skipped")
@@ -214,7 +219,7 @@ final class LostWritesReplay {
     List<ImportStep> due = new ArrayList<>();
     for (ImportStep step : found) {
       if (step.kind() == Kind.CONFLICT && onConflict == OnConflict.SKIP) {
-        skipped++;
+        skipped.add(step.change().key());
       } else if (step.kind() != Kind.SAME) {
         due.add(step);
       }

@@ -1,11 +1,15 @@
 package io.flotilla.deploy.data.imports;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Index;
 import io.flotilla.client.blocking.IndexStatus;
@@ -15,12 +19,17 @@ import io.flotilla.client.reserve.ReservationSnapshot;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.client.reserve.VersionFloor;
+import io.flotilla.copies.ClusterClock;
 import io.flotilla.copies.line.JsonLine;
 import io.flotilla.copies.line.LostLine;
+import io.flotilla.deploy.backup.ShellSeams;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.data.imports.LostWritesReplay.OnConflict;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Purpose;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** After an import, an index is true or unready. A row is the name of a city. */
 @Tag("process")
@@ -47,6 +59,9 @@ final class ImportedTablesTest {
       Index.of("length", city -> Tuple.of(city.length()));
   private static final String CONSENT = "--accept-unready-indexes";
   private static final String REFUSAL = "would mix saved and live keys of the table 'user/'";
+
+  /** With their entries, so many rows need two transactions. */
+  private static final int MANY = TransactionLimits.BATCH_KEYS / 2;
 
   @TempDir static Path temp;
   private static SingleNode node;
@@ -128,6 +143,48 @@ final class ImportedTablesTest {
     assertThat(users.verify()).isEmpty();
     run(lost, "--skip-conflicts", CONSENT).succeeded();
     assertThat(ready()).isEmpty();
+  }
+
+  @Test
+  void aReplayInSeveralTransactionsKeepsTheIndexes() throws IOException {
+    assertThat(run(loseMany()).succeeded().err()).contains("transactions");
+
+    assertThat(users.verify()).isEmpty();
+    assertThat(users.count(BY_CITY, Range.all())).isEqualTo(2 + MANY);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REFUSE", "SKIP"})
+  void aLateConflictInSuchAReplayLeavesNoIndexReady(OnConflict onConflict) throws IOException {
+    ShellSeams seams = new ShellSeams(Shell.real());
+    ClusterClock clock = new ClusterClock(client, ByteString.EMPTY, seams);
+    TextLines lines =
+        TextLines.of(new ByteArrayInputStream(loseMany().getBytes(StandardCharsets.UTF_8)));
+    ImportedTables tables = new ImportedTables(client, seams, clock, false, false);
+    LostWritesInput lost =
+        LostWritesInput.read(lines.nextNonBlank(), lines, false, clock, _ -> {}).orElseThrow();
+    LostWritesReplay replay =
+        new LostWritesReplay(client, clock, tables.noteLost(lost), onConflict);
+    replay.check();
+    tables.planReplay(replay, List.of(), true);
+    client.put(replay.steps().getLast().change().key(), ByteString.copyFromUtf8("bern")).join();
+
+    tables.begin();
+    if (onConflict == OnConflict.REFUSE) {
+      assertThatThrownBy(replay::write).hasMessageContaining("written before that");
+    } else {
+      replay.write();
+      tables.endReplay(replay);
+    }
+
+    assertThat(ready()).isEmpty();
+  }
+
+  private String loseMany() throws IOException {
+    return lose(() ->
+        users.putAll(
+            Maps.toMap(
+                IntStream.range(0, MANY).mapToObj(i -> "guest " + i).toList(), _ -> "oslo")));
   }
 
   @Test
