@@ -165,6 +165,10 @@ final class IndexReads<V> {
   private FlotillaException notBuilt() {
     return new FlotillaException(
         Code.NO_INDEX,
-        index + " of " + layout + " is not built; call build when all writers have the index");
+        index
+            + " of "
+            + layout
+            + " is not built; first complete any restore or import of the table, and call build"
+            + " when all writers have the index");
   }
 }

@@ -140,7 +140,7 @@ public final class ExportCommand extends DataCommand {
           .warn(
               "the export leaves out the receipts under "
                   + IdempotencyKey.PREFIX_DEFAULT
-                  + ", so a retry after an import does its work again; "
+                  + ", so a retry after an import may do its work again; "
                   + Receipts.ADVICE);
     }
     BrokenCollections.name(broken, "the cluster", shell()::warn);

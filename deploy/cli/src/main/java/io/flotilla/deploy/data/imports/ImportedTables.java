@@ -3,6 +3,7 @@ package io.flotilla.deploy.data.imports;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Plural;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
@@ -44,6 +45,7 @@ final class ImportedTables implements TableGuard {
   private final TableSearch search;
   private TableChanges changes;
   private Records records = _ -> {};
+  private long leftOut;
 
   ImportedTables(
       FlotillaClient client,
@@ -152,7 +154,11 @@ final class ImportedTables implements TableGuard {
 
   /** The records without those that the plan leaves out. */
   RecordReader filter(RecordReader all) {
-    return all.without(record -> changes.leavesOut(record.key()));
+    return all.without(record -> {
+      boolean isLeftOut = changes.leavesOut(record.key());
+      leftOut += isLeftOut ? 1 : 0;
+      return isLeftOut;
+    });
   }
 
   @Override
@@ -167,6 +173,11 @@ final class ImportedTables implements TableGuard {
   @Override
   public void end() throws IOException {
     end(/* isCompared= */ true);
+    if (leftOut > 0) {
+      seams.say(
+          "that is without %s of tables: their definitions are merged, and dropped indexes stay dropped",
+          Plural.of(leftOut, "record"));
+    }
   }
 
   private void end(boolean isCompared) throws IOException {

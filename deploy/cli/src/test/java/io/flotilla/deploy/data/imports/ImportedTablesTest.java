@@ -94,7 +94,8 @@ final class ImportedTablesTest {
     String export = node.run("export").succeeded().out();
     client.deleteEverything().join();
 
-    run(export).succeeded();
+    assertThat(run(export).succeeded().err())
+        .contains("imported 6 records", "without " + (export.lines().count() - 6) + " records");
     run(export).succeeded();
 
     assertThat(users.verify()).isEmpty();
